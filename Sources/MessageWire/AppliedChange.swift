@@ -9,6 +9,7 @@ public enum AppliedChange: Hashable, Sendable {
     case appended(chat: ChatID, seq: SequenceNumber, readers: [UserID], removed: UserID?)
     /// A user's positions moved forward to these values, which leave so much unread.
     case marked(Mark, left: UnreadCounts)
+    case threadChanged(ThreadUpdate)
     /// A member has written in a chat or read a group for the first time. If the chat was a request
     /// to this user, that accepts it. Since format 3.
     case answered(chat: ChatID, user: UserID, membersVersion: UInt64)

@@ -10,6 +10,7 @@ public enum DeliveryEvent: Hashable, Sendable {
     /// receipt, of `membersCount` in all.
     case marked(
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
+    case threadChanged(ThreadUpdate)
 }
 
 extension [DeliveryEvent] {
@@ -37,6 +38,7 @@ extension DeliveryEvent: ByteCodable {
     public enum Tag {
         public static let appended: UInt8 = 0
         static let marked: UInt8 = 1
+        static let threadChanged: UInt8 = 2
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -45,6 +47,7 @@ extension DeliveryEvent: ByteCodable {
             writer.write(tag: Tag.appended, chat, entry, readers, removed)
         case .marked(let mark, let left, let others, let membersCount):
             writer.write(tag: Tag.marked, mark, left, others, membersCount)
+        case .threadChanged(let update): writer.write(tag: Tag.threadChanged, update)
         }
     }
 
@@ -62,6 +65,7 @@ extension DeliveryEvent: ByteCodable {
                 readers: try reader.readUsers(probably: events.lastReaders),
                 removed: try reader.readOptional())
         case Tag.marked: self = try reader.readCase(Self.marked)
+        case Tag.threadChanged: self = .threadChanged(try reader.read())
         case let tag: throw reader.unknown("message effect", tag: tag)
         }
     }
@@ -72,6 +76,7 @@ extension DeliveryEvent: ByteCodable {
         case .appended(_, let entry, let readers, _):
             entry.encodedBytesEstimate + readers.count * 8 + 32
         case .marked(_, _, let others, _): 64 + others.count * 8
+        case .threadChanged(let update): 32 + update.members.count * 56
         }
     }
 }

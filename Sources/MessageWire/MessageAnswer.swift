@@ -38,6 +38,7 @@ public enum MessageAnswer: Hashable, Sendable {
     case authored(AuthoredPage)
     /// The newest first.
     case welcomes([ReceivedWelcome])
+    case threads(FoundThreads)
 }
 
 /// A chat as one user's chat list shows it.
@@ -129,6 +130,7 @@ extension MessageAnswer: ByteCodable {
             writer.writeList(messages) { $0.write(optional: $1) }
         case .authored(let page): writer.write(tag: 115, page)
         case .welcomes(let welcomes): writer.write(tag: 99, welcomes)
+        case .threads(let threads): writer.write(tag: 128, threads)
         case .surveyed(let chats): writer.write(tag: 96, chats)
         case .updates(let updates, let isDone): writer.write(tag: 8, updates, isDone)
         case .recipients(let users): writer.write(tag: 9, users)
@@ -165,6 +167,7 @@ extension MessageAnswer: ByteCodable {
                     try reader.readOptional(NoticeMessage.self)
                 })
         case 99: self = .welcomes(try reader.readList())
+        case 128: self = .threads(try reader.read())
         case 115: self = .authored(try reader.read())
         case 96: self = .surveyed(try reader.read())
         case 8: self = try reader.readCase(Self.updates)

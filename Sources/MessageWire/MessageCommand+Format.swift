@@ -4,6 +4,8 @@ internal import ChatTypes
 extension MessageCommand {
     /// Whether all nodes can read the command while the cluster writes this format.
     public func fits(_ format: ClusterFormat) -> Bool {
+        if format >= .fourth { return true }
+        if needsFourthFormat { return false }
         if format >= .third { return true }
         if case .change(let change) = self, case .repair = change.action { return false }
         if case .post(let post) = self, post.extras?.needsThirdFormat == true { return false }
@@ -13,10 +15,19 @@ extension MessageCommand {
         return format >= .rules || isOfFirstFormat
     }
 
+    private var needsFourthFormat: Bool {
+        switch self {
+        case .post(let post): post.extras?.limitsSeenToColumn == true
+        case .mark(let marks): marks.contains { $0.threads != .likeRead }
+        case .follow: true
+        case .change, .moveHook, .importEntries, .attachment, .erase, .purge, .expiry: false
+        }
+    }
+
     private var isOfFirstFormat: Bool {
         switch self {
         case .post(let post): post.follows == nil && !post.body.mentionsAll && post.extras == nil
-        case .importEntries, .attachment, .erase, .purge, .expiry: false
+        case .importEntries, .attachment, .erase, .purge, .expiry, .follow: false
         case .change, .mark, .moveHook: true
         }
     }

@@ -19,6 +19,7 @@ public enum MessageCommand: Hashable, Sendable {
     /// Takes deleted and withheld texts out of the runs.
     case purge
     indirect case expiry(ExpiryCommand)
+    case follow(Following)
 }
 
 extension MessageCommand {
@@ -28,6 +29,7 @@ extension MessageCommand {
         case .post(let post): post.chat
         case .change(let change): change.chat
         case .mark(let marks): marks.first?.chat
+        case .follow(let following): following.chat
         case .importEntries(let batch): batch.chat
         case .attachment(let command): command.attachment?.route
         case .moveHook, .erase, .purge, .expiry: nil
@@ -38,11 +40,14 @@ extension MessageCommand {
 extension MessageCommand: ByteCodable {
     public static let postTag: UInt8 = 0
     public static let followingPostTag: UInt8 = 3
+    /// It stands before the tag of a post with `limitsSeenToColumn`.
+    private static let seenInColumnTag: UInt8 = 128
 
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .post(let post):
             if let extras = post.extras {
+                if extras.limitsSeenToColumn { writer.write(Self.seenInColumnTag) }
                 writer.write(tag: extras.needsThirdFormat ? 96 : 7, post, post.follows, extras)
                 guard extras.needsThirdFormat else { return }
                 return writer.write(
@@ -62,6 +67,7 @@ extension MessageCommand: ByteCodable {
         case .erase(let user): writer.write(tag: 10, user)
         case .purge: writer.write(tag: 11)
         case .expiry(let command): writer.write(tag: 99, command)
+        case .follow(let following): writer.write(tag: 129, following)
         }
     }
 
@@ -76,17 +82,12 @@ extension MessageCommand: ByteCodable {
             self = .post(post)
         case 4: self = try reader.readCase(Self.moveHook)
         case let tag where tag == 7 || tag == 96:
-            var post: Post = try reader.read()
-            post.follows = try reader.readOptional()
-            var extras = try MessageExtras(from: &reader)
-            if tag == 96 {
-                (extras.editedFields, extras.reactor, extras.key, extras.blockers) =
-                    try reader.readFields()
-                extras.ciphertext = try reader.readOptional()
-                try reader.expect(extras.needsThirdFormat, "a post without fields of format 3")
-            }
-            post.extras = extras
+            self = .post(try Self.readPost(withExtras: tag, from: &reader))
+        case Self.seenInColumnTag:
+            var post = try Self.readPost(withExtras: try reader.read(), from: &reader)
+            post.extras?.limitsSeenToColumn = true
             self = .post(post)
+        case 129: self = .follow(try reader.read())
         case 8: self = .importEntries(try reader.read())
         case 9: self = .attachment(try reader.read())
         case 10: self = .erase(try reader.read())
@@ -99,5 +100,22 @@ extension MessageCommand: ByteCodable {
             self = .importEntries(batch)
         case let tag: throw reader.unknown("message command", tag: tag)
         }
+    }
+
+    private static func readPost(
+        withExtras tag: UInt8, from reader: inout ByteReader
+    ) throws(DecodeFailure) -> Post {
+        guard tag == 7 || tag == 96 else { throw reader.unknown("post", tag: tag) }
+        var post: Post = try reader.read()
+        post.follows = try reader.readOptional()
+        var extras = try MessageExtras(from: &reader)
+        if tag == 96 {
+            (extras.editedFields, extras.reactor, extras.key, extras.blockers) =
+                try reader.readFields()
+            extras.ciphertext = try reader.readOptional()
+            try reader.expect(extras.needsThirdFormat, "a post without fields of format 3")
+        }
+        post.extras = extras
+        return post
     }
 }

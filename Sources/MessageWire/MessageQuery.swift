@@ -43,15 +43,21 @@ public enum MessageQuery: Hashable, Sendable {
     /// Like `list`, with whole rows. What the user has cleared does not count as unread.
     case shownList(ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16)
     /// The same for `row`.
-    case shownRow(chat: ChatID, user: UserID, cleared: SequenceNumber)
+    case shownRow(chat: ChatID, user: UserID, cleared: SequenceNumber, blocked: [UserID] = [])
     /// The same for `totals`.
     case shownTotals([ShownChats])
     case notices([WantedNotice])
     /// For operators.
     case authored(AuthoredEntries)
     /// A `page` that leaves some entries out.
-    case filtered(chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
+    indirect case filtered(chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
     case welcomes(chat: ChatID, for: CommitWelcome.Recipient)
+
+    // Since format 4.
+
+    indirect case threads(ThreadQuery)
+    /// Like `positions`, with `read` in the thread of this first message.
+    case threadPositions(chat: ChatID, user: UserID, thread: SequenceNumber)
 }
 
 extension MessageQuery {
@@ -60,10 +66,11 @@ extension MessageQuery {
         switch self {
         case .page(let chat, _, _, _), .members(let chat, _), .positions(let chat, _),
             .describe(let chat), .recipients(let chat, _, _, _), .row(let chat, _),
-            .start(let chat, _), .shownRow(let chat, _, _),
+            .start(let chat, _), .shownRow(let chat, _, _, _), .threadPositions(let chat, _, _),
             .filtered(let chat, _, _, _, _), .welcomes(let chat, _):
             chat
         case .search(let search): search.chat
+        case .threads(let query): query.chat
         case .attachment(let query): query.chat
         case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread, .survey: nil
         case .shownList, .shownTotals, .notices, .authored: nil
@@ -77,8 +84,11 @@ extension MessageQuery {
                 user: chats.counted.user, since: since, before: before, limit: limit,
                 uncounted: chats.counted.except)
         }
-        if case .shownRow(let chat, let user, _) = self { return .row(chat: chat, user: user) }
-        if case .shownTotals(let users) = self { return .totals(users.map(\.counted)) }
+        if case .shownRow(let chat, let user, _, _) = self { return .row(chat: chat, user: user) }
+        if case .shownTotals(let users) = self {
+            let unblocked = users.map { ShownChats($0.counted, cleared: $0.cleared) }
+            return unblocked == users ? .totals(users.map(\.counted)) : .shownTotals(unblocked)
+        }
         guard case .row(let chat, let user) = self else { return nil }
         return .heads(user: user, chats: [chat], since: .zero)
     }
@@ -88,6 +98,9 @@ extension MessageQuery {
 public struct PageFilter: Hashable, Sendable, ByteCodable {
     public var isOnlyMessages: Bool
     public var threads: ThreadFilter
+    /// What the unread counts of threads leave out. The page still has these messages. Since
+    /// format 4.
+    public var uncounted = HiddenMessages()
 
     public init(isOnlyMessages: Bool = false, threads: ThreadFilter = .everything) {
         self.isOnlyMessages = isOnlyMessages
@@ -95,10 +108,14 @@ public struct PageFilter: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        uncounted = try reader.readAddition() ?? HiddenMessages()
         (isOnlyMessages, threads) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) { writer.write(isOnlyMessages, threads) }
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(addition: uncounted.isEmpty ? nil : uncounted)
+        writer.write(isOnlyMessages, threads)
+    }
 }
 
 public enum PageAnchor: Hashable, Sendable {
@@ -136,7 +153,12 @@ extension MessageQuery: ByteCodable {
         case .survey(let survey): writer.write(tag: 96, survey)
         case .shownList(let chats, let since, let before, let limit):
             writer.write(tag: 97, chats, since, before, limit)
-        case .shownRow(let chat, let user, let cleared): writer.write(tag: 98, chat, user, cleared)
+        case .shownRow(let chat, let user, let cleared, let blocked):
+            guard !blocked.isEmpty else { return writer.write(tag: 98, chat, user, cleared) }
+            writer.write(tag: 128, chat, user, cleared, blocked)
+        case .threads(let query): writer.write(tag: 129, query)
+        case .threadPositions(let chat, let user, let first):
+            writer.write(tag: 130, chat, user, first)
         case .shownTotals(let users): writer.write(tag: 99, users)
         case .notices(let wanted): writer.write(tag: 101, wanted)
         case .authored(let query): writer.write(tag: 115, query)
@@ -167,7 +189,12 @@ extension MessageQuery: ByteCodable {
         case 16: self = .attachment(try reader.read())
         case 96: self = .survey(try reader.read())
         case 97: self = try reader.readCase(Self.shownList)
-        case 98: self = try reader.readCase(Self.shownRow)
+        case 98:
+            self = .shownRow(
+                chat: try reader.read(), user: try reader.read(), cleared: try reader.read())
+        case 128: self = try reader.readCase(Self.shownRow)
+        case 129: self = .threads(try reader.read())
+        case 130: self = try reader.readCase(Self.threadPositions)
         case 99: self = .shownTotals(try reader.readList())
         case 101: self = .notices(try reader.readList())
         case 102: self = try reader.readCase(Self.filtered)

@@ -74,7 +74,9 @@ extension ChatState {
         let read = members.lazy.map(\.read).min() ?? head
         for seq in mentioning where seq > read {
             let entry = entries.entry(at: seq)
-            if let body = entry.body { noteMentions(in: body, by: entry.from, at: seq, except: []) }
+            guard let body = entry.body else { continue }
+            let message = message(at: seq, by: entry.from, lasting: Lifetime(start: entry.time), in: nil)
+            noteMentions(in: body, of: message, except: [], under: MessageRules())
         }
     }
 

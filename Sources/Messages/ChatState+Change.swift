@@ -76,6 +76,7 @@ extension ChatState {
         membersDidChange()
         var entry = entry(.join, by: actor, users: joining.map(\.user), at: position)
         entry.details = details
+        recent?.activity.note(at: entry.time, by: actor)
         return append(entry, removed: nil, at: position, into: &effects)
     }
 

@@ -6,15 +6,21 @@ internal import Settings
 extension ChatState {
     /// - Parameter blockers: those who have blocked the sender.
     mutating func noteMentions(
-        in body: MessageBody, by sender: UserID, at seq: SequenceNumber, except blockers: [UserID]
+        in body: MessageBody, of message: RecentMessage, except blockers: [UserID],
+        under rules: MessageRules
     ) {
         // Only used for look-ups.
-        let spared = Set(isPlanted(.blockedMentionCounts) ? [] : blockers)
+        let spared = Set((isPlanted(.blockedMentionCounts) ? [] : blockers) + [message.author])
         let mentioned =
             body.mentionsAll
             ? Array(members.indices) : body.mentions.compactMap { memberIndex(of: $0) }
         for member in mentioned where !spared.contains(members[member].user) {
-            members[member].noteMention(by: sender, at: seq)
+            if message.thread == nil {
+                members[member].main.noteMention(at: message.seq)
+            } else {
+                let isByName = body.mentions.contains(members[member].user)
+                noteMention(of: member, in: message, isByName: isByName, under: rules)
+            }
         }
     }
 
@@ -22,17 +28,17 @@ extension ChatState {
     ///
     /// - Parameter state: of the message after the edit.
     mutating func followMentions(
-        inEdit edit: ChatEntry, of state: AmendedState, except blockers: [UserID],
-        _ sealed: SealedAmendments?
+        inEdit edit: ChatEntry, as amending: Amending, to state: AmendedState,
+        except blockers: [UserID], under rules: MessageRules
     ) {
-        guard !edit.editedFields.isDisjoint(with: .anyMentions), let body = edit.body,
-            let target = edit.amendment?.target
-        else { return }
+        guard !edit.editedFields.isDisjoint(with: .anyMentions), let body = edit.body else { return }
+        let (target, sealed) = (amending.amendment.target, amending.sealed.index)
         let all = openBody(at: state.mentionsAllEdit ?? target)?.mentionsAll ?? sealed?.mentionsAll
         let users = openBody(at: state.mentionsEdit ?? target)?.mentions ?? sealed?.mentions
         if all != true { forgetMentions(at: target, except: users ?? []) }
-        guard body.hasMentions else { return }
-        noteMentions(in: body, by: edit.from, at: target, except: blockers)
+        guard body.hasMentions, let message = message(amendedBy: amending) else { return }
+        noteMentions(in: body, of: message, except: blockers, under: rules)
+        if message.thread != nil { limitThreads() }
         authors.note(target, by: edit.from)
     }
 
@@ -43,7 +49,7 @@ extension ChatState {
 
     mutating func forgetMentions(at seq: SequenceNumber, except users: [UserID] = []) {
         for member in members.indices
-        where members[member].mentions.contains(seq) && !users.contains(members[member].user) {
+        where members[member].allMentions.contains(seq) && !users.contains(members[member].user) {
             members[member].forgetMentions { $0 == seq }
         }
     }

@@ -30,13 +30,27 @@ extension ChatState {
         let lifetime = append(message: entry, to: thread, rules.expiry)
         if !post.isCommit { noteMessage(by: post.sender) }
         changedAt = position.index
+        let followers = lifetime.map { noteRecipients(of: post, lasting: $0, in: thread, rules) }
+        let outcome = announceMessage(of: member, seen: seen, at: position.index, rules, into: &effects)
+        announce(thread?.first, to: followers ?? [], isAfterReading: false, under: rules, into: &effects)
+        return outcome
+    }
+
+    /// Notes whom the newest message concerns. Returns these members and its sender, if it is a
+    /// reply.
+    private mutating func noteRecipients(
+        of post: Post, lasting lifetime: Lifetime, in thread: OpenThread?, _ rules: MessageRules
+    ) -> [Int] {
+        let message = message(at: head, by: post.sender, lasting: lifetime, in: thread?.first)
         if post.body.hasMentions, !rules.ignoresMentions(in: post.body) {
             let blockers = post.extras?.blockers ?? []
-            noteMentions(in: post.body, by: post.sender, at: head, except: blockers)
+            noteMentions(in: post.body, of: message, except: blockers, under: rules)
             if rules.isThirdFormat || !blockers.isEmpty { authors.note(head, by: post.sender) }
             note(lifetime, of: head, rules.expiry)
         }
-        return announceMessage(of: member, seen: seen, at: position.index, into: &effects)
+        noteUnread(message, under: rules)
+        guard let thread, message.thread != nil else { return [] }
+        return noteReply(message, in: thread, under: rules)
     }
 
     /// Checks a message with a new id. Returns its thread, if it is a reply.
@@ -51,7 +65,9 @@ extension ChatState {
         let thread = try openThread(
             of: post.extras?.thread, from: lowestReadable(by: member),
             knowing: (findings.target, findings.amendments), under: rules)
-        if let refusal = refusal(of: post.body, by: member, under: rules) { throw refusal }
+        var body = post.body
+        if body.replyTo == thread?.first { body.replyTo = nil }
+        if let refusal = refusal(of: body, by: member, under: rules) { throw refusal }
         if isEarly(post, at: now, knowing: findings) { throw .previousMissing }
         if let refusal = refusalOfContent(in: post) { throw refusal }
         return thread
@@ -83,6 +99,7 @@ extension ChatState {
         let (key, hash) = (post.key, post.key.hash)
         guard post.text.count <= rules.limits.textScalarsMaximum,
             groupRules.isEmpty || groupRules[0].takesPlainMessages,
+            recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 2 > 1,
             let member = memberIndex(of: key.sender),
             case nil = key.id.refusal(at: position.time),
             case nil = refusalToWrite(by: member, at: position.time, isMessage: true),
@@ -95,25 +112,29 @@ extension ChatState {
         }
         noteID(key, of: member, rules, into: &effects)
         let seen = post.seen.flatMap {
-            raise(member, delivered: nil, read: $0, at: position.index, knowing: Findings())
+            let mark = Mark(chat: chat, user: key.sender, read: $0)
+            return raise(member, to: mark, at: position.index, under: rules, knowing: Findings())
         }
         let time = entryTime(at: position.time)
         entries.append(post, at: time)
         aheadMilliseconds = max(aheadMilliseconds, key.id.time.milliseconds &- time.milliseconds)
         index.noteLast(of: entries, key: key, hash: hash)
         noteMessage(by: key.sender)
+        let message = RecentMessage(seq: head, author: key.sender, lifetime: Lifetime(start: time), thread: nil)
+        recent?.append(message)
         changedAt = position.index
-        return announceMessage(of: member, seen: seen, at: position.index, into: &effects)
+        return announceMessage(of: member, seen: seen, at: position.index, rules, into: &effects)
     }
 
     /// The effects and the reply of the newest entry, which is a message of this member.
     @inline(__always)
     private mutating func announceMessage(
-        of member: Int, seen: Mark?, at index: LogIndex, into effects: inout [AppliedChange]
+        of member: Int, seen: Mark?, at index: LogIndex, _ rules: MessageRules,
+        into effects: inout [AppliedChange]
     ) -> MessageOutcome {
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
-        if let mark = noteOwnMessage(of: member, at: index) ?? seen {
-            effects.append(.marked(mark, left: unread(of: member)))
+        if let mark = noteOwnMessage(of: member, at: index, rules) ?? seen {
+            announce(mark, of: member, under: rules, into: &effects)
         }
         return MessageOutcome(
             messageAt: entries.end, by: members[member].user,
@@ -156,7 +177,8 @@ extension ChatState {
         noteID(
             MessageKey(sender: post.sender, id: post.clientID), of: member, rules, into: &effects)
         guard let seen = post.seen else { return nil }
-        return raise(member, delivered: nil, read: seen, at: position.index, knowing: findings)
+        let mark = Mark(chat: chat, user: post.sender, read: seen, in: post.seenColumns)
+        return raise(member, to: mark, at: position.index, under: rules, knowing: findings)
     }
 
     @inline(__always)
@@ -198,11 +220,13 @@ extension ChatState {
         return nil
     }
 
-    private mutating func noteOwnMessage(of member: Int, at index: LogIndex) -> Mark? {
-        guard let read = members[member].noteOwnMessage(at: head, ord: entries.ord) else {
+    /// Before format 4, own messages can move `read`.
+    private mutating func noteOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules) -> Mark? {
+        guard recent == nil, let read = members[member].noteOwnMessage(at: head, ord: entries.ord) else {
             return nil
         }
-        return raise(member, delivered: nil, read: read, at: index, knowing: Findings())
+        let mark = Mark(chat: chat, user: members[member].user, read: read)
+        return raise(member, to: mark, at: index, under: rules, knowing: Findings())
     }
 }
 

@@ -14,11 +14,11 @@ extension ChatState {
         history.lowestReadable(joined: members[member].joined)
     }
 
-    /// Without `last` if the entries of this state do not have it.
+    /// Without counts, and without `last` if the entries of this state do not have it.
     func head(for member: Int) -> ChatHead {
         var row = ChatHead(
             chat: chat, kind: kind, title: title, head: head, ord: entries.ord,
-            read: members[member].read, unread: members[member].unread(headOrd: entries.ord),
+            read: members[member].read, unread: 0,
             last: nil, membersVersion: membersVersion)
         row.encodedLast = entries.last
         return row
@@ -28,7 +28,7 @@ extension ChatState {
         var row = head(for: member)
         let user = members[member].user
         row.details = RowDetails(
-            mentions: unread(of: member).mentions, role: members[member].role,
+            mentions: 0, role: members[member].role,
             membersCount: UInt32(members.count),
             others: title.isEmpty ? Array(readers.lazy.filter { $0 != user }.prefix(4)) : [])
         row.details?.hasAnswered = hasAnswered(member)
@@ -67,11 +67,15 @@ extension ChatState {
     }
 
     /// The positions of all members but `user`.
-    func positions(except user: UserID) -> [MemberPositions] {
+    ///
+    /// - Parameter thread: the first message of the thread in which they have read; nil for the
+    ///   main column.
+    func positions(except user: UserID, in thread: SequenceNumber? = nil) -> [MemberPositions] {
         members.compactMap { member in
             guard member.user != user else { return nil }
             return MemberPositions(
-                user: member.user, delivered: member.delivered, read: member.read)
+                user: member.user, delivered: member.delivered,
+ read: thread.map(member.read(in:)) ?? member.read)
         }
     }
 

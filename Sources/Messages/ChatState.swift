@@ -28,6 +28,8 @@ struct ChatState: Sendable {
     var authors = MessageAuthors()
     /// One element, or none until `rare` is changed.
     var storedRare: [RareFields] = []
+    /// Nil until the chat's first command in format 4.
+    var recent: RecentMessages?
     var membersVersion: UInt64 = 0
     /// The `seq` of the changes up to `membersVersion`: all of them until the first seal.
     var changes: [SequenceNumber] = []
@@ -48,10 +50,17 @@ struct ChatState: Sendable {
     var head: SequenceNumber { entries.head }
 
     /// Whether its entries are not enough to restore it.
-    var needsRow: Bool { entries.end.amendments.hasTree || !authors.isEmpty || !storedRare.isEmpty }
+    var needsRow: Bool {
+        recent != nil || entries.end.amendments.hasTree || !authors.isEmpty || !storedRare.isEmpty
+    }
 
     /// About what it takes in memory without its entries.
-    var bytesEstimate: Int { 704 + 104 * members.count }
+    var bytesEstimate: Int {
+        let threadsCount = members.reduce(0) { $0 + $1.threads.count }
+        return 832 + MemoryLayout<MemberState>.stride * members.count
+            + MemoryLayout<MemberThread>.stride * threadsCount
+            + MemoryLayout<RecentMessage>.stride * (recent?.messages.count ?? 0)
+    }
 
     func memberIndex(of user: UserID) -> Int? {
         let index = memberLowerBound(of: user)
@@ -102,50 +111,5 @@ struct ChatState: Sendable {
         guard let member = memberIndex(of: user) else { return newestFormerID }
         return max(
             newestFormerID, isOpen ? members[member].newestSealedID : members[member].newestID)
-    }
-
-    // MARK: Positions
-
-    /// Moves a member's positions forward, at most to the head. Returns what changed; nil if
-    /// nothing did.
-    mutating func raise(
-        _ member: Int, delivered: SequenceNumber?, read: SequenceNumber?, at index: LogIndex,
-        knowing findings: Findings
-    ) -> Mark? {
-        let before = members[member].delivered
-        if let delivered { _ = members[member].raiseDelivered(to: min(delivered, head)) }
-        var risenRead: SequenceNumber?
-        if let target = read.map({ min($0, head) }), target > members[member].read,
-            let ord = ord(at: target, for: member, findings)
-        {
-            members[member].raiseRead(to: target, ord: ord)
-            members[member].changedAt = index
-            risenRead = target
-        }
-        let after = members[member].delivered
-        guard after > before || risenRead != nil else { return nil }
-        return Mark(
-            chat: chat, user: members[member].user, delivered: after > before ? after : nil,
-            read: risenRead)
-    }
-
-    /// Nil only if the leader has failed to look it up.
-    private func ord(at seq: SequenceNumber, for member: Int, _ findings: Findings) -> UInt64? {
-        if entries.contains(seq) { return entries.ord(at: seq) }
-        return entries.base.ord(at: seq) ?? members[member].own.first { $0.seq == seq }?.ord
-            ?? findings.ord(of: chat, at: seq).map { min($0, seq.rawValue) }
-    }
-
-    /// Whether a member has written in the chat or, in a group, has read something. Both accept a
-    /// request.
-    func hasAnswered(_ member: Int) -> Bool {
-        members[member].newestID != .zero
-            || kind == .group && members[member].read > members[member].joined
-    }
-
-    func unread(of member: Int) -> UnreadCounts {
-        UnreadCounts(
-            messages: UInt32(clamping: members[member].unread(headOrd: entries.ord)),
-            mentions: UInt8(members[member].mentions.count))
     }
 }

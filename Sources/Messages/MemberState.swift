@@ -9,10 +9,9 @@ struct MemberState: Sendable {
         let ord: UInt64
     }
 
-    /// The maximum length of `own`. One more message moves `read` forward.
+    /// The maximum length of `own`. Before format 4, one more message moves `read` forward.
     static let ownMessagesMaximum = 64
 
-    static let mentionsMaximum = 64
 
     let user: UserID
     var role: ChatRole
@@ -20,15 +19,18 @@ struct MemberState: Sendable {
     var mayWrite = true
     /// The `seq` of the latest join.
     let joined: SequenceNumber
-    private(set) var read: SequenceNumber
+    /// Her position in the main column. Only `raiseRead` may move it.
+    var main: ReadPosition
     /// The `ord` at `read`.
     private(set) var readOrd: UInt64
     private(set) var delivered: SequenceNumber
-    /// Own messages after `read`, ascending.
+    /// Own messages after `read` from before format 4, ascending.
     private(set) var own: [OwnMessage] = []
-    /// The newest messages of others after `read` that mention the user, ascending.
-    private(set) var mentions: [SequenceNumber] = []
-    /// The index in the group's log at which `read` last changed.
+    /// She has read all threads up to here. It is never after `read`, and equal before format 4.
+    var threadsRead: SequenceNumber
+    /// Ascending by first message. Their positions are never before `threadsRead`.
+    var threads: [MemberThread] = []
+    /// The index in the group's log at which she last read something or chose to follow a thread.
     var changedAt: LogIndex
     /// The newest time in the ids of own messages since the join.
     var newestID = WallTime.zero
@@ -40,51 +42,42 @@ struct MemberState: Sendable {
         user = member.user
         role = member.role
         joined = seq
-        read = seq
-        readOrd = ord
-        delivered = seq
+        main = ReadPosition(at: seq)
+        (readOrd, delivered, threadsRead) = (ord, seq, seq)
         changedAt = index
     }
 
-    /// The number of messages of others after `read`. It is always calculated, never stored.
+    var read: SequenceNumber { main.read }
+
+    /// The number of messages after `read` that are not in `own`.
     func unread(headOrd: UInt64) -> UInt64 {
         headOrd - min(headOrd, readOrd + UInt64(own.count))
     }
 
-    /// Moves `delivered` forward. Returns false if it already was at `seq` or above.
-    mutating func raiseDelivered(to seq: SequenceNumber) -> Bool {
-        guard seq > delivered else { return false }
-        delivered = seq
-        return true
-    }
+    mutating func raiseDelivered(to seq: SequenceNumber) { delivered = max(delivered, seq) }
 
     /// Moves `read` forward to `seq`.
     ///
     /// - Parameter ord: that of the entry at `seq`.
     mutating func raiseRead(to seq: SequenceNumber, ord: UInt64) {
-        read = seq
+        main.raise(to: seq)
         readOrd = ord
-        own.removeFirst(own.firstIndex { $0.seq > seq } ?? own.count)
-        if !mentions.isEmpty { mentions.removeAll { $0 <= seq } }
-        if seq > delivered { delivered = seq }
+        if !own.isEmpty { own.removeFirst(own.firstIndex { $0.seq > seq } ?? own.count) }
+        raiseDelivered(to: seq)
     }
 
-    /// An edit can add the mention of an earlier message.
-    mutating func noteMention(by sender: UserID, at seq: SequenceNumber) {
-        guard sender != user, seq > read else { return }
-        let place = mentions.lastIndex { $0 <= seq }
-        guard place.map({ mentions[$0] }) != seq else { return }
-        mentions.insert(seq, at: place.map { $0 + 1 } ?? 0)
-        if mentions.count > Self.mentionsMaximum { mentions.removeFirst() }
+    /// Lowers the older messages of the main column to the number that can lie between `seq` and
+    /// the recent ones.
+    ///
+    /// - Parameter ord: that of the entry at `seq`.
+    mutating func limitOlder(after seq: SequenceNumber, ord: UInt64, in recent: RecentMessages) {
+        let (end, passed) = (recent.completeAfter.ord, ord + UInt64(own.count { $0.seq > seq }))
+        main.older = main.older?.limited(to: end - min(end, passed))
     }
 
-    mutating func forgetMentions(where isGone: (SequenceNumber) -> Bool) {
-        mentions.removeAll(where: isGone)
-    }
-
-    /// Adds an own message. If there are too many, returns where `read` must move: to the oldest of
-    /// them, and past those that follow it directly. Otherwise each further message of a monologue
-    /// would move `read` and cause another update.
+    /// Adds an own message before format 4. If there are too many, returns where `read` must move:
+    /// to the oldest of them, and past those that follow it directly. Otherwise each further message
+    /// of a monologue would move `read` and cause another update.
     mutating func noteOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
         own.append(OwnMessage(seq: seq, ord: ord))
         guard own.count > Self.ownMessagesMaximum else { return nil }
@@ -101,10 +94,9 @@ extension MemberState {
 
     private var roleByte: UInt8 { role.rawValue | (mayWrite ? 0 : Self.silentBit) }
 
-    private static func readRole(
-        from reader: inout ByteReader
+    private static func role(
+        in byte: UInt8, _ reader: ByteReader
     ) throws(DecodeFailure) -> (ChatRole, mayWrite: Bool) {
-        let byte = try reader.read(UInt8.self)
         guard let role = ChatRole(rawValue: byte & ~silentBit) else {
             throw reader.unknown("role", tag: byte)
         }
@@ -122,8 +114,10 @@ extension MemberState {
     ) throws(DecodeFailure) {
         let head = entries.head
         user = try reader.read()
-        (role, mayWrite) = try Self.readRole(from: &reader)
-        (joined, read, delivered, changedAt) = try reader.readFields()
+        (role, mayWrite) = try Self.role(in: try reader.read(), reader)
+        (joined, threadsRead, delivered, changedAt) = try reader.readFields()
+        let read = threadsRead
+        main = ReadPosition(at: read)
         let own: [SequenceNumber] = try reader.readList()
         try reader.expect(
             joined > .zero && joined <= read && read <= delivered && delivered <= head,
@@ -146,9 +140,16 @@ extension MemberState {
 extension MemberState {
     /// Between the role and the two lists.
     private static let packedNumbersCount = 6
+    /// In the byte of the role. They say which fields of format 4 follow the two lists.
+    private static let threadsReadBit: UInt8 = 0x40
+    private static let olderBit: UInt8 = 0x20
+    private static let threadsBit: UInt8 = 0x10
 
     func pack(at end: ChatPosition, into writer: inout ByteWriter) {
-        writer.write(roleByte)
+        var flags: UInt8 = threadsRead == read ? 0 : Self.threadsReadBit
+        if main.older != nil { flags |= Self.olderBit }
+        if !threads.isEmpty { flags |= Self.threadsBit }
+        writer.write(roleByte | flags)
         writer.writeVarint(joined.rawValue)
         writer.writeVarint(read.rawValue - joined.rawValue)
         writer.writeVarint(delivered.rawValue - read.rawValue)
@@ -167,21 +168,23 @@ extension MemberState {
             if others != 0 { writer.writeVarint(others) }
             previous = message
         }
-        writer.writeVarint(count: mentions.count)
-        var last = read
-        for seq in mentions {
-            writer.writeVarint(seq.rawValue - last.rawValue)
-            last = seq
-        }
+        main.packMentions(into: &writer)
+        if threadsRead != read { writer.writeVarint(threadsRead.rawValue - joined.rawValue) }
+        main.older?.pack(at: end, into: &writer)
+        guard !threads.isEmpty else { return }
+        writer.writeSized { list in for thread in threads { thread.pack(at: end, into: &list) } }
     }
 
     init(
         _ user: UserID, packedIn reader: inout ByteReader, at end: ChatPosition
     ) throws(DecodeFailure) {
         self.user = user
-        (role, mayWrite) = try Self.readRole(from: &reader)
+        let byte = try reader.read(UInt8.self)
+        let flags = byte & (Self.threadsReadBit | Self.olderBit | Self.threadsBit)
+        (role, mayWrite) = try Self.role(in: byte ^ flags, reader)
         joined = try reader.readPosition(after: .zero, upTo: end.head)
-        read = try reader.readPosition(after: joined, upTo: end.head)
+        let read = try reader.readPosition(after: joined, upTo: end.head)
+        (main, threadsRead) = (ReadPosition(at: read), read)
         delivered = try reader.readPosition(after: read, upTo: end.head)
         readOrd = read.rawValue - (try reader.readVarint(upTo: read.rawValue))
         changedAt = LogIndex(try reader.readVarint())
@@ -201,17 +204,26 @@ extension MemberState {
             ord = min(seq, ord &+ word >> 1 &- (word & 1 == 0 ? 0 : try reader.readVarint()))
             own.append(OwnMessage(seq: SequenceNumber(seq), ord: ord))
         }
-        for _ in 0..<(try reader.readVarint(upTo: UInt64(Self.mentionsMaximum))) {
-            mentions.append(try reader.readPosition(after: mentions.last ?? read, upTo: end.head))
+        try main.unpackMentions(from: &reader, upTo: end.head)
+        if flags & Self.threadsReadBit != 0 {
+            threadsRead = try reader.readPosition(after: joined, upTo: read)
         }
+        if flags & Self.olderBit != 0 { main.older = try OlderMessages(packedIn: &reader, at: end) }
+        guard flags & Self.threadsBit != 0 else { return }
+        var list = ByteReader(try reader.readSized())
+        while !list.isAtEnd { threads.append(try MemberThread(packedIn: &list, at: end)) }
     }
 
     static func skipPacked(in reader: inout ByteReader) throws(DecodeFailure) {
-        try reader.skip(1)
+        let flags = try reader.read(UInt8.self)
         for _ in 0..<packedNumbersCount { _ = try reader.readVarint() }
         for _ in 0..<(try reader.readVarint()) where try reader.readVarint() & 1 == 1 {
             _ = try reader.readVarint()
         }
-        for _ in 0..<(try reader.readVarint()) { _ = try reader.readVarint() }
+        var count = try reader.readVarintCount()
+        if flags & threadsReadBit != 0 { count += 1 }
+        if flags & olderBit != 0 { count += OlderMessages.packedNumbersCount }
+        for _ in 0..<count { _ = try reader.readVarint() }
+        if flags & threadsBit != 0 { try reader.skip(try reader.readVarintCount()) }
     }
 }

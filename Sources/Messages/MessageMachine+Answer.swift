@@ -17,7 +17,7 @@ extension MessageMachine {
         else {
             return respond(to: decoded)
         }
-        refreshList(of: shown.counted.user)
+        refreshList(of: shown)
         let reading = list(of: shown, since: since, before: before, limit: limit).withWholeRows
         guard let answer = reading.answerFromMemory else { return .reading(reading) }
         keepRows(in: answer, of: reading)
@@ -66,7 +66,7 @@ extension MessageMachine {
         case .page(let chat, let user, let anchor, let limit):
             return page(chat, of: user, anchor, limit: limit).map { .reading($0) }
         case .filtered(let chat, let user, let anchor, let limit, let filter):
-            guard var reading = page(chat, of: user, anchor, limit: limit) else { return nil }
+            guard var reading = page(chat, of: user, anchor, limit: limit, filter.uncounted) else { return nil }
             (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
             return .reading(reading)
         case .welcomes(let chat, let recipient): return welcomes(in: chat, for: recipient)
@@ -83,9 +83,15 @@ extension MessageMachine {
         case .unread(let spans): return .reading(unreadMessages(in: spans))
         case .notices(let wanted): return .reading(notices(wanted))
         case .row(let chat, let user):
-            return row(of: chat, for: user, cleared: .zero).map { .reading($0) }
-        case .shownRow(let chat, let user, let cleared):
-            return row(of: chat, for: user, cleared: cleared).map { .reading($0.withWholeRows) }
+            return row(of: chat, for: user, without: HiddenMessages()).map { .reading($0) }
+        case .shownRow(let chat, let user, let cleared, let blocked):
+            let hidden = HiddenMessages(through: cleared, from: blocked)
+            return row(of: chat, for: user, without: hidden).map { .reading($0.withWholeRows) }
+        case .threads(let query): return threads(query).map { .reading($0) }
+        case .threadPositions(let chat, let user, let first):
+            return withChat(chat, of: user) { state, _ in
+                .now(.positions(state.positions(except: user, in: first)))
+            }
         case .heads(let user, let chats, let since):
             return .reading(heads(of: user, chats, since: since))
         case .list(let user, let since, let before, let limit, let uncounted):
@@ -124,12 +130,19 @@ extension MessageMachine {
     }
 
     private func page(
-        _ chat: ChatID, of user: UserID, _ anchor: PageAnchor, limit: UInt16
+        _ chat: ChatID, of user: UserID, _ anchor: PageAnchor, limit: UInt16,
+        _ uncounted: HiddenMessages = HiddenMessages()
     ) -> PageReading? {
-        source(chat, of: user).map {
-            PageReading(
-                history: $0.history, first: $0.first, user: user, anchor: anchor, limit: limit)
+        guard let source = source(chat, of: user) else { return nil }
+        var reading = PageReading(
+            history: source.history, first: source.first, user: user, anchor: anchor, limit: limit)
+        // A chat without an index has no threads.
+        if rules.isFourthFormat, source.history.end.amendments.hasTree,
+            let concerns = chats.concerns(of: user, in: chat, without: uncounted)
+        {
+            reading.follower = [ThreadFollower(concerns: concerns, followsAll: source.kind == .direct)]
         }
+        return reading
     }
 
     private func welcomes(in chat: ChatID, for recipient: CommitWelcome.Recipient) -> Response? {

@@ -30,6 +30,9 @@ extension MessageMachine {
             events.append(.appended(chat: chat, entry: entry, readers: here, removed: removedHere))
         case .marked(let mark, let left):
             if let event = event(of: mark, left: left, where: isHere) { events.append(event) }
+        case .threadChanged(var update):
+            update.members.removeAll { !isHere($0.user) }
+            if !update.members.isEmpty { events.append(.threadChanged(update)) }
         case .answered: break
         }
     }
@@ -77,6 +80,7 @@ extension MessageMachine {
             guard let event = event(of: mark, left: left, where: isHere) else { return 0 }
             writer.write(event)
             return 1
+        case .threadChanged: break
         case .answered: return 0
         }
         var events: [DeliveryEvent] = []
@@ -88,22 +92,10 @@ extension MessageMachine {
     private func event(
         of mark: Mark, left: UnreadCounts, where isHere: (UserID) -> Bool
     ) -> DeliveryEvent? {
-        let left = left.mentions == 0 ? left : withoutExpiredMentions(left, of: mark)
         let audience = chats.withChat(mark.chat) { state, _ in state.audience } ?? []
         let others = audience.filter { $0 != mark.user && isHere($0) }
         guard !others.isEmpty else { return isHere(mark.user) ? .marked(mark, left: left) : nil }
         return .marked(mark, left: left, others: others, membersCount: UInt16(audience.count))
-    }
-
-    private func withoutExpiredMentions(_ left: UnreadCounts, of mark: Mark) -> UnreadCounts {
-        let expiry = chats.expiry
-        guard expiry.isUsed else { return left }
-        let expiredCount: Int? = withChat(mark.chat, of: mark.user) { state, member in
-            let all = state.members[member].mentions
-            return all.count - state.unexpired(all, expiry).count
-        }
-        let mentions = UInt8(clamping: Int(left.mentions) - (expiredCount ?? 0))
-        return UnreadCounts(messages: left.messages, mentions: mentions)
     }
 
     /// Whether the chat's newest log shows that the entry is its own present state for everybody.

@@ -5,6 +5,8 @@ internal import MessageWire
 //
 // - For each member, joined <= read <= delivered <= head. Own messages and mentions lie after
 //   `read`, and the number of unread messages is not negative.
+// - No position in a thread is behind the member's position in all threads, and that is not ahead
+//   of `read`. Older messages lie between their position and the recent ones.
 // - The readers of a chat are its members, and no former member is among them.
 // - The chat lists of users have exactly the chats in which they are members.
 // - The totals of the group equal what its chats add up to.
@@ -48,6 +50,28 @@ extension ChatState {
             changes.count <= membersVersion && changes.last.map { $0 <= head } == true,
             "version \(membersVersion) of \(chat) has the changes \(changes)")
         for member in members { check(member) }
+        for member in members { checkThreads(of: member) }
+        guard let recent else { return }
+        invariant(
+            ([recent.completeAfter.seq] + recent.messages.map(\.seq) + [head.next]).isAscending,
+            "\(chat) ends at \(head) and has \(recent)")
+    }
+
+    private func checkThreads(of member: MemberState) {
+        let lowest = recent == nil ? member.read : member.joined
+        invariant(
+            (lowest...member.read).contains(member.threadsRead) && member.threads.map(\.first).isAscending,
+            "\(chat) has \(member)")
+        for position in [member.main] + member.threads.map(\.position) {
+            invariant(
+                position.read >= member.threadsRead
+                    && ([position.read] + position.mentions + [head.next]).isAscending,
+                "\(chat) ends at \(head) and has \(member)")
+            guard let older = position.older else { continue }
+            invariant(
+                position.read < older.last && older.last <= recent?.completeAfter.seq ?? .zero,
+                "\(chat) has \(member) and \(String(describing: recent))")
+        }
     }
 
     private func check(_ member: MemberState) {
@@ -55,11 +79,9 @@ extension ChatState {
             .zero < member.joined && member.joined <= member.read
                 && member.read <= member.delivered && member.delivered <= head,
             "\(chat) ends at \(head) and has \(member)")
-        for list in [member.own.map(\.seq), member.mentions] {
-            invariant(
-                ([member.read] + list + [head.next]).isAscending,
-                "\(chat) ends at \(head) and has \(member)")
-        }
+        invariant(
+            ([member.read] + member.own.map(\.seq) + [head.next]).isAscending,
+            "\(chat) ends at \(head) and has \(member)")
         invariant(
             member.readOrd + UInt64(member.own.count) <= entries.ord,
             "\(chat) has \(entries.ord) messages and \(member)")

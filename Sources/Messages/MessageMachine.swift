@@ -96,7 +96,7 @@ public struct MessageMachine: ReplicatedMachine {
         }
         (applied.index, applied.time) = (max(applied.index, position.index), position.time)
         rules.limits = position.rules.limits
-        rules.isThirdFormat = position.rules.format >= .third
+        follow(position.rules.format)
         guard !hooks.isEmpty else { return outcome(of: command, into: &effects) }
         let earlier = effects.count
         let outcome = outcome(of: command, into: &effects)
@@ -111,11 +111,18 @@ public struct MessageMachine: ReplicatedMachine {
     public mutating func follow(_ rules: MachineRules) {
         timeline = rules.timelines.current
         // A leader needs it for lookups before it has applied a command.
-        self.rules.isThirdFormat = rules.format >= .third
+        follow(rules.format)
         chats.retentionSeconds = rules.limits.retentionSeconds
         descent = rules.descent
         guard let partitions = rules.partitions(of: group) else { return }
         (hasLoggedRules, ownPartitions) = (true, partitions)
+    }
+
+    private mutating func follow(_ format: ClusterFormat) {
+        (rules.isThirdFormat, rules.isFourthFormat) = (format >= .third, format >= .fourth)
+        guard chats.beginsRecentMessages != rules.isFourthFormat else { return }
+        // Kept rows lack the fields of format 4.
+        (chats.beginsRecentMessages, chats.lists) = (rules.isFourthFormat, KeptLists())
     }
 
     /// Whether the chat belongs to one of this group's partitions, whether or not it exists.
@@ -243,6 +250,7 @@ public struct MessageMachine: ReplicatedMachine {
             chats.erasures.schedule.horizons.allSatisfy({ $0.sentThrough < now }),
             let slot = chats.openSlot(of: post.chat, in: partition)
         else { return nil }
+        if post.seen != nil { followExpiry() }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         let outcome = chats.open[partition].chats[slot].post(
             post, at: applied, under: rules, into: &effects)
@@ -280,9 +288,13 @@ public struct MessageMachine: ReplicatedMachine {
         } catch {
             return .refused(.undecodable)
         }
+        followExpiry()
+        return carryOut(decoded, knowing: findings, into: &effects)
+    }
+
+    private mutating func followExpiry() {
         rules.expiry = chats.expiry
         rules.expiry.now = applied.time
-        return carryOut(decoded, knowing: findings, into: &effects)
     }
 
     private mutating func carryOut(
@@ -306,6 +318,9 @@ public struct MessageMachine: ReplicatedMachine {
             }
             if hasMember { return MessageOutcome(.marked) }
             return .refused(marks.allSatisfy { isHere($0.chat) } ? .notFound : .notHere)
+        case .follow(let following):
+            guard isHere(following.chat) else { return .refused(.notHere) }
+            return MessageOutcome(carryOut(following, knowing: findings, into: &effects))
         case .importEntries(let batch):
             guard isHere(batch.chat) else { return .refused(.notHere) }
             return MessageOutcome(carryOut(batch, knowing: findings))
@@ -427,6 +442,7 @@ public struct MessageMachine: ReplicatedMachine {
         }
         var chat = ChatState(chat: change.chat, kind: kind, history: history, title: title)
         let reply = chat.change(change, at: applied, into: &effects)
+        if rules.isFourthFormat { chat.beginRecentMessages() }
         let slot = chats.insert(chat, in: partition)
         list(change, in: partition, slot)
         totals.chats += 1
@@ -444,11 +460,9 @@ public struct MessageMachine: ReplicatedMachine {
         else { return false }
         let hadAnswered = chats.open[partition].chats[slot].hasAnswered(member)
         let moved = chats.open[partition].chats[slot].raise(
-            member, delivered: mark.delivered, read: mark.read, at: applied.index, knowing: findings
-        )
+            member, to: mark, at: applied.index, under: rules, knowing: findings)
         if let moved {
-            effects.append(
-                .marked(moved, left: chats.open[partition].chats[slot].unread(of: member)))
+            chats.open[partition].chats[slot].announce(moved, of: member, under: rules, into: &effects)
         }
         if rules.isThirdFormat, !hadAnswered, chats.open[partition].chats[slot].hasAnswered(member)
         {
@@ -456,6 +470,22 @@ public struct MessageMachine: ReplicatedMachine {
             effects.append(.answered(chat: mark.chat, user: mark.user, membersVersion: version))
         }
         return true
+    }
+
+    private mutating func carryOut(
+        _ following: Following, knowing findings: Findings, into effects: inout [AppliedChange]
+    ) -> MessageReply {
+        let partition = ChatTable.partition(of: following.chat)
+        guard let slot = chats.openSlot(of: following.chat, in: partition) else {
+            return .refused(.notFound)
+        }
+        do throws(MessageRefusal) {
+            try chats.open[partition].chats[slot].choose(
+                following, at: applied.index, under: rules, knowing: findings, into: &effects)
+            return .marked
+        } catch {
+            return .refused(error)
+        }
     }
 
     var countsAnswer: MessageAnswer {

@@ -41,12 +41,6 @@ extension ChatState {
         if let lifetime, expiry.end(of: lifetime) != nil { rare.lifetimes[seq] = lifetime }
     }
 
-    /// Those of some mentions that are not known to have expired. It reads no entry.
-    func unexpired(_ messages: [SequenceNumber], _ expiry: Expiry) -> [SequenceNumber] {
-        guard let lifetimes = storedRare.first?.lifetimes else { return messages }
-        return messages.filter { !expiry.hasEnded(lifetimes[$0]) }
-    }
-
     mutating func keepLifetimes(of kept: Set<SequenceNumber>) {
         guard let all = storedRare.first?.lifetimes, !all.isEmpty else { return }
         rare.lifetimes = SortedMap()

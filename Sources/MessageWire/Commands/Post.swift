@@ -43,6 +43,12 @@ public struct Post: Hashable, Sendable {
 
     public var isCommit: Bool { extras?.ciphertext?.epoch != nil }
 
+    /// The columns in which `seen` counts.
+    public var seenColumns: ThreadFilter {
+        guard let extras, extras.limitsSeenToColumn else { return .everything }
+        return extras.thread.map(ThreadFilter.replies) ?? .withoutReplies
+    }
+
     /// Without its position.
     public func entry(at time: WallTime) -> ChatEntry {
         var entry = ChatEntry(

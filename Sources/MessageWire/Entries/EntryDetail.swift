@@ -127,7 +127,7 @@ extension EntryDetail: ByteCodable {
         case .banned, .silencedUntil, .replaces, .by, .edited, .deleted, .bodyHash: 9
         case .thread, .expired: 9
         case .streak, .lifetime: 32
-        case .replies(let replies): 24 + 8 * replies.users.count
+        case .replies(let replies): 56 + 8 * replies.users.count
         case .ciphertext(let ciphertext):
             ciphertext.welcomes.reduce(24 + ciphertext.bytes.count) {
                 $0 + 8 + $1.bytes.count + 16 * $1.recipients.count

@@ -1,6 +1,7 @@
 public import Base
 
-/// The place of a chat in a chat list, which is ordered by the time of the newest entries.
+/// The place of a chat in a chat list, which is ordered by `RowNews.active`. Before format 4 it
+/// is ordered by the time of the newest entries.
 public struct ListPlace: Hashable, Comparable, Sendable {
     public var time: WallTime
     public var chat: ChatID
@@ -26,6 +27,6 @@ extension ListPlace: ByteCodable {
 
 extension ChatHead {
     public var place: ListPlace {
-        ListPlace(time: encodedLast?.time ?? WallTime(milliseconds: 0), chat: chat)
+        ListPlace(time: details?.news?.active ?? encodedLast?.time ?? WallTime(milliseconds: 0), chat: chat)
     }
 }

@@ -13,6 +13,8 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     public var pins: [SequenceNumber] = []
     /// A list has only the avatar, the expiry, and whether the chat is sealed.
     @Indirect public var settings: GroupSettings?
+    /// Since format 4.
+    public var news: RowNews?
 
     // Only the answer `listIn` carries these, since nodes of format 2 cannot read them.
 
@@ -30,10 +32,41 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (mentions, role, membersCount, others, pins, settings) = try reader.readFields()
+        (mentions, role, membersCount, others, pins) = try reader.readFields()
+        news = try reader.readAddition()
+        settings = try reader.readOptional()
     }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(mentions, role, membersCount, others, pins, settings)
+        writer.write(mentions, role, membersCount, others, pins)
+        writer.write(addition: news)
+        writer.write(optional: settings)
+    }
+}
+
+/// What a row of a chat list says of the messages that concern its user, besides two counts.
+public struct RowNews: Hashable, Sendable, ByteCodable {
+    /// The list is ordered by it.
+    public var active: WallTime
+    /// When the first counted message expires.
+    public var recount: WallTime?
+    /// These three are as in `UnreadCounts`.
+    public var replies: UInt32 = 0
+    public var repliesMentions: UInt8 = 0
+    public var hasMore = false
+    /// Whether the row's newest message is the one to show. Otherwise that is `preview`, or none.
+    public var showsNewest = true
+    @Indirect public var preview: ChatEntry?
+
+    public init(active: WallTime) { self.active = active }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (active, recount, replies, repliesMentions, hasMore) = try reader.readFields()
+        (showsNewest, preview) = try reader.readFields()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(active, recount, replies, repliesMentions, hasMore)
+        writer.write(showsNewest, preview)
     }
 }

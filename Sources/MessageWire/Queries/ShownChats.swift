@@ -3,18 +3,61 @@ public import ChatTypes
 
 /// The chats of a user as the chat list and the unread totals show them.
 public struct ShownChats: Hashable, Sendable, ByteCodable {
+    /// In the count of cleared chats, so that users without blocks keep the bytes of format 3.
+    private static let blockedBit: UInt32 = 1 << 31
+
     public var counted: CountedChats
     /// Ascending.
     public var cleared: [ClearedChat]
+    /// The users whose messages do not concern her, ascending. Since format 4.
+    public var blocked: [UserID]
 
-    public init(_ counted: CountedChats, cleared: [ClearedChat] = []) {
+    public init(_ counted: CountedChats, cleared: [ClearedChat] = [], blocked: [UserID] = []) {
         self.counted = counted
         self.cleared = cleared
+        self.blocked = blocked
+    }
+
+    public subscript(chat: ChatID) -> HiddenMessages {
+        HiddenMessages(through: cleared.through(in: chat), from: blocked)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (counted, cleared) = try reader.readFields()
+        self.init(try reader.read())
+        let count = try reader.read(UInt32.self)
+        for _ in 0..<count & ~Self.blockedBit { cleared.append(try reader.read()) }
+        if count & Self.blockedBit != 0 { blocked = try reader.readList() }
     }
 
-    public func encode(into writer: inout ByteWriter) { writer.write(counted, cleared) }
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(counted, UInt32(cleared.count) | (blocked.isEmpty ? 0 : Self.blockedBit))
+        for chat in cleared { writer.write(chat) }
+        if !blocked.isEmpty { writer.write(list: blocked) }
+    }
+}
+
+/// The messages of one chat that a member has cleared, or whose senders she has blocked. Only her
+/// membership group knows this, so it comes with each query.
+public struct HiddenMessages: Hashable, Sendable, ByteCodable {
+    public var cleared: SequenceNumber
+    /// Ascending.
+    public var blocked: [UserID]
+
+    public init(through cleared: SequenceNumber = .zero, from blocked: [UserID] = []) {
+        self.cleared = cleared
+        self.blocked = blocked
+    }
+
+    public var isEmpty: Bool { cleared == .zero && blocked.isEmpty }
+
+    public func isBlocked(_ user: UserID) -> Bool {
+        let index = blocked.indices.lowerBound { blocked[$0] < user }
+        return index < blocked.count && blocked[index] == user
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (cleared, blocked) = try reader.readFields()
+    }
+
+    public func encode(into writer: inout ByteWriter) { writer.write(cleared, blocked) }
 }

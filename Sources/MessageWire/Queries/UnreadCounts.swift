@@ -2,9 +2,20 @@ public import Base
 
 /// What a member has not read of one chat.
 public struct UnreadCounts: Hashable, Sendable, ByteCodable {
+    /// In the byte of `mentions`, so that other counts keep the bytes of format 2.
+    private static let repliesBit: UInt8 = 0x80
+
+    /// The unread messages after her position in the main column, replies included.
     public var messages: UInt32
-    /// Unread messages that mention the member; 64 means 64 or more.
+    /// Those of them that mention the member; 64 means 64 or more.
     public var mentions: UInt8
+    /// The same for the replies up to that position. Since format 4, like `hasMore`.
+    public var replies: UInt32 = 0
+    public var repliesMentions: UInt8 = 0
+    /// Whether more may be unread than these counts say.
+    public var hasMore = false
+
+    public var total: UInt32 { UInt32(clamping: UInt64(messages) + UInt64(replies)) }
 
     public init(messages: UInt32 = 0, mentions: UInt8 = 0) {
         self.messages = messages
@@ -13,9 +24,17 @@ public struct UnreadCounts: Hashable, Sendable, ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (messages, mentions) = try reader.readFields()
+        guard mentions & Self.repliesBit != 0 else { return }
+        mentions &= ~Self.repliesBit
+        (replies, repliesMentions, hasMore) = try reader.readFields()
     }
 
-    public func encode(into writer: inout ByteWriter) { writer.write(messages, mentions) }
+    public func encode(into writer: inout ByteWriter) {
+        guard replies > 0 || repliesMentions > 0 || hasMore else {
+            return writer.write(messages, mentions)
+        }
+        writer.write(messages, mentions | Self.repliesBit, replies, repliesMentions, hasMore)
+    }
 }
 
 /// What a user has not read of several chats.

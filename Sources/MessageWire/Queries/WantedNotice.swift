@@ -1,9 +1,6 @@
 public import Base
-internal import Settings
 
-/// Asks for the message that a member's devices should show: the newest unread one after `after`
-/// that is not deleted, and is neither the member's own nor from a user the member has blocked.
-/// Commits do not count, nor replies in the threads of others unless they mention the member.
+/// Asks for the message that a member's devices should show: her newest unread one after `after`.
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID
@@ -28,12 +25,6 @@ public struct WantedNotice: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(chat, user, after, isMentionsOnly, blocked)
-    }
-
-    public func mayRing(_ sender: UserID) -> Bool {
-        let index = blocked.indices.lowerBound { blocked[$0] < sender }
-        let isBlocked = index < blocked.count && blocked[index] == sender
-        return sender != user && (!isBlocked || isPlanted(.blockedSenderRings))
     }
 }
 

@@ -50,10 +50,16 @@ extension ChatState {
             newestFormerID = max(newestFormerID, post.clientID.time)
         }
         let entry = post.entry(at: entryTime(at: position.time))
-        append(entry, as: amending, unmentioning: post.extras?.blockers ?? [], rules.expiry)
+        append(entry, as: amending, unmentioning: post.extras?.blockers ?? [], under: rules)
         changedAt = position.index
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
-        if let seen, let member { effects.append(.marked(seen, left: unread(of: member))) }
+        if let seen, let member { announce(seen, of: member, under: rules, into: &effects) }
+        if entry.kind == .delete || !entry.editedFields.isDisjoint(with: .anyMentions),
+            let reply = message(amendedBy: amending), let first = reply.thread
+        {
+            let told = members(in: first, before: reply.seq)
+            announce(first, to: told, isAfterReading: false, under: rules, into: &effects)
+        }
         return MessageOutcome(.posted(newestEntry(isDuplicate: false)))
     }
 
@@ -124,6 +130,16 @@ extension ChatState {
         }
         (amending.checked, amending.facts) = ((author, summary), target.facts)
         return objection(to: amending, of: target, by: author, under: rules)
+    }
+
+    /// The target of a checked amendment. Nil for an import that concerns nobody.
+    func message(amendedBy amending: Amending) -> RecentMessage? {
+        guard let author = amending.checked?.author, recent == nil || amending.facts?.isImported != true
+        else { return nil }
+        // Findings of format 2 have no facts.
+        let lifetime = amending.facts?.lifetime ?? Lifetime(start: entries.end.time)
+        return message(
+            at: amending.amendment.target, by: author, lasting: lifetime, in: amending.facts?.thread)
     }
 
     /// Nil if the entry is sealed.
@@ -217,8 +233,10 @@ extension ChatState {
     ///
     /// - Parameter blockers: those for whom the mentions of an edit do not count.
     mutating func append(
-        _ entry: ChatEntry, as amending: Amending, unmentioning blockers: [UserID], _ expiry: Expiry
+        _ entry: ChatEntry, as amending: Amending, unmentioning blockers: [UserID],
+        under rules: MessageRules
     ) {
+        let expiry = rules.expiry
         guard let author = amending.checked?.author, var summary = amending.checked?.summary else {
             return append(entry)
         }
@@ -234,9 +252,10 @@ extension ChatState {
         entries.index(summary, of: target, knowing: sealed)
         switch amending.amendment.action {
         case .edit:
-            followMentions(inEdit: entry, of: summary.state, except: blockers, sealed)
+            followMentions(inEdit: entry, as: amending, to: summary.state, except: blockers, under: rules)
             if entry.body?.hasMentions == true { note(lifetime, of: target, expiry) }
         case .delete:
+            if let message = message(amendedBy: amending) { noteDeletion(of: message, under: rules) }
             if !isPlanted(.deletedMentionCounts) { forgetMentions(at: target) }
             if let first = amending.facts?.thread {
                 removeReply(target, from: first, knowing: sealed)

@@ -13,6 +13,8 @@ struct PresentEntries {
     private let first: SequenceNumber
     /// For a caller that cannot load: it leaves the messages of edits from before format 3 unread.
     var isMemoryOnly = false
+    /// One element, if first messages shall say what the reader has not read of their threads.
+    var follower: [ThreadFollower] = []
 
     /// - Parameter reader: nil to leave out the reactions and the replies.
     /// - Parameter first: the first entry that the reader may read.
@@ -34,8 +36,10 @@ struct PresentEntries {
         guard entry.seq <= lastAmendment else { return entry }
         var shown = try content(of: entry.kind == .edit ? try dated(entry, load) : entry, load)
         guard entry.kind == .message, reader != nil,
-            let replies = try amendments.thread(of: entry.seq, load)?.shown(in: amendments.history)
+            let thread = try amendments.thread(of: entry.seq, load),
+            var replies = thread.shown(in: amendments.history)
         else { return shown }
+        replies.state = follower.first?.state(of: thread, at: entry.seq)
         shown.details.append(.replies(replies))
         return shown
     }

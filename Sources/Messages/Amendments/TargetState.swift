@@ -10,6 +10,8 @@ struct TargetState: Hashable, Sendable {
         let lifetime: Lifetime?
         /// Of a reply.
         let thread: SequenceNumber?
+        /// Findings say it since format 4.
+        var isImported = false
 
         var isCommit: Bool { lifetime == nil }
     }
@@ -24,7 +26,7 @@ struct TargetState: Hashable, Sendable {
 
     init(_ entry: ChatEntry) {
         author = entry.kind == .message ? entry.from : nil
-        facts = Facts(lifetime: entry.lifetime, thread: entry.thread)
+        facts = Facts(lifetime: entry.lifetime, thread: entry.thread, isImported: entry.isImported)
     }
 
     mutating func adopt(_ summary: AmendmentSummary, for user: UserID) {
@@ -46,11 +48,16 @@ struct TargetState: Hashable, Sendable {
 extension TargetState: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         if let facts { writer.write(tag: ByteWriter.additionTag, facts.lifetime, facts.thread) }
+        if facts?.isImported == true { writer.write(ByteWriter.additionTag) }
         writer.write(author, isDeleted, emojis)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        if try reader.skipAdditionTag() { facts = try reader.readCase(Facts.init) }
+        if try reader.skipAdditionTag() {
+            facts = Facts(
+                lifetime: try reader.readOptional(), thread: try reader.readOptional(),
+                isImported: try reader.skipAdditionTag())
+        }
         (author, isDeleted, emojis) = try reader.readFields()
     }
 }
@@ -62,10 +69,13 @@ struct SealedTarget: Sendable {
     let history: ChatHistory
     /// The amendments that count: the sealed ones. Nil since format 3, which has a tree.
     let end: AmendmentPosition?
+    /// Whether all nodes can read `isImported`.
+    var tellsImports = false
 
     func state(_ load: ChunkLoader) throws(SealedPlace) -> TargetState {
         var entries = EntryCursor(history)
         var state = TargetState(try entries.stored(at: seq, load).decoded)
+        if !tellsImports { state.facts?.isImported = false }
         guard let end else { return state }
         // Programs of format 2 could not read them.
         state.facts = nil

@@ -16,6 +16,10 @@ struct MessageAuthors: Sendable {
         messages.update(author) { if $0.last != seq { $0.append(seq) } }
     }
 
+    func author(of seq: SequenceNumber) -> UserID? {
+        messages.first { $0.value.contains(seq) }?.key
+    }
+
     func hasMessages(of erased: SortedMap<UserID, UInt64>) -> Bool {
         !erased.isEmpty && messages.contains { !$0.value.isEmpty && erased[$0.key] != nil }
     }

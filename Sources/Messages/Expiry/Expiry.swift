@@ -110,14 +110,14 @@ struct Expiry: Sendable {
         return shown
     }
 
-    /// Whether a row of an earlier answer still holds.
-    func spares(_ row: borrowing ChatHead) -> Bool {
-        guard isUsed else { return true }
-        guard row.details?.mentions ?? 0 == 0 else { return false }
-        if let last = row.encodedLast, mayChange(last), hasEnded(last.decoded.lifetime) {
-            return false
-        }
-        return !hasEnded(row.details?.lastMessage?.lifetime)
+    /// When something expires that a row shows or counts; nil if nothing will.
+    func end(of row: borrowing ChatHead) -> WallTime? {
+        guard isUsed else { return nil }
+        let entries = [row.last, row.details?.lastMessage, row.details?.news?.preview]
+        let ends = entries.map { $0?.isExpired == false ? $0?.lifetime.flatMap(end(of:)) : nil }
+        // Before format 4 a row does not say when its counts change.
+        let isCounting = row.details?.news == nil && row.unread + UInt64(row.details?.mentions ?? 0) > 0
+        return (ends + [isCounting ? now : row.details?.news?.recount]).compactMap(\.self).min()
     }
 }
 

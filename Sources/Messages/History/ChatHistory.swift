@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MessageWire
 
 /// All entries of a chat at one moment: references to those in memory, and where the others are.
@@ -29,6 +30,7 @@ struct ReadableChat: Sendable {
     var history: ChatHistory
     /// The first entry that the member may read.
     let first: SequenceNumber
+    let kind: ChatKind
 }
 
 /// Reads entries of one chat. It keeps the last block, so neighbours cost no further read.

@@ -9,11 +9,11 @@ struct HeadsReading: EntryReading {
         let history: ChatHistory
         /// The first entry that the user may read.
         let first: SequenceNumber
-        let clearing: ClearingMember?
-        /// The unread mentions that the user has not cleared, if some of them may have expired.
-        let mentions: [SequenceNumber]?
+        let concerns: Concerns
     }
 
+    /// A preview is looked for among so many of the newest messages.
+    private static let previewMessagesMaximum = 64
     /// Clients get previews of long messages, so a page of them has several chats. Its answer must
     /// fit one frame between nodes.
     static let listBytesMaximum = 8 << 20
@@ -23,8 +23,11 @@ struct HeadsReading: EntryReading {
     let list: (chatsCount: Int, totals: PendingTotals)?
     /// Of `index`, where a cursor is made of it.
     var timeline = TimelineID.unnamed
-    /// Whose list it is, if it has rows that are not kept yet.
-    var keeper: ShownChats?
+    /// Whose list it is and when it was read, if it has rows that are not kept yet.
+    var keeper: (shown: ShownChats, expiry: Expiry)?
+    private let isFourthFormat: Bool
+    /// The chats whose rows were not kept.
+    private var fresh: [ChatID] = []
     private(set) var hasWholeRows = false
     private var heads: [ChatHead] = []
     /// Of the heads that are not complete, in their order.
@@ -32,6 +35,7 @@ struct HeadsReading: EntryReading {
 
     init(of machine: borrowing MessageMachine, list: (chatsCount: Int, totals: PendingTotals)?) {
         index = machine.applied.index
+        isFourthFormat = machine.rules.isFourthFormat
         self.list = list
         heads.reserveCapacity(list?.chatsCount ?? 0)
     }
@@ -48,32 +52,41 @@ struct HeadsReading: EntryReading {
     /// Adds a row that an earlier answer has completed.
     mutating func add(kept head: ChatHead) { heads.append(head) }
 
-    /// - Parameter cleared: how far the member has cleared the chat.
+    func isFresh(_ chat: ChatID) -> Bool { fresh.contains(chat) }
+
+    /// - Parameter row: without its counts.
     mutating func add(
-        _ head: ChatHead, of state: borrowing ChatState, for member: Int,
-        in chats: borrowing ChatTable, cleared: SequenceNumber = .zero
+        _ row: ChatHead, of state: borrowing ChatState, for member: Int,
+        in chats: borrowing ChatTable, without hidden: HiddenMessages = HiddenMessages()
     ) {
+        let concerns = chats.concerns(of: state.summary(for: member), without: hidden)
+        var head = row
+        if isFourthFormat { head.details?.news = RowNews(active: concerns.active) }
+        head.show(concerns.unread)
         heads.append(head)
-        let expiry = chats.expiry
-        let isClearing = cleared > head.read && head.unread > 0
+        fresh.append(head.chat)
         let endsWithOther = head.ord > 0 && state.entries.end.lastOther == head.head
         guard
-            head.encodedLast == nil || endsWithOther || isClearing
-                || mayBeErased(head, chats.erasures) || mayHaveExpired(head, expiry)
+            head.encodedLast == nil || endsWithOther || concerns.needsHistory
+                || mayBeErased(head, chats.erasures) || mayHaveExpired(head, chats.expiry)
+                || mayNeedPreview(head, concerns)
         else { return }
-        let mentions = state.members[member].mentions
         sources.append(
             Source(
                 history: chats.history(of: state), first: state.lowestReadable(by: member),
-                clearing: isClearing
-                    ? ClearingMember(member: state.members[member], through: cleared) : nil,
-                mentions: expiry.isUsed ? mentions.filter { $0 > cleared } : nil))
+                concerns: concerns))
+    }
+
+    /// False if the row ends with a plain message that the user may be shown.
+    private func mayNeedPreview(_ head: ChatHead, _ concerns: Concerns) -> Bool {
+        guard head.details?.news != nil, let last = head.encodedLast else { return false }
+        return last.plainText == nil || head.head <= concerns.hidden.cleared || !concerns.hears(last.from)
     }
 
     private func mayHaveExpired(_ head: ChatHead, _ expiry: Expiry) -> Bool {
         guard expiry.isUsed else { return false }
         return head.encodedLast.map { expiry.mayChange($0) } == true
-            || head.details.map { $0.mentions > 0 || !$0.pins.isEmpty } == true
+            || head.details.map { $0.mentions > 0 || $0.news?.repliesMentions ?? 0 > 0 || !$0.pins.isEmpty } == true
     }
 
     private func mayBeErased(_ head: ChatHead, _ erasures: borrowing Erasures) -> Bool {
@@ -115,20 +128,52 @@ struct HeadsReading: EntryReading {
             row.details?.lastMessage =
                 isPlanted(.listShowsStoredEntry) ? stored : try present.show(stored, load)
         }
-        if let left = try source.clearing?.unread(in: &cursor, load) {
-            row.unread = UInt64(left.messages)
-            row.details?.mentions = left.mentions
-        }
-        if let mentions = source.mentions {
-            var count: UInt8 = 0
-            for seq in mentions where try !cursor.entry(at: seq, load).isExpired { count += 1 }
-            row.details?.mentions = count
+        row.show(try unread(in: source, &cursor, load))
+        if row.details?.news != nil {
+            let preview = try preview(in: source, &cursor, &present, load)
+            let newest = last.kind == .message ? row.head : row.details?.lastMessage?.seq
+            let showsNewest = preview != nil && preview?.seq == newest
+            row.details?.news?.showsNewest = showsNewest
+            row.details?.news?.preview = showsNewest ? nil : preview
         }
         guard !source.history.erased.isEmpty || source.history.expiry.isUsed else { return }
         // The state has the pins of expired messages, and of those erased before format 3.
         for seq in row.details?.pins ?? [] where try cursor.entry(at: seq, load).body == nil {
             row.details?.pins.removeAll { $0 == seq }
         }
+    }
+
+    /// The counts, corrected by what only old entries can tell.
+    private func unread(
+        in source: Source, _ cursor: inout EntryCursor, _ load: ChunkLoader
+    ) throws(SealedPlace) -> Concerns.Tally {
+        var concerns = source.concerns
+        try concerns.lookUpCleared(in: &cursor, load)
+        var tally = concerns.unreadMessages
+        for seq in concerns.mentions {
+            if source.history.expiry.isUsed, seq <= concerns.recent.completeAfter.seq {
+                let entry = try cursor.entry(at: seq, load)
+                if entry.isExpired { continue }
+                tally.noteEnd(entry.storedLifetime?.end)
+            }
+            tally.addMention(isAfterRead: seq > concerns.member.read)
+        }
+        return tally
+    }
+
+    private func preview(
+        in source: Source, _ cursor: inout EntryCursor, _ present: inout PresentEntries, _ load: ChunkLoader
+    ) throws(SealedPlace) -> ChatEntry? {
+        var end = source.history.head
+        for _ in 0..<Self.previewMessagesMaximum {
+            guard end > source.concerns.hidden.cleared, end >= source.first,
+                let seq = try cursor.lastMessage(upTo: end, load), seq >= source.first
+            else { return nil }
+            let shown = try present.show(try cursor.entry(at: seq, load), load)
+            if source.concerns.mayPreview(shown) { return shown }
+            end = SequenceNumber(seq.rawValue - 1)
+        }
+        return nil
     }
 }
 
@@ -137,5 +182,15 @@ extension ChatHead {
     var bytesEstimate: Int {
         128 + title.utf8.count + (encodedLast?.bytesCount ?? 0)
             + (details?.lastMessage?.encodedBytesEstimate ?? 0)
+            + (details?.news?.preview?.encodedBytesEstimate ?? 0)
+    }
+
+    fileprivate mutating func show(_ tally: Concerns.Tally) {
+        unread = UInt64(tally.counts.messages)
+        details?.mentions = tally.counts.mentions
+        details?.news?.replies = tally.counts.replies
+        details?.news?.repliesMentions = tally.counts.repliesMentions
+        details?.news?.hasMore = tally.counts.hasMore
+        details?.news?.recount = tally.recount
     }
 }

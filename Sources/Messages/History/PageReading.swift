@@ -16,6 +16,8 @@ struct PageReading: EntryReading {
     /// Whether it passes over all entries that are no messages.
     var isOnlyMessages = false
     var threads = ThreadFilter.everything
+    /// One element since format 4, if the chat may have threads. A list keeps other readings small.
+    var follower: [ThreadFollower] = []
 
     /// Entries in memory are copied sooner than a worker wakes.
     var isQuick: Bool { bounds?.start ?? .max > history.sealedEnd.head.rawValue }
@@ -26,14 +28,19 @@ struct PageReading: EntryReading {
         var cursor = EntryCursor(history)
         guard let (middle, range) = bounds else { return .page(entries: [], head: history.head) }
         var present = PresentEntries(history, to: user, from: first)
+        present.follower = follower
         let limit = min(max(Int(limit), 1), Self.pageEntriesMaximum)
         var order = PageOrder(
             range: range, isOnlyMessages: isOnlyMessages, skipsReplies: threads == .withoutReplies)
         if case .replies(let message) = threads {
-            guard (first...history.head).contains(message) else {
+            guard message > .zero, message <= history.head else {
                 return .refused(.invalidField("thread"))
             }
             let thread = try present.amendments.thread(of: message, load)
+            // A newcomer may read the later replies of an earlier message.
+            guard message >= first || thread?.hasReply(from: first) == true else {
+                return .refused(.invalidField("thread"))
+            }
             let near = thread?.replies(around: middle, in: range, count: limit, of: history) ?? []
             order.listed = near.map(\.seq.rawValue)
             cursor.copies = try present.amendments.copies(of: near, load)

@@ -1,5 +1,7 @@
 internal import Base
+internal import ChatTypes
 internal import MessageWire
+internal import Settings
 
 // What the readers of hooks ask.
 extension MessageMachine {
@@ -33,9 +35,11 @@ extension MessageMachine {
             sources: wanted.map { notice in
                 withChat(notice.chat, of: notice.user) { state, member in
                     var unread = notice
-                    unread.after = max(notice.after, state.members[member].read)
+                    unread.after = max(notice.after, state.members[member].unreadAfter)
+                    let hidden = HiddenMessages(from: isPlanted(.blockedSenderRings) ? [] : notice.blocked)
                     return NoticeReading.Source(
-                        wanted: unread, mentions: state.members[member].mentions,
+                        wanted: unread, concerns: chats.concerns(of: state.summary(for: member), without: hidden),
+                        isDirect: state.kind == .direct,
                         title: state.title, history: chats.history(of: state))
                 }
             })
@@ -45,7 +49,7 @@ extension MessageMachine {
         UnreadReading(
             sources: spans.compactMap { span in
                 chats.withChat(span.chat) { state, _ in
-                    (span, state.members, chats.history(of: state))
+                    UnreadReading.Source(span: span, members: state.members, recent: state.recent, history: chats.history(of: state))
                 }
             })
     }

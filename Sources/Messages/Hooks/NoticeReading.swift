@@ -5,9 +5,10 @@ internal import Settings
 /// The message for each `WantedNotice`, as far as they fit one answer.
 struct NoticeReading: EntryReading {
     struct Source: Sendable {
-        /// Its `after` is not behind what the member has read.
+        /// Its `after` is not behind what the member has read in all columns.
         let wanted: WantedNotice
-        let mentions: [SequenceNumber]
+        let concerns: Concerns
+        let isDirect: Bool
         let title: String
         let history: ChatHistory
 
@@ -17,6 +18,7 @@ struct NoticeReading: EntryReading {
             var present = PresentEntries(history)
             var index = AmendmentCursor(history)
             var end = history.head
+            let mentions = concerns.mentions
             while end > wanted.after,
                 let seq = wanted.isMentionsOnly
                     ? mentions.last(where: { $0 <= end }) : try cursor.lastMessage(upTo: end, load),
@@ -24,8 +26,11 @@ struct NoticeReading: EntryReading {
             {
                 end = SequenceNumber(seq.rawValue - 1)
                 let stored = try cursor.entry(at: seq, load)
-                guard wanted.mayRing(stored.from), !stored.isCommit else { continue }
-                if let first = stored.thread, !mentions.contains(seq),
+                guard !stored.isImported, let message = concerns.message(in: stored),
+                    concerns.isUnread(message)
+                else { continue }
+                // A reply from before format 4 counts in the main column, but rings only for some.
+                if let first = stored.thread, message.thread == nil, !isDirect, !mentions.contains(seq),
                     try index.thread(of: first, load)?.hasMessage(of: wanted.user) != true
                 {
                     continue

@@ -1,16 +1,30 @@
 internal import Base
 internal import MessageWire
 
-/// An `UnreadMessage` for each member who has not read a span.
+/// An `UnreadMessage` for each member who may have something unread in a span. It only chooses for
+/// whom a `NoticeReading` is worth asking, so it knows nothing of blocks and expiry.
 struct UnreadReading: EntryReading {
-    let sources: [(span: ChatSpan, members: [MemberState], history: ChatHistory)]
+    struct Source: Sendable {
+        let span: ChatSpan
+        let members: [MemberState]
+        let recent: RecentMessages?
+        let history: ChatHistory
 
-    var isQuick: Bool { true }
+        fileprivate func found(in recent: RecentMessages) -> [UnreadMessage] {
+            let messages = recent.messages(after: span.after)
+            let inSpan = messages.prefix { $0.seq <= span.through }
+            return members.compactMap { member in
+                let older = member.lastOlder > span.after ? member.lastOlder : nil
+                guard older != nil || inSpan.reversed().contains(where: member.hasUnread),
+                    let seq = messages.last(where: member.hasUnread)?.seq ?? older
+                else { return nil }
+                return found(seq, for: member)
+            }
+        }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
-        var found: [UnreadMessage] = []
-        for (span, members, history) in sources {
-            var cursor = EntryCursor(history)
+        /// For a chat that has had no command in format 4.
+        fileprivate func found(_ load: ChunkLoader) throws(SealedPlace) -> [UnreadMessage] {
+            var (all, cursor) = ([UnreadMessage](), EntryCursor(history))
             let last = try cursor.lastMessage(upTo: min(span.through, history.head), load)
             let newest = try cursor.lastMessage(upTo: history.head, load)
             for member in members {
@@ -18,14 +32,40 @@ struct UnreadReading: EntryReading {
                     inSpan > max(span.after, member.read),
                     let seq = try cursor.message(notOf: member, upTo: newest, load)
                 else { continue }
-                let isMentioned = member.mentions.contains { $0 > span.after && $0 <= inSpan }
-                found.append(
-                    UnreadMessage(
-                        chat: span.chat, user: member.user, seq: seq,
-                        mention: isMentioned ? member.mentions.last : nil))
+                all.append(found(seq, for: member))
+            }
+            return all
+        }
+
+        private func found(_ seq: SequenceNumber, for member: MemberState) -> UnreadMessage {
+            let mentions = member.allMentions
+            let isMentioned = mentions.contains { $0 > span.after && $0 <= span.through }
+            return UnreadMessage(
+                chat: span.chat, user: member.user, seq: seq, mention: isMentioned ? mentions.max() : nil)
+        }
+    }
+
+    let sources: [Source]
+
+    var isQuick: Bool { true }
+
+    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+        var found: [UnreadMessage] = []
+        for source in sources {
+            if let recent = source.recent {
+                found += source.found(in: recent)
+            } else {
+                found += try source.found(load)
             }
         }
         return .unread(found)
+    }
+}
+
+extension MemberState {
+    /// None of her older messages is newer, in any column.
+    fileprivate var lastOlder: SequenceNumber {
+        threads.reduce(main.older?.last ?? .zero) { max($0, $1.position.older?.last ?? .zero) }
     }
 }
 

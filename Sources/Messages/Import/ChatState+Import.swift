@@ -3,29 +3,27 @@ internal import ChatTypes
 internal import MessageWire
 
 extension ChatState {
-    /// Adds entries up to the first one that is refused. All members have read them, and there are
+    /// Adds entries up to the first one that is refused. They are unread for nobody, and there are
     /// no effects, so nobody is told.
     mutating func add(
         _ batch: EntryImport, at position: AppliedPosition, under rules: MessageRules,
         knowing findings: Findings
     ) -> MessageReply {
         let before = head
-        var (results, rules) = ([ImportResult](), rules)
+        var (results, timeless) = ([ImportResult](), rules)
         // Replies and reactions came before their messages expired.
-        rules.expiry.isUsed = false
+        timeless.expiry.isUsed = false
         for (place, entry) in batch.entries.enumerated() {
             let found = place < findings.imported.count ? findings.imported[place] : .init()
             results.append(
                 add(
-                    entry, admitting: batch.formerMembers, at: position.time, under: rules,
+                    entry, admitting: batch.formerMembers, at: position.time, under: timeless,
                     knowing: found, findings.amendments))
             if case .refused = results[place], !batch.isDryRun { break }
         }
         if head > before {
             changedAt = position.index
-            for member in members.indices {
-                _ = raise(member, delivered: nil, read: head, at: position.index, knowing: findings)
-            }
+            readImport(after: before, at: position.index, under: rules)
         }
         return .imported(results, head: head)
     }
@@ -66,7 +64,7 @@ extension ChatState {
                 isAdmin: true, isThirdFormat: isThirdFormat(under: rules),
                 sealed: (found.target, sealed))
             switch check(&amending, under: rules) {
-            case nil: append(entry, as: amending, unmentioning: [], rules.expiry)
+            case nil: append(entry, as: amending, unmentioning: [], under: rules)
             case .refused(let refusal)?: return .refused(refusal)
             default: return .refused(.invalidField("on"))
             }
@@ -77,6 +75,7 @@ extension ChatState {
                     of: imported.extras.thread, from: lowest, knowing: (found.target, sealed),
                     under: rules)
                 append(message: entry, to: thread, rules.expiry)
+                if thread == nil { recent?.activity.note(at: entry.time, by: entry.from) }
             } catch {
                 return .refused(error)
             }

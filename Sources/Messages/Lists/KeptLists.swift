@@ -8,10 +8,39 @@ internal import Settings
 /// A list watches its chats. The first change of a chat marks it in these lists and ends the
 /// watches. So a message costs one look-up, and the next page looks only at the marked chats.
 struct KeptLists: Sendable {
+    /// What a list depends on besides its chats. An erasure or a new retention drops all lists.
+    struct Basis: Sendable {
+        fileprivate let blocked: [UserID]
+        /// The last purge of expired messages.
+        private let horizon: UInt64?
+        /// Zero while nothing can expire.
+        let time: WallTime
+
+        init(blocked: [UserID], _ expiry: Expiry) {
+            self.blocked = blocked
+            (horizon, time) = (expiry.horizons.last?.seal, expiry.isUsed ? expiry.now : .zero)
+        }
+
+        /// Whether only time has passed. If the clock goes back, expired messages return.
+        fileprivate func leads(to later: Basis) -> Bool {
+            blocked == later.blocked
+                && horizon == later.horizon && time <= later.time
+        }
+    }
+
+    /// A whole row.
+    struct Row: Sendable {
+        let head: ChatHead
+        /// How far the user had cleared the chat.
+        let cleared: SequenceNumber
+        /// When something expires that it shows or counts.
+        let end: WallTime?
+    }
+
     struct Kept: Sendable {
         var list = UserList()
-        /// Whole rows, as a user sees them who has cleared nothing unread.
-        var rows = HashTable<ChatID, ChatHead>()
+        var rows = HashTable<ChatID, Row>()
+        fileprivate var basis: Basis
         /// Chats whose lines may be wrong or missing. The list watches all its others.
         fileprivate var changed = HashTable<ChatID, Bool>()
         /// The log index at which the lines were last brought up to date.
@@ -20,7 +49,14 @@ struct KeptLists: Sendable {
         /// Whether it was served since it last came up for eviction.
         fileprivate var isUsed = false
 
-        fileprivate var bytesEstimate: Int { 512 + 144 * list.lines.count + rowBytes }
+        fileprivate var bytesEstimate: Int {
+            640 + 8 * basis.blocked.count + 168 * list.lines.count + rowBytes
+        }
+
+        /// Whether the lines of unchanged chats are still right.
+        fileprivate func holds(on now: Basis) -> Bool {
+            basis.leads(to: now) && list.recount.map { now.time < $0 } ?? true
+        }
     }
 
     /// Beyond it, lists go that were not served lately. The last one stays, whatever its size.
@@ -38,8 +74,8 @@ struct KeptLists: Sendable {
     private(set) var bytesCount = 0
 
     /// Nil unless it is up to date.
-    subscript(user: UserID) -> Kept? {
-        guard let kept = lists[user], kept.changed.isEmpty else { return nil }
+    subscript(user: UserID, basis: Basis) -> Kept? {
+        guard let kept = lists[user], kept.changed.isEmpty, kept.holds(on: basis) else { return nil }
         return kept
     }
 
@@ -55,8 +91,7 @@ struct KeptLists: Sendable {
         mark(chat, of: user)
         guard let kept = lists[user], kept.changed.count > kept.list.lines.count + Self.joinsMaximum
         else { return }
-        queue.removeAll { $0 == user }
-        removeList(of: user)
+        forgetList(of: user)
     }
 
     private mutating func mark(_ chat: ChatID, of user: UserID) {
@@ -69,20 +104,24 @@ struct KeptLists: Sendable {
 
     // MARK: Serving
 
-    /// The chats whose lines `refresh` needs; nil for all of the user's.
-    func changedChats(of user: UserID) -> [ChatID]? { lists[user]?.changed.sortedKeys() }
+    /// The chats whose lines `refresh` needs; nil for all of the user's. It drops a list that no
+    /// longer holds.
+    mutating func outdatedChats(of user: UserID, on basis: Basis) -> [ChatID]? {
+        if lists[user]?.holds(on: basis) == false { forgetList(of: user) }
+        return lists[user]?.changed.sortedKeys()
+    }
 
     /// - Parameter lines: of those changed chats in which the user is a member.
-    mutating func refresh(_ user: UserID, with lines: [UserList.Line], at index: LogIndex) {
+    mutating func refresh(_ user: UserID, with lines: [UserList.Line], on basis: Basis, at index: LogIndex) {
         let isNew = lists[user] == nil
         if isNew {
-            lists[user] = Kept()
-            bytesCount += Kept().bytesEstimate
+            lists[user] = Kept(basis: basis)
+            bytesCount += Kept(basis: basis).bytesEstimate
             queue.append(user)
         }
         for line in lines { watchers[line.place.chat, default: []].append(user) }
         update(user) { kept in
-            kept.isUsed = true
+            (kept.isUsed, kept.basis) = (true, basis)
             guard isNew || !kept.changed.isEmpty else { return }
             kept.list.replace(kept.changed, by: lines)
             (kept.changed, kept.refreshedAt) = (HashTable(), index)
@@ -91,23 +130,19 @@ struct KeptLists: Sendable {
     }
 
     /// Takes rows that were read at `index`, unless one of the user's chats has changed since.
-    mutating func keep(_ rows: [ChatHead], of user: UserID, readAt index: LogIndex) {
+    mutating func keep(_ rows: [Row], of user: UserID, readAt index: LogIndex, on basis: Basis) {
         update(user) { kept in
-            guard kept.changed.isEmpty, kept.refreshedAt <= index,
+            guard kept.changed.isEmpty, kept.refreshedAt <= index, basis.leads(to: kept.basis),
                 let lowest = kept.list.lines.suffix(Self.rowsMaximum).first?.place
             else { return }
             // Rows sink as other chats get messages.
             if kept.rows.count > 2 * Self.rowsMaximum {
                 (kept.rows, kept.rowBytes) = (HashTable(), 0)
             }
-            for var row in rows where row.place >= lowest && kept.rows[row.chat] == nil {
-                guard row.bytesEstimate <= Self.rowBytesMaximum else { continue }
-                row.encodedLast?.detach()
-                if let message = row.details?.lastMessage {
-                    row.details?.lastMessage = EncodedEntry(message).decoded
-                }
-                kept.rowBytes += Self.bytes(of: row)
-                kept.rows[row.chat] = row
+            for row in rows where row.head.place >= lowest && row.head.bytesEstimate <= Self.rowBytesMaximum {
+                let copy = Row(head: row.head.detached(), cleared: row.cleared, end: row.end)
+                kept.rowBytes += Self.bytes(of: copy) - (kept.rows[row.head.chat].map(Self.bytes) ?? 0)
+                kept.rows[row.head.chat] = copy
             }
         }
         evict(sparing: user)
@@ -115,8 +150,8 @@ struct KeptLists: Sendable {
 
     // MARK: Memory
 
-    private static func bytes(of row: ChatHead) -> Int {
-        row.bytesEstimate + 2 * MemoryLayout<ChatHead>.stride
+    private static func bytes(of row: Row) -> Int {
+        row.head.bytesEstimate + 2 * MemoryLayout<Row>.stride
     }
 
     private mutating func update(_ user: UserID, _ body: (inout Kept) -> Void) {
@@ -135,6 +170,11 @@ struct KeptLists: Sendable {
         }
     }
 
+    private mutating func forgetList(of user: UserID) {
+        queue.removeAll { $0 == user }
+        removeList(of: user)
+    }
+
     private mutating func removeList(of user: UserID) {
         guard let kept = lists.removeValue(forKey: user) else { return }
         bytesCount -= kept.bytesEstimate
@@ -145,5 +185,16 @@ struct KeptLists: Sendable {
             }
             if isLast == true { watchers[line.place.chat] = nil }
         }
+    }
+}
+
+extension ChatHead {
+    /// A copy that keeps no block or answer alive.
+    fileprivate func detached() -> ChatHead {
+        var row = self
+        row.encodedLast?.detach()
+        row.details?.lastMessage = details?.lastMessage.map { EncodedEntry($0).decoded }
+        row.details?.news?.preview = details?.news?.preview.map { EncodedEntry($0).decoded }
+        return row
     }
 }

@@ -12,40 +12,51 @@ extension MessageMachine {
     ) -> HeadsReading {
         let limit = min(max(Int(limit), 1), Self.listChatsMaximum)
         let user = chats.counted.user
-        let kept = self.chats.lists[user]
-        var list = kept?.list ?? UserList()
-        if kept == nil { list.replace(HashTable(), by: lines(of: user, in: userChats[user])) }
+        let basis = KeptLists.Basis(blocked: chats.blocked, self.chats.expiry)
+        let kept = self.chats.lists[user, basis]
+        let list = kept?.list ?? newList(of: chats)
         // One more tells whether the page is the last.
         let found = list.chats(since: since, before: before, limit: limit + 1)
-        var reading = HeadsReading(of: self, list: (found.count, totals(list.totals, as: chats)))
+        var reading = HeadsReading(of: self, list: (found.count, totals(of: list, as: chats)))
         reading.timeline = timeline?.cursorID ?? .unnamed
-        let (rows, expiry) = (kept?.rows ?? HashTable(), self.chats.expiry)
+        let rows = kept?.rows ?? HashTable()
         for chat in found.prefix(limit) {
-            let cleared = chats.cleared.through(in: chat)
-            if let row = rows[chat], cleared <= row.read, expiry.spares(row) {
-                reading.add(kept: row)
+            if let row = rows[chat], row.cleared == chats.cleared.through(in: chat),
+                row.end.map({ basis.time < $0 }) ?? true
+            {
+                reading.add(kept: row.head)
                 continue
             }
-            reading.keeper = chats
+            reading.keeper = (chats, self.chats.expiry)
             withChat(chat, of: user) { state, member in
                 reading.add(
-                    state.row(for: member), of: state, for: member, in: self.chats, cleared: cleared
-                )
+                    state.row(for: member), of: state, for: member, in: self.chats, without: chats[chat])
             }
         }
         return reading
     }
 
-    private func lines(of user: UserID, in ids: [ChatID]) -> [UserList.Line] {
-        ids.compactMap { chat in
-            chats.summary(of: chat, for: user).map { UserList.Line(of: chat, $0) }
+    private func newList(of shown: ShownChats) -> UserList {
+        var list = UserList()
+        list.replace(HashTable(), by: lines(of: shown, in: userChats[shown.counted.user]))
+        return list
+    }
+
+    /// The lines know the user's blocks, but not what she has cleared.
+    private func lines(of shown: ShownChats, in ids: [ChatID]) -> [UserList.Line] {
+        let hidden = HiddenMessages(from: shown.blocked)
+        return ids.compactMap { chat in
+            chats.summary(of: chat, for: shown.counted.user).map {
+                UserList.Line(of: chat, changedAt: $0.changedAt, chats.concerns(of: $0, without: hidden))
+            }
         }
     }
 
     /// Brings the user's kept list up to date, or begins one.
-    mutating func refreshList(of user: UserID) {
-        let changed = chats.lists.changedChats(of: user) ?? userChats[user]
-        chats.lists.refresh(user, with: lines(of: user, in: changed), at: applied.index)
+    mutating func refreshList(of shown: ShownChats) {
+        let (user, basis) = (shown.counted.user, KeptLists.Basis(blocked: shown.blocked, chats.expiry))
+        let changed = chats.lists.outdatedChats(of: user, on: basis) ?? userChats[user]
+        chats.lists.refresh(user, with: lines(of: shown, in: changed), on: basis, at: applied.index)
     }
 
     public mutating func keep(_ answer: Bytes, of reading: any HistoryReading) {
@@ -61,23 +72,26 @@ extension MessageMachine {
     }
 
     mutating func keepRows(in answer: MessageAnswer, of reading: HeadsReading) {
-        guard let shown = reading.keeper, reading.hasWholeRows,
+        guard let (shown, expiry) = reading.keeper, reading.hasWholeRows,
             case .listIn(timeline?.cursorID ?? .unnamed, let index, let rows, _, _) = answer,
             index <= applied.index
         else { return }
-        let uncleared = rows.filter { shown.cleared.through(in: $0.chat) <= $0.read }
-        chats.lists.keep(uncleared, of: shown.counted.user, readAt: index)
+        let fresh = rows.filter { reading.isFresh($0.chat) }.map {
+            KeptLists.Row(head: $0, cleared: shown.cleared.through(in: $0.chat), end: expiry.end(of: $0))
+        }
+        let basis = KeptLists.Basis(blocked: shown.blocked, expiry)
+        chats.lists.keep(fresh, of: shown.counted.user, readAt: index, on: basis)
     }
 
     /// One chat with its pins and settings. Nil if `user` is no member.
-    func row(of chat: ChatID, for user: UserID, cleared: SequenceNumber) -> HeadsReading? {
+    func row(of chat: ChatID, for user: UserID, without hidden: HiddenMessages) -> HeadsReading? {
         withChat(chat, of: user) { state, member in
             let first = state.lowestReadable(by: member)
             var row = state.row(for: member)
             row.details?.pins = state.pins.filter { $0 >= first }
             row.details?.settings = state.shownSettings
             var reading = HeadsReading(of: self, list: (1, PendingTotals()))
-            reading.add(row, of: state, for: member, in: chats, cleared: cleared)
+            reading.add(row, of: state, for: member, in: chats, without: hidden)
             return reading
         }
     }
@@ -94,37 +108,35 @@ extension MessageMachine {
     }
 
     func totals(of users: [ShownChats]) -> TotalsReading {
-        TotalsReading(users: users.map { totals(allTotals(of: $0.counted.user), as: $0) })
-    }
-
-    private func allTotals(of user: UserID) -> UnreadTotals {
-        chats.lists[user]?.list.totals
-            ?? userChats[user].reduce(UnreadTotals()) {
-                $0 + UnreadTotals(ofChat: chats.summary(of: $1, for: user)?.unreadCount ?? 0)
-            }
+        TotalsReading(
+            users: users.map { shown in
+                let basis = KeptLists.Basis(blocked: shown.blocked, chats.expiry)
+                let list = chats.lists[shown.counted.user, basis]?.list ?? newList(of: shown)
+                return totals(of: list, as: shown)
+            })
     }
 
     /// Takes out of the totals of all chats what the user does not count or has cleared.
-    private func totals(_ all: UnreadTotals, as shown: ShownChats) -> PendingTotals {
-        var totals = PendingTotals(known: all)
-        guard all.chats > 0 else { return totals }
-        let user = shown.counted.user
-        var isCounted = HashTable<ChatID, Bool>()
-        for cleared in shown.cleared where isHere(cleared.chat) { isCounted[cleared.chat] = true }
-        for chat in shown.counted.except where isHere(chat) { isCounted[chat] = false }
-        for chat in isCounted.sortedKeys() {
-            guard let summary = chats.summary(of: chat, for: user), summary.unreadCount > 0 else {
+    private func totals(of list: UserList, as shown: ShownChats) -> PendingTotals {
+        let except = shown.counted.except
+        guard list.totals.chats > 0, !except.isEmpty || !shown.cleared.isEmpty else {
+            return PendingTotals(known: list.totals)
+        }
+        var totals = PendingTotals()
+        for line in list.lines where line.unreadCount > 0 {
+            let chat = line.place.chat
+            let place = except.indices.lowerBound { except[$0] < chat }
+            guard place == except.count || except[place] != chat else { continue }
+            guard shown.cleared.through(in: chat) > line.unreadAfter else {
+                totals.add(line.unreadCount)
                 continue
             }
-            let cleared =
-                isCounted[chat] == true ? shown.cleared.through(in: chat) : summary.end.head
-            guard cleared > summary.read else { continue }
-            totals.known.messages -= min(UInt64(summary.unreadCount), totals.known.messages)
-            totals.known.chats -= min(1, totals.known.chats)
-            guard cleared < summary.end.head else { continue }
-            withChat(chat, of: user) { state, member in
-                let clearing = ClearingMember(member: state.members[member], through: cleared)
-                totals.cleared.append((clearing, chats.history(of: state)))
+            guard let summary = chats.summary(of: chat, for: shown.counted.user) else { continue }
+            let concerns = chats.concerns(of: summary, without: shown[chat])
+            if concerns.needsHistory, let source = chats.readable(chat, by: shown.counted.user) {
+                totals.cleared.append((concerns, source.history))
+            } else {
+                totals.add(concerns.unreadMessages.counts.total)
             }
         }
         return totals
@@ -148,9 +160,9 @@ extension MessageMachine {
     /// Nil if nothing has changed there for the user.
     private func update(of chat: ChatID, for user: UserID, since: LogIndex) -> ChatUpdate? {
         guard let summary = chats.summary(of: chat, for: user),
-            max(summary.changedAt, summary.readAt) > since
+            max(summary.changedAt, summary.member.changedAt) > since
         else { return nil }
-        return .changed(
-            chat, head: summary.end.head, read: summary.readAt > since ? summary.read : nil)
+        let member = summary.member
+        return .changed(chat, head: summary.end.head, read: member.changedAt > since ? member.read : nil)
     }
 }

@@ -8,11 +8,17 @@ struct UserList: Sendable {
         let place: ListPlace
         let changedAt: LogIndex
         let unreadCount: UInt32
+        /// Nothing up to here is unread.
+        let unreadAfter: SequenceNumber
+        /// When the first counted message expires.
+        let recount: WallTime?
 
-        init(of chat: ChatID, _ summary: ChatState.Summary) {
-            place = ListPlace(time: summary.end.time, chat: chat)
-            changedAt = max(summary.changedAt, summary.readAt)
-            unreadCount = summary.unreadCount
+        init(of chat: ChatID, changedAt: LogIndex, _ concerns: Concerns) {
+            let unread = concerns.unreadMessages
+            place = ListPlace(time: concerns.active, chat: chat)
+            self.changedAt = max(changedAt, concerns.member.changedAt)
+            (unreadCount, recount) = (unread.counts.total, unread.recount)
+            unreadAfter = concerns.member.unreadAfter
         }
     }
 
@@ -20,6 +26,8 @@ struct UserList: Sendable {
     private(set) var lines: [Line] = []
     /// Of all chats, also of those that the user has muted or cleared.
     private(set) var totals = UnreadTotals()
+    /// The earliest of the lines.
+    private(set) var recount: WallTime?
     private var lastChange = LogIndex.zero
 
     /// Takes out the lines of `chats`, and puts in the new ones.
@@ -29,6 +37,7 @@ struct UserList: Sendable {
         // The sort passes over what is in order already.
         lines.sort { $0.place < $1.place }
         totals = lines.reduce(UnreadTotals()) { $0 + UnreadTotals(ofChat: $1.unreadCount) }
+        recount = lines.lazy.compactMap(\.recount).min()
         lastChange = new.reduce(lastChange) { max($0, $1.changedAt) }
     }
 

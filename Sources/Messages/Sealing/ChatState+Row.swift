@@ -4,8 +4,8 @@ internal import MessageWire
 
 /// A row is a chat without its entries, packed into varints.
 ///
-///     chat (8 bytes), position, changedAt, members, kind, access, title, changes, ids,
-///     former members, pins, authors, rare fields
+///     chat (8 bytes), position, changedAt, count of members, recent messages, members, kind,
+///     access, title, changes, ids, former members, pins, authors, rare fields
 ///
 /// What a chat list needs comes first.
 extension ChatState {
@@ -13,40 +13,62 @@ extension ChatState {
     private static let authorsBit: UInt64 = 1 << 7
     private static let rareBit: UInt64 = 1 << 8
 
-    /// What the totals and updates of a member need.
+    /// In the count of members, so that chats without recent messages keep the bytes of format 3.
+    private static let recentBit: UInt64 = 1 << 20
+
+    /// What the counts and updates of a member need.
     struct Summary {
         let end: ChatPosition
         let changedAt: LogIndex
-        let read: SequenceNumber
-        /// The log index at which `read` last changed.
-        let readAt: LogIndex
-        let unreadCount: UInt32
+        let member: MemberState
+        /// Without the messages if none of them can be unread for her.
+        let recent: RecentMessages?
+        /// Empty if the row was not unpacked.
+        var mentioning = MentioningMessages()
+    }
 
-        init(end: ChatPosition, changedAt: LogIndex, member: borrowing MemberState) {
-            self.end = end
-            self.changedAt = changedAt
-            read = member.read
-            readAt = member.changedAt
-            unreadCount = UInt32(clamping: member.unread(headOrd: end.ord))
+    /// What a row has before its members.
+    private struct RowStart {
+        let chat: ChatID
+        let end: ChatPosition
+        let changedAt: LogIndex
+        let membersCount: Int
+        private var packed: (list: RecentMessages, messages: Bytes)?
+
+        init(from reader: inout ByteReader) throws(DecodeFailure) {
+            (chat, end) = try reader.readFields()
+            changedAt = LogIndex(try reader.readVarint())
+            let word = try reader.readVarint(upTo: recentBit << 1 - 1)
+            membersCount = Int(word & ~recentBit)
+            if word & recentBit != 0 { packed = try RecentMessages.unpack(from: &reader, at: end) }
+        }
+
+        func recent(withMessages: Bool) throws(DecodeFailure) -> RecentMessages? {
+            guard var (list, messages) = packed else { return nil }
+            if !withMessages { messages = Bytes() }
+            try list.unpackMessages(messages, at: end)
+            return list
         }
     }
 
     func summary(for member: Int) -> Summary {
-        Summary(end: entries.end, changedAt: changedAt, member: members[member])
+        Summary(
+            end: entries.end, changedAt: changedAt, member: members[member], recent: recent,
+            mentioning: MentioningMessages(authors: authors, lifetimes: storedRare.first?.lifetimes ?? SortedMap()))
     }
 
     /// Reads no more of a row than it must. Nil if the user is no member.
     static func summary(for user: UserID, in row: Bytes) throws(DecodeFailure) -> Summary? {
         var reader = ByteReader(row)
-        try reader.skip(8)
-        let end: ChatPosition = try reader.read()
-        let changedAt = LogIndex(try reader.readVarint())
+        let start = try RowStart(from: &reader)
         var found: UInt64 = 0
-        for _ in 0..<(try reader.readVarintCount()) {
+        for _ in 0..<start.membersCount {
             found &+= try reader.readVarint()
             if found == user.rawValue {
-                let member = try MemberState(user, packedIn: &reader, at: end)
-                return Summary(end: end, changedAt: changedAt, member: member)
+                let member = try MemberState(user, packedIn: &reader, at: start.end)
+                return Summary(
+                    end: start.end, changedAt: start.changedAt, member: member,
+                    recent: try start.recent(withMessages: member.unreadAfter < start.end.head))
             }
             try MemberState.skipPacked(in: &reader)
         }
@@ -57,16 +79,17 @@ extension ChatState {
     struct ReadableSpan {
         let first: SequenceNumber
         let end: ChatPosition
+        let kind: ChatKind
     }
 
     /// Nil if the user is no member.
     static func readableSpan(for user: UserID, in row: Bytes) throws(DecodeFailure) -> ReadableSpan?
     {
-        var reader = ByteReader(row.suffix(from: 8))
-        let end: ChatPosition = try reader.read()
-        _ = try reader.readVarint()
+        var reader = ByteReader(row)
+        let start = try RowStart(from: &reader)
+        let end = start.end
         var (member, joined): (UInt64, SequenceNumber?) = (0, nil)
-        for _ in 0..<(try reader.readVarintCount()) {
+        for _ in 0..<start.membersCount {
             member &+= try reader.readVarint()
             if member == user.rawValue {
                 joined = try MemberState(user, packedIn: &reader, at: end).joined
@@ -74,8 +97,8 @@ extension ChatState {
                 try MemberState.skipPacked(in: &reader)
             }
         }
-        let (_, history): (ChatKind, HistoryAccess) = try reader.readFields()
-        return joined.map { ReadableSpan(first: history.lowestReadable(joined: $0), end: end) }
+        let (kind, history): (ChatKind, HistoryAccess) = try reader.readFields()
+        return joined.map { ReadableSpan(first: history.lowestReadable(joined: $0), end: end, kind: kind) }
     }
 
     func packRow(into writer: inout ByteWriter) {
@@ -83,7 +106,8 @@ extension ChatState {
         writer.write(chat)
         writer.write(end)
         writer.writeVarint(changedAt.rawValue)
-        writer.writeVarint(count: members.count)
+        writer.writeVarint(UInt64(members.count) | (recent == nil ? 0 : Self.recentBit))
+        recent?.pack(at: end, into: &writer)
         var previous: UInt64 = 0
         for member in members {
             writer.writeVarint(member.user.rawValue - previous)
@@ -110,10 +134,8 @@ extension ChatState {
     }
 
     init(row reader: inout ByteReader) throws(DecodeFailure) {
-        let chat: ChatID = try reader.read()
-        let end: ChatPosition = try reader.read()
-        let changedAt = LogIndex(try reader.readVarint())
-        let count = try reader.readVarintCount()
+        let start = try RowStart(from: &reader)
+        let (chat, end, count) = (start.chat, start.end, start.membersCount)
         var members: [MemberState] = []
         members.reserveCapacity(min(count, 1_024))
         var user: UInt64 = 0
@@ -128,7 +150,8 @@ extension ChatState {
             throw .invalid(what: "title of \(chat)", offset: reader.offset)
         }
         self.init(chat: chat, kind: kind, history: history, title: title)
-        (entries, self.changedAt, self.members) = (EntryLog(after: end), changedAt, members)
+        (entries, changedAt, self.members) = (EntryLog(after: end), start.changedAt, members)
+        recent = try start.recent(withMessages: true)
         membersDidChange()
         membersVersion = try reader.readVarint(upTo: 1 << 62)
         if let rules = try reader.readOptional(GroupRules.self) { groupRules = [rules] }
@@ -163,8 +186,9 @@ extension ChatState {
         chat.entries = EntryLog(after: end)
         chat.index = MessageIndex()
         if changes.count > Self.changesKept { chat.changes = changes.suffix(Self.changesKept) }
+        chat.recent?.keepUnread(for: members)
         if !authors.isEmpty {
-            let kept = Set(pins).union(members.lazy.flatMap(\.mentions))
+            let kept = Set(pins).union(members.lazy.flatMap(\.allMentions))
             chat.authors = authors.keeping(kept)
             chat.keepLifetimes(of: kept)
         }

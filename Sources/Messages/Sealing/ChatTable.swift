@@ -22,6 +22,8 @@ struct ChatTable: Sendable {
     var lists = KeptLists()
     /// What queries judge expiry by. Neither is replicated state.
     var queryTime = WallTime.zero
+    /// Whether a chat gets its `RecentMessages` when a command opens it.
+    var beginsRecentMessages = false
     var retentionSeconds = 0 {
         didSet { if retentionSeconds != oldValue { lists = KeptLists() } }
     }
@@ -52,7 +54,16 @@ struct ChatTable: Sendable {
     /// chat begins here.
     mutating func openSlot(of chat: ChatID, in partition: Int) -> Int? {
         lists.noteChange(of: chat)
-        if let slot = open[partition].slot(of: chat) { return slot }
+        guard let slot = open[partition].slot(of: chat) ?? reopen(chat, in: partition) else {
+            return nil
+        }
+        if beginsRecentMessages, open[partition].chats[slot].recent == nil {
+            open[partition].chats[slot].beginRecentMessages()
+        }
+        return slot
+    }
+
+    private mutating func reopen(_ chat: ChatID, in partition: Int) -> Int? {
         guard var state = sealedChat(chat, in: partition) else { return nil }
         state.reopen()
         state.forgetMessages(of: erasures.users)
@@ -195,7 +206,7 @@ struct ChatTable: Sendable {
         let unpacked: ReadableChat?? = withUnpacked(chat, in: partition) { state, _ in
             guard let member = state.memberIndex(of: user) else { return nil }
             return ReadableChat(
-                history: history(of: state), first: state.lowestReadable(by: member))
+                history: history(of: state), first: state.lowestReadable(by: member), kind: state.kind)
         }
         if let unpacked { return unpacked }
         guard let span = sheets[partition].readableSpan(of: chat, for: user) else {
@@ -204,7 +215,7 @@ struct ChatTable: Sendable {
         let sealed = ChatHistory(
             chat: chat, newest: EntryLog(after: span.end), older: [], erased: erasures.users,
             expiry: expiry)
-        return ReadableChat(history: sealed, first: span.first)
+        return ReadableChat(history: sealed, first: span.first, kind: span.kind)
     }
 
     func isOpen(_ chat: ChatID) -> Bool { open[Self.partition(of: chat)].slot(of: chat) != nil }

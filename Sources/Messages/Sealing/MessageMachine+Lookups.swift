@@ -12,6 +12,7 @@ extension MessageMachine {
         switch Self.decode(command) {
         case .post(let post): post.chat
         case .importEntries(let batch): batch.chat
+        case .follow(let following): following.chat
         case .mark, .change, .moveHook, .attachment, .erase, .purge, .expiry, nil: nil
         }
     }
@@ -34,7 +35,7 @@ extension MessageMachine {
             plan(post.clientID, of: post, at: now, in: &lookup)
             if let previous = post.follows { plan(previous, of: post, at: now, in: &lookup) }
             if let target = post.extras?.target {
-                plan(target: target, of: post, in: &lookup)
+                plan(target: target, of: post.chat, by: post.sender, for: post, in: &lookup)
             }
             if let seen = post.seen {
                 plan(read: seen, of: post.chat, by: post.sender, in: &lookup)
@@ -46,6 +47,8 @@ extension MessageMachine {
                 }
             }
         case .importEntries(let batch): plan(batch, in: &lookup)
+        case .follow(let choice):
+            plan(target: choice.thread, of: choice.chat, by: choice.user, for: nil, in: &lookup)
         case .expiry(.tick): return dateLookup
         case .change, .moveHook, .attachment, .erase, .purge, .expiry, nil: break
         }
@@ -111,28 +114,32 @@ extension MessageMachine {
         lookup.isNeeded = lookup.imported != nil || !lookup.amendments.isEmpty
     }
 
-    private func plan(target: SequenceNumber, of post: Post, in lookup: inout Lookup) {
-        chats.withChat(post.chat) { state, isOpen -> Void? in
+    /// - Parameter post: the reply or the amendment; nil if the user follows the target's thread.
+    private func plan(
+        target: SequenceNumber, of chat: ChatID, by user: UserID, for post: Post?, in lookup: inout Lookup
+    ) {
+        let extras = post?.extras
+        chats.withChat(chat) { state, isOpen -> Void? in
             let sealed = isOpen ? state.entries.base : state.entries.end
             let needsRoom =
-                post.extras?.amendment?.action == .pin(isOn: true)
+                extras?.amendment?.action == .pin(isOn: true)
                 && state.pins.count >= Amendment.pinsMaximum && chats.expiry.isUsed
-            guard target > .zero, post.isByKey || state.memberIndex(of: post.sender) != nil,
+            guard target > .zero, post?.isByKey == true || state.memberIndex(of: user) != nil,
                 target <= sealed.head || sealed.amendments.hasTree || needsRoom
             else { return () }
             let history = chats.history(of: state)
-            let hasTree = state.isThirdFormat(under: rules) || post.extras?.needsThirdFormat == true
+            let hasTree = state.isThirdFormat(under: rules) || extras?.needsThirdFormat == true
             if target <= sealed.head {
                 let records = isPlanted(.sealedAmendmentsIgnored) ? .init() : sealed.amendments
                 lookup.target = SealedTarget(
-                    seq: target, user: post.sender, history: history,
-                    end: hasTree ? nil : records)
+                    seq: target, user: user, history: history,
+                    end: hasTree ? nil : records, tellsImports: rules.isFourthFormat)
             }
             var path = AmendmentLookup(of: [target], in: history, isOpen: isOpen)
-            let given = post.extras?.editedFields.intersection(.anyMentions) ?? []
+            let given = extras?.editedFields.intersection(.anyMentions) ?? []
             path.needsMentions = !given.isEmpty && given != .anyMentions
             let hasThreads = state.rare.lastReply != nil
-            path.needsThreads = hasThreads && post.extras?.amendment?.action == .delete
+            path.needsThreads = hasThreads && extras?.amendment?.action == .delete
             if needsRoom { path.pins = state.pins }
             if hasTree, path.isNeeded { lookup.amendments = [path] }
             return ()

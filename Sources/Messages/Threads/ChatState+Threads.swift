@@ -8,23 +8,44 @@ struct OpenThread {
     /// Of the first message. It has a thread.
     fileprivate var summary: AmendmentSummary
     fileprivate let sealed: SealedAmendments?
+
+    var replies: MessageThread {
+        guard let thread = summary.thread else { unreachable("\(first) has no thread") }
+        return thread
+    }
 }
 
 extension ChatState {
-    /// Finds or begins the thread of a message. A thread outlasts its first message.
-    ///
-    /// - Parameter lowest: the first entry that the sender may read.
+    /// The thread for a reply to `first`, if it has room for one.
     func openThread(
         of first: SequenceNumber?, from lowest: SequenceNumber,
         knowing sealed: (target: TargetState?, index: SealedAmendments?), under rules: MessageRules
     ) throws(MessageRefusal) -> OpenThread? {
         guard let first else { return nil }
-        guard first >= lowest, first <= head else { throw .invalidField("thread") }
+        var found = try thread(of: first, from: lowest, knowing: sealed, under: rules)
+        if !rules.expiry.horizons.isEmpty, found.replies.isFull {
+            found.summary.thread?.removePurged(rules.expiry)
+        }
+        guard !found.replies.isFull else { throw .tooManyReplies }
+        return found
+    }
+
+    /// Finds or begins the thread of a message. A thread outlasts its first message. Since format 4
+    /// a user need not be able to read that message if she may read one of the replies.
+    ///
+    /// - Parameter lowest: the first entry that the user may read.
+    func thread(
+        of first: SequenceNumber, from lowest: SequenceNumber,
+        knowing sealed: (target: TargetState?, index: SealedAmendments?), under rules: MessageRules
+    ) throws(MessageRefusal) -> OpenThread {
+        guard first >= lowest || recent != nil && first > .zero, first <= head else {
+            throw .invalidField("thread")
+        }
         guard let target = openTarget(at: first) ?? sealed.target,
             var summary = summary(of: first, knowing: sealed.index)
         else { throw .unreadable }
         guard let author = target.author, let facts = target.facts, !facts.isCommit,
-            facts.thread == nil
+            facts.thread == nil, first >= lowest || summary.thread?.hasReply(from: lowest) == true
         else { throw .invalidField("thread") }
         if summary.thread == nil {
             guard !summary.state.isDeleted, !rules.expiry.hasEnded(facts.lifetime) else {
@@ -32,10 +53,6 @@ extension ChatState {
             }
             summary.thread = MessageThread(startedBy: author)
         }
-        if !rules.expiry.horizons.isEmpty, summary.thread?.isFull == true {
-            summary.thread?.removePurged(rules.expiry)
-        }
-        guard summary.thread?.isFull == false else { throw .tooManyReplies }
         return OpenThread(first: first, summary: summary, sealed: sealed.index)
     }
 

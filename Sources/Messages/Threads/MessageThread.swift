@@ -50,6 +50,13 @@ struct MessageThread: Hashable, Sendable {
         user == starter || authors.contains { $0.user == user }
     }
 
+    /// The authors of the first message and of the replies, ascending.
+    var writers: [UserID] { (authors.map(\.user) + [starter]).sorted() }
+
+    var lastReply: Reply? { pieces.last.flatMap { Self.unpack($0).last } }
+
+    func hasReply(from lowest: SequenceNumber) -> Bool { pieces.last?.last ?? .zero >= lowest }
+
     // MARK: Changing
 
     /// - Parameter reply: with its own number in the index as `bundle`. It joins the bundle of the
@@ -94,15 +101,18 @@ struct MessageThread: Hashable, Sendable {
     // MARK: Reading
 
     /// Nil if no reply is left.
-    func shown(in history: ChatHistory) -> Replies? {
+    ///
+    /// - Parameter lowest: earlier replies do not count.
+    func shown(in history: ChatHistory, from lowest: SequenceNumber = .zero) -> Replies? {
         var (users, count, last) = (
             authors.filter { $0.count > 0 }.map(\.user), count, pieces.last?.last
         )
-        let oldest = history.expiry.reachesAll ? pieces.first.map(Self.unpack)?.first : nil
-        if hasLifetimes || history.expiry.hasEnded(oldest?.lifetime)
+        let needsOldest = history.expiry.reachesAll || lowest > .zero
+        let oldest = needsOldest ? pieces.first.map(Self.unpack)?.first : nil
+        if hasLifetimes || history.expiry.hasEnded(oldest?.lifetime) || oldest?.seq ?? lowest < lowest
             || users.contains(where: { history.erased[$0] != nil })
         {
-            let present = pieces.flatMap(Self.unpack).filter(history.isPresent)
+            let present = pieces.flatMap(Self.unpack).filter { $0.seq >= lowest && history.isPresent($0) }
             // Only used for look-ups.
             let remaining = Set(present.lazy.map(\.author))
             (users, count, last) = (

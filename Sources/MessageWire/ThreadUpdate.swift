@@ -1,0 +1,51 @@
+public import Base
+public import ChatTypes
+
+/// What some members have unread after something has changed for them in a thread. Since format 4.
+public struct ThreadUpdate: Hashable, Sendable, ByteCodable {
+    public struct Member: Hashable, Sendable, ByteCodable {
+        public var user: UserID
+        /// Her position in the main column.
+        public var read: SequenceNumber
+        /// In the whole chat.
+        public var left: UnreadCounts
+        /// Only its `read` counts if the update is about all threads.
+        public var state: ThreadState
+
+        public init(user: UserID, read: SequenceNumber, left: UnreadCounts, state: ThreadState) {
+            self.user = user
+            self.read = read
+            self.left = left
+            self.state = state
+        }
+
+        public init(from reader: inout ByteReader) throws(DecodeFailure) {
+            (user, read, left, state) = try reader.readFields()
+        }
+
+        public func encode(into writer: inout ByteWriter) { writer.write(user, read, left, state) }
+    }
+
+    public var chat: ChatID
+    /// The thread's first message; nil after a mark of all threads.
+    public var thread: SequenceNumber?
+    /// Whether the members have read something. Otherwise the thread has changed.
+    public var isAfterReading: Bool
+    /// Ascending.
+    public var members: [Member]
+
+    public init(chat: ChatID, thread: SequenceNumber?, isAfterReading: Bool, members: [Member]) {
+        self.chat = chat
+        self.thread = thread
+        self.isAfterReading = isAfterReading
+        self.members = members
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (chat, thread, isAfterReading, members) = try reader.readFields()
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(chat, thread, isAfterReading, members)
+    }
+}

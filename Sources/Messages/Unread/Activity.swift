@@ -1,0 +1,54 @@
+internal import Base
+internal import MessageWire
+
+/// When the last two authors wrote in a column. Lists are ordered by it, and the second author
+/// keeps a blocked user from moving a chat to the top.
+struct Activity: Sendable {
+    private struct Turn: Sendable {
+        let time: WallTime
+        let author: UserID
+    }
+
+    /// No user has this id.
+    static let nobody = UserID(0)
+
+    private var newest: Turn?
+    /// Of another author.
+    private var before: Turn?
+
+    init() {}
+
+    var isEmpty: Bool { newest == nil }
+
+    /// Does nothing for a message that is older than the newest one.
+    mutating func note(at time: WallTime, by author: UserID) {
+        guard time >= newest?.time ?? time else { return }
+        if newest?.author != author { before = newest }
+        newest = Turn(time: time, author: author)
+    }
+
+    /// The time of the newest turn, or of the one before if its author is blocked.
+    func time(without hidden: HiddenMessages) -> WallTime? {
+        guard let newest else { return nil }
+        return hidden.isBlocked(newest.author) ? before?.time : newest.time
+    }
+
+    func pack(at end: ChatPosition, into writer: inout ByteWriter) {
+        let turns = [newest, before].compactMap(\.self)
+        writer.writeVarint(count: turns.count)
+        for turn in turns {
+            writer.writeVarint(signed: end.time.milliseconds &- turn.time.milliseconds)
+            writer.writeVarint(turn.author.rawValue)
+        }
+    }
+
+    init(packedIn reader: inout ByteReader, at end: ChatPosition) throws(DecodeFailure) {
+        func turn() throws(DecodeFailure) -> Turn {
+            let time = end.time.milliseconds &- (try reader.readSignedVarint())
+            return Turn(time: WallTime(milliseconds: time), author: UserID(try reader.readVarint()))
+        }
+        let count = try reader.readVarint(upTo: 2)
+        if count > 0 { newest = try turn() }
+        if count > 1 { before = try turn() }
+    }
+}

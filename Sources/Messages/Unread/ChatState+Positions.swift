@@ -1,0 +1,100 @@
+internal import Base
+internal import ChatTypes
+internal import MessageWire
+
+// Moves the positions of members. Since format 4 only a member's own call does that, so every
+// receipt is true. The one exception is an import, which passes nothing unread.
+extension ChatState {
+    /// Moves a member's positions forward, at most to the head. Returns what changed; nil if
+    /// nothing did.
+    mutating func raise(
+        _ member: Int, to mark: Mark, at index: LogIndex, under rules: MessageRules,
+        knowing findings: Findings
+    ) -> Mark? {
+        let before = members[member].delivered
+        if let delivered = mark.delivered { members[member].raiseDelivered(to: min(delivered, head)) }
+        var moved = Mark(chat: chat, user: members[member].user)
+        if let target = mark.read.map({ min($0, head) }), target > members[member].read,
+            let ord = ord(at: target, for: member, findings)
+        {
+            members[member].raiseRead(to: target, ord: ord)
+            if members[member].main.older != nil, let recent {
+                members[member].limitOlder(after: target, ord: ord, in: recent)
+            }
+            moved.read = target
+        }
+        if recent == nil {
+            _ = members[member].raiseThreads(to: members[member].read)
+        } else {
+            raiseThreads(of: member, to: mark, noting: &moved, under: rules)
+        }
+        if members[member].delivered > before { moved.delivered = members[member].delivered }
+        guard moved.read != nil || moved.threadRead != nil else {
+            return moved.delivered == nil ? nil : moved
+        }
+        members[member].changedAt = index
+        return moved
+    }
+
+    private mutating func raiseThreads(
+        of member: Int, to mark: Mark, noting moved: inout Mark, under rules: MessageRules
+    ) {
+        if moved.read != nil { moved.threads = .unchanged }
+        guard let wanted = mark.threadRead else { return }
+        guard let first = mark.thread else {
+            let target = min(wanted, members[member].read)
+            guard members[member].raiseThreads(to: target) else { return }
+            return moved.threads = target == moved.read ? .likeRead : .all(through: target)
+        }
+        let (target, limit) = (min(wanted, head), rules.limits.threadPositionsMaximum)
+        // Nothing here says whether the thread exists, so its position must displace no other.
+        guard first > .zero, target > max(first, members[member].read(in: first)),
+            members[member].hasRoom(for: first, limit: limit)
+        else { return }
+        let isNew = members[member].thread(first) == nil
+        let thread = members[member].openThread(first, limit: limit)
+        members[member].threads[thread].position.raise(to: target)
+        moved.threads = .one(first, through: target)
+        if isNew { limitThreads() }
+    }
+
+    /// Nil only if the leader has failed to look it up.
+    private func ord(at seq: SequenceNumber, for member: Int, _ findings: Findings) -> UInt64? {
+        if entries.contains(seq) { return entries.ord(at: seq) }
+        return entries.base.ord(at: seq) ?? members[member].own.first { $0.seq == seq }?.ord
+            ?? findings.ord(of: chat, at: seq).map { min($0, seq.rawValue) }
+    }
+
+    /// Adds the effects of what `raise` has returned.
+    func announce(
+        _ moved: Mark, of member: Int, under rules: MessageRules, into effects: inout [AppliedChange]
+    ) {
+        guard moved.read != nil || moved.threadRead != nil else {
+            return effects.append(.marked(moved, left: UnreadCounts()))
+        }
+        effects.append(.marked(moved, left: concerns(of: member, under: rules).unread.counts))
+        guard moved.threadRead != nil, moved.threads != .likeRead else { return }
+        announce(moved.thread, to: [member], isAfterReading: true, under: rules, into: &effects)
+    }
+
+    /// Imported entries count as read by the members who had nothing unread before them. Those of
+    /// earlier formats count as read by all.
+    ///
+    /// - Parameter before: the chat's head before the import.
+    mutating func readImport(after before: SequenceNumber, at index: LogIndex, under rules: MessageRules) {
+        for member in members.indices
+        where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0 {
+            // She may not have seen the replies in the threads of others.
+            let columns: ThreadFilter = members[member].threadsRead == before ? .everything : .withoutReplies
+            let mark = Mark(chat: chat, user: members[member].user, read: head, in: columns)
+            _ = raise(member, to: mark, at: index, under: rules, knowing: Findings())
+        }
+    }
+
+    /// Whether a member has written in the chat or, in a group, has read something. Both accept a
+    /// request.
+    func hasAnswered(_ member: Int) -> Bool {
+        members[member].newestID != .zero
+            || kind == .group && members[member].read > members[member].joined
+    }
+}

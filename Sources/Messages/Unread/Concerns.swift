@@ -1,0 +1,212 @@
+internal import Base
+internal import ChatTypes
+internal import MessageWire
+
+/// Decides which messages of a chat concern one member at one moment. Counts, mentions, totals,
+/// previews, the order of the list and notifications all ask it.
+///
+/// A message concerns her if all of this holds:
+///
+/// - She may read it, has not cleared it, did not write it, and has not blocked its sender.
+/// - It is not deleted, erased or expired, and is neither a commit nor an import.
+/// - It is in the main column, or in a thread that she follows, or it mentions her.
+///
+/// It is unread if it also lies after her position in its column. She may read all such messages,
+/// because her positions begin at her join.
+struct Concerns: Sendable {
+    /// What is unread in some columns.
+    struct Tally: Sendable {
+        var counts = UnreadCounts()
+        /// When the first counted message expires.
+        var recount: WallTime?
+
+        fileprivate mutating func add(_ count: UInt64, isAfterRead: Bool, until end: WallTime?) {
+            if isAfterRead {
+                counts.messages = UInt32(clamping: UInt64(counts.messages) + count)
+            } else {
+                counts.replies = UInt32(clamping: UInt64(counts.replies) + count)
+            }
+            noteEnd(end)
+        }
+
+        mutating func addMention(isAfterRead: Bool) {
+            let maximum = UInt8(ReadPosition.mentionsMaximum)
+            if isAfterRead {
+                counts.mentions = min(counts.mentions + 1, maximum)
+            } else {
+                counts.repliesMentions = min(counts.repliesMentions + 1, maximum)
+            }
+        }
+
+        mutating func noteEnd(_ end: WallTime?) {
+            if let end { recount = min(recount ?? end, end) }
+        }
+    }
+
+    private(set) var member: MemberState
+    let recent: RecentMessages
+    let hidden: HiddenMessages
+    private let mentioning: MentioningMessages
+    private let erased: SortedMap<UserID, UInt64>
+    private let expiry: Expiry
+
+    init(
+        of summary: ChatState.Summary, without hidden: HiddenMessages = HiddenMessages(),
+        erased: SortedMap<UserID, UInt64>, _ expiry: Expiry
+    ) {
+        (member, mentioning) = (summary.member, summary.mentioning)
+        (self.hidden, self.erased, self.expiry) = (hidden, erased, expiry)
+        // A chat without a command in format 4 counts as it will right after its first one.
+        recent = summary.recent ?? RecentMessages(after: summary.end)
+        if summary.recent == nil { member.main.older = OlderMessages(of: member, at: summary.end) }
+    }
+
+    // MARK: The rule
+
+    /// Nil for an entry that concerns nobody: a commit, or anything but a message with content.
+    func message(in entry: ChatEntry) -> RecentMessage? {
+        guard entry.kind == .message, entry.body != nil, let lifetime = entry.lifetime else {
+            return nil
+        }
+        return RecentMessage(
+            seq: entry.seq, author: entry.from, lifetime: lifetime,
+            thread: entry.seq > recent.start ? entry.thread : nil)
+    }
+
+    func isUnread(_ message: RecentMessage) -> Bool {
+        member.hasUnread(message) && isPresent(message)
+    }
+
+    /// Whether an entry in its present state concerns her, or would if it were not her own or
+    /// imported.
+    func mayPreview(_ entry: ChatEntry) -> Bool {
+        guard let message = message(in: entry), isPresent(message) else { return false }
+        // Her state forgets a mention once she has read it.
+        return member.attends(to: message) || entry.body?.mentionsAll == true
+            || entry.body?.mentions.contains(member.user) == true
+    }
+
+    func isPresent(_ message: RecentMessage) -> Bool {
+        message.seq > hidden.cleared && hears(message.author) && !expiry.hasEnded(message.lifetime)
+    }
+
+    /// False if she has blocked the author, or his messages are erased.
+    func hears(_ author: UserID) -> Bool {
+        (hidden.blocked.isEmpty || !hidden.isBlocked(author))
+            && (erased.isEmpty || erased[author] == nil)
+    }
+
+    // MARK: Counts
+
+    /// What is unread in all columns, without the mentions.
+    var unreadMessages: Tally {
+        var tally = Tally()
+        count(member.main, of: nil, into: &tally)
+        for thread in member.threads where thread.mayHaveUnread {
+            count(thread.position, of: thread.first, into: &tally)
+        }
+        return tally
+    }
+
+    var unread: Tally {
+        var tally = unreadMessages
+        for seq in mentions { tally.addMention(isAfterRead: seq > member.read) }
+        return tally
+    }
+
+    /// Her unread mentions in all columns, ascending. Some that `recent` no longer has may have
+    /// expired, if a retention was set after they were sent.
+    var mentions: [SequenceNumber] {
+        let all = member.allMentions
+        return all.isEmpty ? all : all.filter(isPresent(mention:)).sorted()
+    }
+
+    /// - Parameter followsByDefault: whether she follows the thread unless she has chosen not to.
+    func state(of first: SequenceNumber, followsByDefault: Bool) -> ThreadState {
+        guard let thread = member.thread(first).map({ member.threads[$0] }) else {
+            return ThreadState(read: member.threadsRead, isFollowing: followsByDefault)
+        }
+        var tally = Tally()
+        if thread.mayHaveUnread { count(thread.position, of: first, into: &tally) }
+        return ThreadState(
+            read: thread.position.read, unread: UInt64(tally.counts.total),
+            mentions: UInt64(thread.position.mentions.count(where: isPresent(mention:))),
+            isFollowing: thread.choice ?? (thread.followsAfter != nil || followsByDefault))
+    }
+
+    private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally) {
+        var hasUnheard = false
+        for message in recent.messages(after: max(position.read, hidden.cleared))
+        where message.thread == first {
+            if isUnread(message) {
+                let end = expiry.end(of: message.lifetime)
+                tally.add(1, isAfterRead: message.seq > member.read, until: end)
+            } else if !hasUnheard {
+                hasUnheard = !hears(message.author) && member.hasUnread(message)
+            }
+        }
+        guard let older = position.older?.after(hidden.cleared), !expiry.hasEnded(older.lifetime),
+            older.author.map(hears) != false
+        else { return }
+        // Most of the sum may be a flood by that sender. It must not count, nor hide the rest.
+        let isDoubtful = hasUnheard && older.author == nil
+        if isDoubtful { tally.counts.hasMore = true }
+        tally.add(
+            isDoubtful ? 1 : older.count, isAfterRead: older.last > member.read,
+            until: expiry.end(of: older.lifetime))
+    }
+
+    private func isPresent(mention seq: SequenceNumber) -> Bool {
+        if let message = recent[seq] { return isPresent(message) }
+        return seq > hidden.cleared && !expiry.hasEnded(mentioning.lifetimes[seq])
+            && (hidden.blocked.isEmpty || mentioning.authors.author(of: seq).map(hears) != false)
+    }
+
+    // MARK: Clearing
+
+    /// Whether she has cleared a part of `OlderMessages`, so that `lookUpCleared` may lower it.
+    var needsHistory: Bool {
+        hidden.cleared > member.read && member.main.older?.after(hidden.cleared) != nil
+    }
+
+    /// Lowers the older messages of the main column to the number of messages that she has not
+    /// cleared. Her position stays, since others would get a receipt.
+    mutating func lookUpCleared(
+        in cursor: inout EntryCursor, _ load: ChunkLoader
+    ) throws(SealedPlace) {
+        guard needsHistory else { return }
+        member.limitOlder(
+            after: hidden.cleared, ord: try cursor.ord(at: hidden.cleared, load), in: recent)
+    }
+
+    // MARK: Order
+
+    /// The time by which her chat list is ordered.
+    var active: WallTime {
+        member.threads.reduce(recent.activity.time(without: hidden) ?? .zero) {
+            max($0, $1.activity.time(without: hidden) ?? $0)
+        }
+    }
+}
+
+/// What a chat knows of the messages that count as mentions, also of old ones.
+struct MentioningMessages: Sendable {
+    var authors = MessageAuthors()
+    /// Of those that were known to expire when they were sent.
+    var lifetimes = SortedMap<SequenceNumber, Lifetime>()
+}
+
+extension ChatTable {
+    /// At the time of queries.
+    func concerns(of summary: ChatState.Summary, without hidden: HiddenMessages) -> Concerns {
+        Concerns(of: summary, without: hidden, erased: erasures.users, expiry)
+    }
+
+    /// Nil if the user is no member. It unpacks a row only if she has unread mentions.
+    func concerns(of user: UserID, in chat: ChatID, without hidden: HiddenMessages) -> Concerns? {
+        guard let short = summary(of: chat, for: user) else { return nil }
+        guard !short.member.allMentions.isEmpty else { return concerns(of: short, without: hidden) }
+        let whole = withChat(chat) { state, _ in state.memberIndex(of: user).map(state.summary) }
+        return concerns(of: whole ?? short, without: hidden)
+    }
+}

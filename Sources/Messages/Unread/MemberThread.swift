@@ -1,0 +1,96 @@
+internal import Base
+
+/// One member's part in one thread. She gets it with the first reply that concerns her, or when she
+/// reads or follows the thread.
+struct MemberThread: Sendable {
+    /// When there are too many threads, the lowest goes first.
+    struct Worth: Comparable {
+        enum Rank: Comparable { case read, chosen, unread }
+
+        let rank: Rank
+        let lastUse: SequenceNumber
+
+        static func < (left: Worth, right: Worth) -> Bool {
+            (left.rank, left.lastUse) < (right.rank, right.lastUse)
+        }
+    }
+
+    /// The thread's first message.
+    let first: SequenceNumber
+    var position: ReadPosition
+    /// She follows the replies after this position; nil if she follows none. It is not her read
+    /// position, because she has not read the earlier replies, and no receipt may say so.
+    private(set) var followsAfter: SequenceNumber?
+    /// Whether she follows, if the thread's authors do not decide that: she has asked for it, or a
+    /// reply has named her.
+    private(set) var choice: Bool?
+    /// The newest reply of another user that has concerned her.
+    private(set) var last = SequenceNumber.zero
+    /// Of the replies that have concerned her, and of her own.
+    var activity = Activity()
+
+    init(of first: SequenceNumber, read: SequenceNumber) {
+        self.first = first
+        position = ReadPosition(at: read)
+    }
+
+    var mayHaveUnread: Bool { last > position.read }
+
+    var worth: Worth {
+        Worth(
+            rank: mayHaveUnread ? .unread : choice == nil ? .read : .chosen,
+            lastUse: max(last, position.read, followsAfter ?? first))
+    }
+
+    /// Whether she follows the thread at this reply, or it is an unread mention of her.
+    func includes(_ seq: SequenceNumber) -> Bool {
+        seq > followsAfter ?? seq || position.mentions.contains(seq)
+    }
+
+    /// Keeps the earlier start if she follows already.
+    mutating func follow(after seq: SequenceNumber, choice: Bool?) {
+        (followsAfter, self.choice) = (followsAfter ?? seq, choice)
+    }
+
+    mutating func unfollow() { (followsAfter, choice) = (nil, false) }
+
+    mutating func note(_ reply: RecentMessage, isOwn: Bool) {
+        activity.note(at: reply.lifetime.start, by: reply.author)
+        if !isOwn { last = max(last, reply.seq) }
+    }
+}
+
+/// In a row. A byte of flags comes first, and positions are distances from the chat's head.
+extension MemberThread {
+    private static let followsBit: UInt8 = 1
+    private static let choiceBit: UInt8 = 2
+    private static let olderBit: UInt8 = 4
+
+    func pack(at end: ChatPosition, into writer: inout ByteWriter) {
+        var flags: UInt8 = followsAfter == nil ? 0 : Self.followsBit
+        if choice != nil { flags |= Self.choiceBit }
+        if position.older != nil { flags |= Self.olderBit }
+        writer.write(flags)
+        for seq in [first, position.read, last, followsAfter] {
+            if let seq { writer.writeVarint(end.head.rawValue - seq.rawValue) }
+        }
+        activity.pack(at: end, into: &writer)
+        position.packMentions(into: &writer)
+        position.older?.pack(at: end, into: &writer)
+    }
+
+    init(packedIn reader: inout ByteReader, at end: ChatPosition) throws(DecodeFailure) {
+        let flags = try reader.read(UInt8.self)
+        func seq() throws(DecodeFailure) -> SequenceNumber {
+            SequenceNumber(end.head.rawValue - (try reader.readVarint(upTo: end.head.rawValue)))
+        }
+        self.init(of: try seq(), read: try seq())
+        last = try seq()
+        if flags & Self.followsBit != 0 { followsAfter = try seq() }
+        if flags & Self.choiceBit != 0 { choice = followsAfter != nil }
+        activity = try Activity(packedIn: &reader, at: end)
+        try position.unpackMentions(from: &reader, upTo: end.head)
+        guard flags & Self.olderBit != 0 else { return }
+        position.older = try OlderMessages(packedIn: &reader, at: end)
+    }
+}

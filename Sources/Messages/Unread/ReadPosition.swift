@@ -1,0 +1,54 @@
+internal import Base
+
+/// How far a member has read one column of a chat: the main column or a thread. With
+/// `RecentMessages` it says what is unread there.
+struct ReadPosition: Sendable {
+    static let mentionsMaximum = 64
+
+    private(set) var read: SequenceNumber
+    /// The newest messages of others after `read` that mention her, ascending.
+    private(set) var mentions: [SequenceNumber] = []
+    /// Since format 4.
+    var older: OlderMessages?
+
+    init(at read: SequenceNumber) { self.read = read }
+
+    /// Does nothing unless `seq` lies after `read`.
+    mutating func raise(to seq: SequenceNumber) {
+        guard seq > read else { return }
+        read = seq
+        if !mentions.isEmpty { mentions.removeAll { $0 <= seq } }
+        older = older?.after(seq)
+    }
+
+    /// An edit can add the mention of an earlier message.
+    mutating func noteMention(at seq: SequenceNumber) {
+        guard seq > read else { return }
+        let place = mentions.lastIndex { $0 <= seq }
+        guard place.map({ mentions[$0] }) != seq else { return }
+        mentions.insert(seq, at: place.map { $0 + 1 } ?? 0)
+        if mentions.count > Self.mentionsMaximum { mentions.removeFirst() }
+    }
+
+    mutating func forgetMentions(where isGone: (SequenceNumber) -> Bool) {
+        if mentions.contains(where: isGone) { mentions.removeAll(where: isGone) }
+    }
+
+    /// Each is a distance from the one before.
+    func packMentions(into writer: inout ByteWriter) {
+        writer.writeVarint(count: mentions.count)
+        var last = read
+        for seq in mentions {
+            writer.writeVarint(seq.rawValue - last.rawValue)
+            last = seq
+        }
+    }
+
+    mutating func unpackMentions(
+        from reader: inout ByteReader, upTo head: SequenceNumber
+    ) throws(DecodeFailure) {
+        for _ in 0..<(try reader.readVarint(upTo: UInt64(Self.mentionsMaximum))) {
+            mentions.append(try reader.readPosition(after: mentions.last ?? read, upTo: head))
+        }
+    }
+}

@@ -1,0 +1,84 @@
+internal import Base
+internal import ChatTypes
+internal import MessageWire
+
+/// One page of a user's threads. It leaves out threads of which she can read no reply.
+struct ThreadsReading: EntryReading {
+    struct Source: Sendable {
+        let place: EntryPlace
+        let state: ThreadState
+        let chat: ReadableChat
+        let cleared: SequenceNumber
+    }
+
+    fileprivate static let threadsMaximum = 50
+    /// A page ends with the first message that reaches this size.
+    private static let bytesMaximum = 512 << 10
+
+    /// The newest first.
+    let sources: [Source]
+    /// Whether more threads follow these.
+    let hasMore: Bool
+
+    var isQuick: Bool { true }
+
+    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+        var (found, bytes) = ([FoundThread](), 0)
+        for source in sources {
+            guard bytes < Self.bytesMaximum else {
+                return .threads(FoundThreads(found, reached: found.last?.place))
+            }
+            let (history, seq) = (source.chat.history, source.place.seq)
+            let lowest = max(source.chat.first, min(source.cleared, history.head).next)
+            var present = PresentEntries(history, from: source.chat.first)
+            guard let replies = try present.amendments.thread(of: seq, load)?.shown(in: history, from: lowest)
+            else { continue }
+            var cursor = EntryCursor(history)
+            let first = seq < lowest ? nil : try present.show(try cursor.entry(at: seq, load), load)
+            bytes += first?.encodedBytesEstimate ?? 0
+            found.append(FoundThread(at: source.place, first: first, replies: replies, state: source.state))
+        }
+        return .threads(FoundThreads(found, reached: hasMore ? sources.last?.place : nil))
+    }
+}
+
+/// Says for a page how far its reader has read each thread.
+struct ThreadFollower: Sendable {
+    let concerns: Concerns
+    /// Whether the chat is direct.
+    let followsAll: Bool
+
+    func state(of thread: MessageThread, at first: SequenceNumber) -> ThreadState {
+        concerns.state(
+            of: first, followsByDefault: followsAll || thread.hasMessage(of: concerns.member.user))
+    }
+}
+
+extension MessageMachine {
+    /// Nil if the query names a chat in which the user is no member.
+    func threads(_ query: ThreadQuery) -> ThreadsReading? {
+        let user = query.shown.counted.user
+        var found: [(place: EntryPlace, state: ThreadState)] = []
+        for chat in query.chat.map({ [$0] }) ?? userChats[user] {
+            guard let concerns = chats.concerns(of: user, in: chat, without: query.shown[chat]) else {
+                return nil
+            }
+            for thread in concerns.member.threads where thread.mayHaveUnread || !query.isUnreadOnly {
+                let state = concerns.state(of: thread.first, followsByDefault: false)
+                guard state.unread > 0 || !query.isUnreadOnly,
+                    let time = thread.activity.time(without: concerns.hidden)
+                else { continue }
+                let place = EntryPlace(time: time, chat: chat, seq: thread.first)
+                if query.before.map({ place < $0 }) ?? true { found.append((place, state)) }
+            }
+        }
+        let limit = min(max(Int(query.limit), 1), ThreadsReading.threadsMaximum)
+        let sources = found.sorted { $1.place < $0.place }.prefix(limit).compactMap { place, state in
+            chats.readable(place.chat, by: user).map {
+                ThreadsReading.Source(
+                    place: place, state: state, chat: $0, cleared: query.shown[place.chat].cleared)
+            }
+        }
+        return ThreadsReading(sources: sources, hasMore: found.count > limit)
+    }
+}
