@@ -20,6 +20,9 @@ extension MembershipMachine {
         case .partition(let query): return answer(partition: query)
         case .account(let name): return account(named: name)
         case .user(let user): return account(of: user)
+        case .ownAccount(let user):
+            guard let index = index(of: user) else { return .refused(.notFound) }
+            return .ownAccount(Account(user, users[index], apps), users[index].privacy.choices)
         case .chats(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .chats(
@@ -180,18 +183,7 @@ extension MembershipMachine {
 
     private func account(of user: UserID) -> MembershipAnswer {
         guard let index = index(of: user) else { return .refused(.notFound) }
-        let state = users[index]
-        var account = Account(
-            user: user, name: state.name, displayName: state.displayName, email: state.email,
-            hash: state.hash, devices: state.devices.all.map(\.id))
-        account.about = state.about
-        account.status = state.status
-        account.isDisabled = state.isDisabled
-        account.isDeleted = state.isDeleted
-        account.sharesReads = state.sharesReads
-        account.app = apps.profile(of: user, state)
-        account.storedAccess = state.access?.status(withFirstIdentity: apps.externalUsers[user])
-        return .account(account)
+        return .account(Account(user, users[index], apps))
     }
 
     private func descriptions(of devices: DeviceList) -> [DeviceDescription] {

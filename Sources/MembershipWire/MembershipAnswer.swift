@@ -46,6 +46,8 @@ public enum MembershipAnswer: Hashable, Sendable {
     case timeline(Timeline?)
     /// The one that was used last is the first. Since format 4.
     case logIns([ListedLogIn])
+    /// Since format 4. Indirect, because it would make every answer larger.
+    indirect case ownAccount(Account, PrivacyChoices)
 }
 
 /// What the membership group knows of a user's chat list.
@@ -191,6 +193,7 @@ extension MembershipAnswer: ByteCodable {
         case .partition(let answer): writer.write(tag: 103, answer)
         case .timeline(let timeline): writer.write(tag: 104, timeline)
         case .logIns(let logIns): writer.write(tag: 121, logIns)
+        case .ownAccount(let account, let choices): writer.write(tag: 122, account, choices)
         }
     }
 
@@ -242,6 +245,7 @@ extension MembershipAnswer: ByteCodable {
         case 103: self = .partition(try reader.read())
         case 104: self = .timeline(try reader.readOptional())
         case 121: self = .logIns(try reader.readList())
+        case 122: self = try reader.readCase(Self.ownAccount)
         case let tag: throw reader.unknown("membership answer", tag: tag)
         }
     }

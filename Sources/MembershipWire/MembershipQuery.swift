@@ -40,6 +40,8 @@ public enum MembershipQuery: Hashable, Sendable {
     indirect case partition(PartitionQuery)
     /// Since format 4.
     case logIns(of: UserID)
+    /// `user` and `PrivacyQuery.choices` in one look-up. Since format 4.
+    case ownAccount(UserID)
 }
 
 extension MembershipQuery: ByteCodable {
@@ -71,6 +73,7 @@ extension MembershipQuery: ByteCodable {
         case .privacy(let query): writer.write(tag: 96, query)
         case .partition(let query): writer.write(tag: 97, query)
         case .logIns(let user): writer.write(tag: 121, user)
+        case .ownAccount(let user): writer.write(tag: 122, user)
         }
     }
 
@@ -102,6 +105,7 @@ extension MembershipQuery: ByteCodable {
         case 96: self = .privacy(try reader.read())
         case 97: self = .partition(try reader.read())
         case 121: self = .logIns(of: try reader.read())
+        case 122: self = .ownAccount(try reader.read())
         case let tag: throw reader.unknown("membership query", tag: tag)
         }
     }

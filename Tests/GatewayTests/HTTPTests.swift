@@ -385,16 +385,21 @@ import Testing
         #expect(try rig.response(on: client)?.status == 404)
 
         try rig.request(.get, "/v1/users/me", token: token, on: client)
-        #expect(rig.asked.map(\.question) == [.lookUp(.user(user))])
-        rig.answer(
-            .found(
-                .account(
-                    Account(
-                        user: user, name: "ada", displayName: "", email: "a@b", hash: "$y$",
-                        devices: []))))
-        rig.answer(.found(.choices(PrivacyChoices())))
+        let account = Account(
+            user: user, name: "ada", displayName: "", email: "a@b", hash: "$y$", devices: [])
+        var choices = PrivacyChoices()
+        choices.isInDirectory = false
+        if format == .fourth {
+            #expect(rig.asked.map(\.question) == [.lookUp(.ownAccount(user))])
+            rig.answer(.found(.ownAccount(account, choices)))
+        } else {
+            #expect(rig.asked.map(\.question) == [.lookUp(.user(user))])
+            rig.answer(.found(.account(account)))
+            rig.answer(.found(.choices(choices)))
+        }
         let own = try #require(try rig.response(on: client))
         var answer = OwnUserAnswer(user: user, name: "ada", email: "a@b")
+        answer.privacy = choices
         if format == .fourth { (answer.recoveryEmail, answer.unconfirmedEmail) = ("a@b", "a@b") }
         #expect(try OwnUserAnswer(decoding: own.body) == answer)
         #expect(own.body.text?.contains("$y$") == false)

@@ -31,7 +31,7 @@ struct KeyTests {
         refused.answer(.found(.refused(.notFound)))
         #expect(refused.asked.isEmpty && refused.closed == [client])
         rig.answer(.found(.app(.key(key, .active))))
-        #expect(rig.asked.map(\.question) == [.lookUp(.user(key.bot))])
+        #expect(rig.asked.map(\.question) == [.lookUp(.ownAccount(key.bot))])
     }
 
     @Test("a revocation that overtakes the look-up refuses the session")

@@ -13,9 +13,9 @@ public struct EmailAddress: Hashable, Sendable {
     public let text: String
 
     public init?(_ text: String) {
-        let sides = text.utf8.split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)
-        guard text.utf8.count <= Self.bytesMaximum, sides.count == 2,
-            sides.allSatisfy({ !$0.isEmpty }), !Self.hasControlCharacter(text),
+        let (bytes, at) = (text.utf8, UInt8(ascii: "@"))
+        guard bytes.count <= Self.bytesMaximum, bytes.count(where: { $0 == at }) == 1,
+            bytes.first != at, bytes.last != at, !Self.hasControlCharacter(text),
             !text.unicodeScalars.contains(where: Self.isSeparator)
         else { return nil }
         self.text = text
@@ -40,9 +40,11 @@ public struct EmailAddress: Hashable, Sendable {
     }
 
     private static func isSeparator(_ scalar: Unicode.Scalar) -> Bool {
-        switch scalar.value {
-        case 0x20, 0xA0, 0x1680, 0x2000...0x200B, 0x202F, 0x205F, 0x3000, 0xFEFF: true
-        default: #"<>()[],;:\""#.unicodeScalars.contains(scalar)
+        switch scalar {
+        case "<", ">", "(", ")", "[", "]", ",", ";", ":", "\\", "\"": true
+        case " ", "\u{A0}", "\u{1680}", "\u{2000}"..."\u{200B}": true
+        case "\u{202F}", "\u{205F}", "\u{3000}", "\u{FEFF}": true
+        default: false
         }
     }
 }

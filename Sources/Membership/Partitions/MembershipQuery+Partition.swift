@@ -20,7 +20,7 @@ extension MembershipQuery {
         case .user(let user), .chats(let user), .chatList(let user, _), .devices(let user),
             .friends(let user), .blocked(let user), .data(let user, _), .updates(let user, _),
             .settings(let user, _), .privacy(.choices(let user)), .partition(.chats(let user)),
-            .partition(.subject(let user, _)), .logIns(let user):
+            .partition(.subject(let user, _)), .logIns(let user), .ownAccount(let user):
             .one(.inAccounts(user))
         case .chat(let chat), .privacy(.blockers(_, let chat)), .privacy(.bans(let chat, _)):
             .one(.inAccounts(chat))

@@ -60,7 +60,8 @@ struct FormatAccessTests {
         recording.tags = 102...255
         try recording.add(cases: "command", [MembershipCommand.access(commands[2])])
         recording.tags = 121...255
-        try recording.add(cases: "query", [MembershipQuery.logIns(of: Self.anna)])
+        let queries: [MembershipQuery] = [.logIns(of: Self.anna), .ownAccount(Self.anna)]
+        try recording.add(cases: "query", queries)
         try recording.compare(with: "access-commands.txt", of: .fourth)
     }
 
@@ -105,7 +106,10 @@ struct FormatAccessTests {
         ]
         try recording.add(cases: "event", events)
         recording.tags = 106...255
-        let answers: [MembershipAnswer] = [.chatList(list), .logIns([row]), .account(account)]
+        let answers: [MembershipAnswer] = [
+            .chatList(list), .logIns([row]), .account(account),
+            .ownAccount(account, FormatValues.with(PrivacyChoices()) { $0.isInDirectory = false }),
+        ]
         try recording.add(cases: "answer", except: [120], answers)
         try recording.compare(with: "access-answers.txt", of: .fourth)
     }

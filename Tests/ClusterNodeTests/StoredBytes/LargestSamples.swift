@@ -158,9 +158,13 @@ enum LargestSamples {
             device: DeviceID(.max), target: PushTarget(provider: text(64), token: text(4_096))),
         count: 32)
 
+    private static let account = Account(
+        user: user, name: text(64), displayName: text(256), email: text(254), hash: bytes(512),
+        devices: (1...32).map { DeviceID($0) })
+
     static let accountQueries: [MembershipQuery] = [
         .partition(.group(among: chats, of: members.map(\.user))),
-        .app(.user(external: bytes(8 << 10))), .logIns(of: user),
+        .app(.user(external: bytes(8 << 10))), .logIns(of: user), .ownAccount(user),
         // Names of log-ins are looked up as clients send them.
         .account(name: text(Limits.clientMessageBytesMaximum)), .user(user), .chats(user: user),
         .chat(chat), .outbox(after: chat, limit: .max), .counts,
@@ -214,10 +218,7 @@ enum LargestSamples {
                 count: PushRecipient.usersMaximum)),
         .lastRevocations(through: LogIndex(.max), TokenEpoch(.max), []),
         .app(.audit(audited)),
-        .account(
-            Account(
-                user: user, name: text(64), displayName: text(256), email: text(254),
-                hash: bytes(512), devices: (1...32).map { DeviceID($0) })),
+        .account(account), .ownAccount(account, PrivacyChoices()),
         .chats(
             position: .max,
             [ListedChat](
