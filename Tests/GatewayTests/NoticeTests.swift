@@ -11,7 +11,7 @@ struct NoticeTests {
     private let user = UserID(1)
     private let address: EmailAddress
     private let hook: HookSettings
-    private var queue = NoticeQueue(seed: 1)
+    private var queue = NoticeQueue()
 
     init() throws {
         address = try #require(EmailAddress("Jörg@app.example"))

@@ -1,11 +1,25 @@
 import Base
 import ChatTypes
 import ChatWire
+import Credentials
 import MembershipWire
+import Settings
 
 // Released clients cannot read a new error code, so `field` tells these errors apart.
 
 extension ErrorReport {
+    init(_ failure: AssertionFailure) {
+        self = .invalidField("assertion", failure.description)
+        switch failure {
+        case .forged, .expired, .refused: code = .wrongCredentials
+        case .invalid: break
+        }
+    }
+
+    static let noConfirmationCodes = ErrorReport(
+        .notAllowed,
+        "the cluster sends no mail, and no hook has the event \(HookSettings.emailConfirmation)")
+
     static let wrongMailedCode = ErrorReport(
         .wrongCredentials, in: "code", "is wrong, used or expired: ask for a new one")
 

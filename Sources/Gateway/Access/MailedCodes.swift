@@ -21,7 +21,7 @@ enum CodeStep: Sendable {
 /// Makes and checks the codes that reset the password of one account, or confirm its address.
 struct MailedCodes: Sendable {
     static let resetLifetime: Duration = .seconds(15 * 60)
-    static let confirmationLifetime: Duration = .seconds(24 * 3_600)
+    private static let confirmationLifetime: Duration = .seconds(24 * 3_600)
 
     private let account: Account
     private let epoch: TokenEpoch
@@ -41,6 +41,27 @@ struct MailedCodes: Sendable {
         let fragment =
             purpose == .passwordReset ? "reset=\(text)&name=\(account.name)" : "confirm=\(text)"
         return AccountMessage.Code(text: text, link: "\(url)/#\(fragment)", expires: expires)
+    }
+
+    /// A new code with its recipient. Nil if the account gets none.
+    func message(for purpose: AccountCode.Purpose, at now: WallTime) -> AccountMessage? {
+        let recovery = account.access.recovery
+        switch purpose {
+        case .passwordReset:
+            // An account without a password logs in through its app, which must stay in control.
+            guard !account.hash.isEmpty,
+                let code = make(purpose, until: now.advanced(by: Self.resetLifetime))
+            else { return nil }
+            return AccountMessage(
+                .passwordReset(code), to: (account.user, account.name), at: recovery)
+        case .emailConfirmation:
+            guard let address = recovery.unconfirmed,
+                let code = make(purpose, until: now.advanced(by: Self.confirmationLifetime))
+            else { return nil }
+            return AccountMessage(
+                user: account.user, name: account.name, email: address.text, recipient: address,
+                content: .emailConfirmation(code))
+        }
     }
 
     func accepts(_ code: AccountCode, as purpose: AccountCode.Purpose, at now: WallTime) -> Bool {
@@ -67,6 +88,13 @@ struct MailedCodes: Sendable {
 }
 
 extension Account {
+    /// Whether its `email` gets a code unasked. An address without proof gets none, and one that
+    /// somebody vouches for needs none.
+    var awaitsConfirmation: Bool {
+        let recovery = access.recovery
+        return recovery.unconfirmed?.text == email && recovery.standing != .vouched
+    }
+
     /// An issuer has created it. It gets no password, which would still work after the issuer has
     /// locked the user out.
     public var belongsToIssuer: Bool {

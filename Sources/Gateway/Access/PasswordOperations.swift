@@ -8,30 +8,8 @@ import MembershipWire
 
 extension OperationTable {
     static let passwordOperations: [any Operation.Type] = [
-        ShowLogIns.self, RequestResetCode.self, ResetPassword.self, ChangePassword.self,
-        RemovePassword.self,
+        RequestResetCode.self, ResetPassword.self, ChangePassword.self, RemovePassword.self,
     ]
-}
-
-/// What a log-in screen can offer.
-struct ShowLogIns: Operation {
-    static let endpoint = Endpoint("GET /v1/logins", .anyone, onBehalf: .never)
-    static let contract = Contract(
-        "showLogIns",
-        answers: [
-            200: .object(
-                "LogInsAnswer",
-                [
-                    "registration": .flag, "password_reset": .flag, "email_confirmation?": .flag,
-                    "strict?": .flag, "providers": .list(.provider),
-                ])
-        ])
-
-    init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
-    }
-
-    func start() -> Step { .showLogIns }
 }
 
 /// Sends a code for a forgotten password. The answer does not wait for hooks or mail, and is the

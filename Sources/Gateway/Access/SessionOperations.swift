@@ -7,10 +7,10 @@ import Credentials
 import MembershipWire
 
 extension OperationTable {
-    /// `EndLogIn` takes any word, so it comes last.
+    /// `EndLogIn` takes any word, so it follows the other calls with `DELETE`.
     static let sessionOperations: [any Operation.Type] = [
         OpenSession.self, RefreshSession.self, ListLogIns.self, LogOut.self, EndOtherLogIns.self,
-        EndLogIn.self,
+        EndLogIn.self, ShowLogIns.self,
     ]
 }
 

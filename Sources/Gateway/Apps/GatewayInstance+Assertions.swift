@@ -62,30 +62,4 @@ extension GatewayInstance {
         report.message = "an address may send \(rate) codes of providers a second"
         return report
     }
-
-    var logInsAnswer: LogInsAnswer {
-        let providers = issuers.compactMap { issuer in
-            issuer.web.map { web in
-                LogInsAnswer.Provider(
-                    name: issuer.name, title: web.title, clientID: issuer.audiences[0],
-                    scope: web.scope, authorizationEndpoint: web.authorizationEndpoint,
-                    tokenEndpoint: web.tokenEndpoint, isExchangedByNode: web.exchangesCodes)
-            }
-        }
-        var answer = LogInsAnswer(
-            isRegistrationOpen: settings.isRegistrationOpen,
-            hasPasswordReset: sendsResetCodes, providers: providers)
-        (answer.hasEmailConfirmation, answer.isStrict) = (sendsConfirmationCodes, settings.isStrict)
-        return answer
-    }
-}
-
-extension ErrorReport {
-    init(_ failure: AssertionFailure) {
-        self = .invalidField("assertion", failure.description)
-        switch failure {
-        case .forged, .expired, .refused: code = .wrongCredentials
-        case .invalid: break
-        }
-    }
 }

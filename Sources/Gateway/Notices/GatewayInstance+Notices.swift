@@ -1,96 +1,127 @@
 public import Base
 public import ChatTypes
+import ChatWire
+public import ClusterRequests
+import Credentials
+public import MembershipWire
 public import Settings
 
-// Brings codes and notices to the hooks and to the mail server.
+// Tells a user of changes to her account, and sends her codes. `MailedCodes` makes and checks the
+// codes, and `NoticeSender` delivers them.
 
 extension GatewayInstance {
     public mutating func sendNotices(to hooks: [HookSettings], mail: MailSettings?) {
         notices.deliver(to: hooks, mail: mail)
     }
 
-    /// Whether reset codes reach users, by a hook or by mail.
-    var sendsResetCodes: Bool { sends(.passwordReset) }
-    /// The same for codes that confirm an address.
-    var sendsConfirmationCodes: Bool { sends(.emailConfirmation) }
-
-    private func sends(_ kind: NoticeKind) -> Bool {
-        notices.mail != nil || !notices.hooks(for: kind).isEmpty
-    }
-
-    mutating func send(_ message: AccountMessage) {
-        let (kind, user) = (NoticeKind(message.content), message.user)
-        let hooks = notices.hooks(for: kind)
-        guard !hooks.isEmpty || notices.mail != nil && message.recipient != nil else {
-            guard kind == .passwordReset else { return }
-            let mail = notices.mail == nil ? "" : ", and the account has no address for mail"
-            return report(kind, for: user, "no hook has the event \(kind.hookEvent)\(mail)")
-        }
-        guard notices.rates.admits(kind, for: user, at: now.monotonic) else { return }
-        let recipient = message.recipient.flatMap {
-            notices.rates.admits(kind, to: $0, at: now.monotonic) ? $0 : nil
-        }
-        // A hook would mail this code to an address that anybody can enter.
-        if kind == .emailConfirmation, recipient != message.recipient { return }
-        let id = newNoticeID(at: now.wall)
-        var works = hooks.map { GatewayWork.post(event: message.hookEvent(id: id), to: $0) }
-        if let recipient, let sender = notices.mail?.from {
-            let text = message.mailText(at: now.wall)
-            works.append(.mail(Mail(text, from: sender, to: recipient, id: id, at: now.wall)))
-        }
-        for work in works where !notices.add(work, kind, for: user, at: now.monotonic) {
-            report(kind, for: user, "\(NoticeQueue.waitingMaximum) wait for \(Self.target(work))")
-        }
-        sendDueNotices()
-    }
-
-    mutating func sendDueNotices() {
-        while let notice = notices.takeDue(at: now.monotonic) {
-            directives.append(.work(remember(.notice(notice)), notice.work))
-        }
-    }
-
-    mutating func noticeEnded(_ notice: NoticeQueue.Notice, with result: GatewayWorkResult) {
-        let failure: DeliveryFailure? =
-            if case .posted(let failure) = result { failure } else {
-                DeliveryFailure(reason: "its worker failed")
+    mutating func carryOut(_ wanted: [NoticeSender.Directive]) {
+        for directive in wanted {
+            switch directive {
+            case .start(let due): directives.append(.work(remember(.notice(due)), due.work))
+            case .observe(let observation): directives.append(.observe(observation))
             }
-        notices.end(notice, with: failure, at: now.monotonic)
-        if case .mail = notice.work { notices.mailHealth.note(failure, at: now.monotonic) }
-        if let failure {
-            let outcome = failure.isFinal ? "refused it" : "failed, trying again"
-            let reason = "\(Self.target(notice.work)) \(outcome): \(failure.reason)"
-            report(notice.kind, for: notice.user, reason)
         }
-        sendDueNotices()
     }
 
-    private mutating func newNoticeID(at time: WallTime) -> String {
-        "\(time.milliseconds)-\(node.digits)-\(notices.takeSerial())"
+    // MARK: Notices
+
+    /// Tells the user's sessions here. A device that misses the frame sees `account_version` rise.
+    public mutating func accountChanged(
+        of user: UserID, _ event: AccountEvent, except logIn: LogInID?, at now: Moment,
+        into directives: inout [GatewayDirective]
+    ) {
+        begin(at: now, &directives)
+        for connection in sessions.connections(of: user)
+        where sessions[connection]?.identity.logIn != logIn && canSendNow(connection) {
+            send(.account(event), to: connection)
+        }
+        end(&directives)
     }
 
-    private static func target(_ work: GatewayWork) -> String {
-        if case .post(_, let hook) = work { "hook \(hook.name)" } else { "the mail server" }
+    /// Sends the notice that comes with the reply to an operator's command, and returns the reply.
+    public mutating func takeNotice(
+        from answer: ClusterResponse, at now: Moment, into directives: inout [GatewayDirective]
+    ) -> ClusterResponse {
+        begin(at: now, &directives)
+        defer { end(&directives) }
+        return takeNotice(from: answer)
     }
 
-    private mutating func report(_ kind: NoticeKind, for user: UserID, _ reason: String) {
-        let observation: GatewayObservation =
-            kind == .passwordReset
-            ? .resetCodeUndelivered(user, reason: reason)
-            : .noticeUndelivered(user, kind: kind.name, reason: reason)
-        directives.append(.observe(observation))
+    mutating func takeNotice(from answer: ClusterResponse) -> ClusterResponse {
+        guard case .membership(.noticed(let notice, let reply)) = answer else { return answer }
+        carryOut(notices.send(AccountMessage(notice), at: now))
+        return .membership(reply)
+    }
+
+    // MARK: Codes
+
+    /// Returns the error that ends the operation, if there is one.
+    mutating func take(_ step: CodeStep, on connection: ConnectionID) -> ErrorReport? {
+        switch step {
+        case .countRequest:
+            guard let report = countCodeRequest(on: connection) else { return nil }
+            counters.limited += 1
+            return report
+        case .sendReset(let account): sendCode(.passwordReset, to: account)
+        case .sendConfirmation(let account):
+            guard notices.sendsConfirmationCodes else { return .noConfirmationCodes }
+            sendCode(.emailConfirmation, to: account)
+        case .offerReset(let address): ask(.lookUp(.account(name: address)), .code(.passwordReset))
+        case .offerConfirmation(let user):
+            guard format >= .fourth, notices.sendsConfirmationCodes else { return nil }
+            // Each new account could name another stranger's address.
+            guard countCodeRequest(on: connection) == nil else { return nil }
+            ask(.lookUp(.user(user)), .code(.emailConfirmation))
+        case .check(let code, let purpose, let account):
+            guard let codes = codes(of: account) else { return .listUnread }
+            guard codes.accepts(code, as: purpose, at: now.wall) else { return .wrongMailedCode }
+        case .forgiveGuesses(let name):
+            guard let client = clients[connection] else { return nil }
+            logIns.loggedIn(to: name, from: client, at: now.monotonic)
+        }
+        return nil
+    }
+
+    /// Continues an offer. After a failure the user gets no code, and asks again.
+    mutating func accountFound(_ answer: ClusterResponse, for purpose: AccountCode.Purpose) {
+        guard case .found(.account(let account)) = answer else { return }
+        if purpose == .passwordReset || account.awaitsConfirmation {
+            sendCode(purpose, to: account)
+        }
+    }
+
+    private mutating func countCodeRequest(on connection: ConnectionID) -> ErrorReport? {
+        guard let client = clients[connection] else { return nil }
+        return notices.countRequest(from: client, at: now.monotonic)
+    }
+
+    private mutating func sendCode(_ purpose: AccountCode.Purpose, to account: Account) {
+        guard let message = codes(of: account)?.message(for: purpose, at: now.wall) else { return }
+        carryOut(notices.send(message, at: now))
+    }
+
+    private func codes(of account: Account) -> MailedCodes? {
+        logIns.revoked.epoch(of: account.user).map {
+            MailedCodes(of: account, in: $0, by: logIns.tokens, url: urls[node] ?? "")
+        }
     }
 
     // MARK: For operators
 
+    /// A code, and the address at which the web client takes it. Nil for an account with a
+    /// `resetObstacle`, and until this node has read the revocations of the account's group.
+    public func resetLink(for account: Account, until expires: WallTime) -> (
+        code: String, url: String
+    )? {
+        codes(of: account)?.make(.passwordReset, until: expires).map { ($0.text, $0.link) }
+    }
+
     /// Why the mail server has not taken this node's last mail.
     public func mailProblem(at now: Instant) -> String? { notices.mailHealth.problem(at: now) }
 
-    /// It bypasses the queue and the rates, so that an operator sees a repair at once.
+    /// Nil if this node sends no mail.
     public mutating func testMail(to recipient: EmailAddress, at time: WallTime) -> Mail? {
-        guard let sender = notices.mail?.from else { return nil }
-        let id = newNoticeID(at: time)
-        return Mail(.test(from: node), from: sender, to: recipient, id: id, at: time)
+        notices.testMail(to: recipient, at: time)
     }
 
     public mutating func testMailEnded(with failure: DeliveryFailure?, at now: Instant) {

@@ -32,19 +32,13 @@ package struct NoticeQueue: Sendable {
     package static let waitingMaximum = 1_024
     private static let delayMaximum: Duration = .seconds(60)
 
-    var rates: NoticeRates
-    var mailHealth = MailHealth()
-    private(set) var mail: MailSettings?
     private var destinations: [Destination] = []
-    private var serial = 0
     package private(set) var nextDeadline: Instant?
 
-    /// - Parameter seed: for `NoticeRates`.
-    package init(seed: UInt64) { rates = NoticeRates(seed: seed) }
+    package init() {}
 
     /// Call it before the first notice.
     package mutating func deliver(to hooks: [HookSettings], mail: MailSettings?) {
-        self.mail = mail
         destinations = hooks.filter {
             $0.events.contains(where: HookSettings.accountKinds.contains)
         }
@@ -54,12 +48,6 @@ package struct NoticeQueue: Sendable {
 
     func hooks(for kind: NoticeKind) -> [HookSettings] {
         destinations.compactMap(\.hook).filter { $0.events.contains(kind.hookEvent) }
-    }
-
-    /// Tells notices of the same millisecond apart. It wraps, so that no mail shows their number.
-    mutating func takeSerial() -> Int {
-        serial = (serial + 1) % 1_000
-        return serial
     }
 
     /// Returns false if too many of its rank wait for its destination.

@@ -1,0 +1,119 @@
+import Base
+import ChatTypes
+import ChatWire
+import Settings
+
+/// Brings codes and notices to the hooks and to the mail server, within their rates.
+struct NoticeSender: Sendable {
+    enum Directive: Sendable {
+        /// Do the notice's work, and answer with one call of `ended`.
+        case start(NoticeQueue.Notice)
+        case observe(GatewayObservation)
+    }
+
+    private let node: NodeID
+    private var queue = NoticeQueue()
+    private var rates: NoticeRates
+    private var mail: MailSettings?
+    private var serial = 0
+    var mailHealth = MailHealth()
+    /// Whether reset codes reach users, by a hook or by mail.
+    private(set) var sendsResetCodes = false
+    /// The same for codes that confirm an address.
+    private(set) var sendsConfirmationCodes = false
+
+    /// - Parameter seed: for `NoticeRates`.
+    init(node: NodeID, seed: UInt64) { (self.node, rates) = (node, NoticeRates(seed: seed)) }
+
+    /// When `takeDue` must be called next.
+    var nextDeadline: Instant? { queue.nextDeadline }
+
+    /// Call it before the first notice.
+    mutating func deliver(to hooks: [HookSettings], mail: MailSettings?) {
+        self.mail = mail
+        queue.deliver(to: hooks, mail: mail)
+        sendsResetCodes = mail != nil || !queue.hooks(for: .passwordReset).isEmpty
+        sendsConfirmationCodes = mail != nil || !queue.hooks(for: .emailConfirmation).isEmpty
+    }
+
+    /// Counts a request for a code, or returns the error for a network with too many.
+    mutating func countRequest(from client: ClientAddress, at now: Instant) -> ErrorReport? {
+        rates.count(from: client, at: now)
+    }
+
+    mutating func send(_ message: AccountMessage, at now: Moment) -> [Directive] {
+        let (kind, user) = (NoticeKind(message.content), message.user)
+        let hooks = queue.hooks(for: kind)
+        guard !hooks.isEmpty || mail != nil && message.recipient != nil else {
+            guard kind == .passwordReset else { return [] }
+            let address = mail == nil ? "" : ", and the account has no address for mail"
+            let reason = "no hook has the event \(kind.hookEvent)\(address)"
+            return [Self.report(kind, for: user, reason)]
+        }
+        guard rates.admits(kind, for: user, at: now.monotonic) else { return [] }
+        let recipient = message.recipient.flatMap {
+            rates.admits(kind, to: $0, at: now.monotonic) ? $0 : nil
+        }
+        // A hook would mail this code to an address that anybody can enter.
+        if kind == .emailConfirmation, recipient != message.recipient { return [] }
+        let id = newID(at: now.wall)
+        var works = hooks.map { GatewayWork.post(event: message.hookEvent(id: id), to: $0) }
+        if let recipient, let sender = mail?.from {
+            let text = message.mailText(at: now.wall)
+            works.append(.mail(Mail(text, from: sender, to: recipient, id: id, at: now.wall)))
+        }
+        var reports: [Directive] = []
+        for work in works where !queue.add(work, kind, for: user, at: now.monotonic) {
+            let reason = "\(NoticeQueue.waitingMaximum) wait for \(Self.target(work))"
+            reports.append(Self.report(kind, for: user, reason))
+        }
+        return reports + takeDue(at: now.monotonic)
+    }
+
+    mutating func takeDue(at now: Instant) -> [Directive] {
+        var due: [Directive] = []
+        while let notice = queue.takeDue(at: now) { due.append(.start(notice)) }
+        return due
+    }
+
+    mutating func ended(
+        _ notice: NoticeQueue.Notice, with result: GatewayWorkResult, at now: Instant
+    ) -> [Directive] {
+        let failure: DeliveryFailure? =
+            if case .posted(let failure) = result { failure } else {
+                DeliveryFailure(reason: "its worker failed")
+            }
+        queue.end(notice, with: failure, at: now)
+        if case .mail = notice.work { mailHealth.note(failure, at: now) }
+        guard let failure else { return takeDue(at: now) }
+        let outcome = failure.isFinal ? "refused it" : "failed, trying again"
+        let reason = "\(Self.target(notice.work)) \(outcome): \(failure.reason)"
+        return [Self.report(notice.kind, for: notice.user, reason)] + takeDue(at: now)
+    }
+
+    /// It bypasses the queue and the rates, so that an operator sees a repair at once.
+    mutating func testMail(to recipient: EmailAddress, at time: WallTime) -> Mail? {
+        guard let sender = mail?.from else { return nil }
+        let id = newID(at: time)
+        return Mail(.test(from: node), from: sender, to: recipient, id: id, at: time)
+    }
+
+    /// The serial tells notices of the same millisecond apart. It wraps, so that no mail shows how
+    /// many were sent.
+    private mutating func newID(at time: WallTime) -> String {
+        serial = (serial + 1) % 1_000
+        return "\(time.milliseconds)-\(node.digits)-\(serial)"
+    }
+
+    private static func target(_ work: GatewayWork) -> String {
+        if case .post(_, let hook) = work { "hook \(hook.name)" } else { "the mail server" }
+    }
+
+    private static func report(_ kind: NoticeKind, for user: UserID, _ reason: String) -> Directive
+    {
+        .observe(
+            kind == .passwordReset
+                ? .resetCodeUndelivered(user, reason: reason)
+                : .noticeUndelivered(user, kind: kind.name, reason: reason))
+    }
+}
