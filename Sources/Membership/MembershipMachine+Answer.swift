@@ -62,7 +62,9 @@ extension MembershipMachine {
         case .profiles(let wanted):
             let some = wanted.prefix(MembershipBounds.profilesMaximum)
             return .profiles(some.compactMap(profile(of:)))
-        case .data(let user, let key): return data(of: user, key)
+        case .data(let user, let key):
+            guard let index = index(of: user) else { return .refused(.notFound) }
+            return users[index].data.answer(for: key)
         case .updates(let user, let since):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .updates(updates(of: index, since: since))
@@ -99,7 +101,7 @@ extension MembershipMachine {
         let settings = users[index].settings
         var list = UserChatList(
             position: users[index].position, count: UInt64(users[index].chats.count),
-            partitions: partitions(of: users[index].chats), settings: settings.keys,
+            partitions: PartitionID.all(of: users[index].chats), settings: settings.keys,
             values: settings.values, updates: updates(of: index, since: since))
         list.timeline = restores.timeline?.cursorID ?? .unnamed
         list.lastRecovery = restores.lastRecovery
@@ -114,52 +116,8 @@ extension MembershipMachine {
             through: applied.index, updates ?? [], isComplete: updates != nil)
     }
 
-    private func data(of user: UserID, _ key: String?) -> MembershipAnswer {
-        guard let index = index(of: user) else { return .refused(.notFound) }
-        let values = users[index].data.values
-        guard let key else {
-            return .data(
-                values.map { OwnValue(key: $0.key, version: $0.value.version, value: nil) })
-        }
-        guard let found = values[key] else { return .refused(.notFound) }
-        return .data([OwnValue(key: key, version: found.version, value: found.bytes)])
-    }
-
     func profile(of user: UserID) -> Profile? {
-        guard let index = index(of: user) else { return nil }
-        let state = users[index]
-        var profile = Profile(user: user, name: state.isDeleted ? "" : state.name)
-        profile.displayName = state.displayName
-        profile.about = state.about
-        profile.status = state.status
-        profile.isDeleted = state.isDeleted
-        profile.app = apps.profile(of: user, state)
-        return profile
-    }
-
-    /// The partitions of `chats`, ascending. It looks at no more chats than it takes to find all
-    /// partitions.
-    private func partitions(of chats: [ChatID]) -> [PartitionID] {
-        guard chats.count < Limits.partitionsCount else { return Self.allPartitions }
-        var words = [UInt64](repeating: 0, count: Int(Limits.partitionsCount) / 64)
-        for chat in chats {
-            let partition = Int(PartitionID.of(chat: chat).rawValue)
-            words[partition / 64] |= 1 << (partition % 64)
-        }
-        var found: [PartitionID] = []
-        found.reserveCapacity(chats.count)
-        for (number, var word) in words.enumerated() {
-            while word != 0 {
-                found.append(PartitionID(UInt16(64 * number + word.trailingZeroBitCount)))
-                word &= word - 1
-            }
-        }
-        return found
-    }
-
-    /// For users with so many chats that hardly any group has none of them.
-    private static let allPartitions: [PartitionID] = (0..<Limits.partitionsCount).map {
-        PartitionID($0)
+        index(of: user).map { Profile(user, users[$0], apps) }
     }
 
     private func account(named text: String) -> MembershipAnswer {
@@ -197,15 +155,5 @@ extension MembershipMachine {
         let record = chats[index]
         return ListedChat(
             chat: chat, kind: record.kind, title: record.title, peer: record.peer(of: user))
-    }
-}
-
-extension DeviceDescription {
-    fileprivate init(_ device: Device, hasPush: Bool) {
-        let seen = Int64(device.lastSeenDay) * 86_400_000
-        self.init(
-            device: device.id, client: device.client,
-            lastSeen: seen > 0 ? WallTime(milliseconds: seen) : nil,
-            hasPush: hasPush)
     }
 }

@@ -21,7 +21,7 @@ extension MembershipMachine {
         for place in 0..<users.count { checkAccount(at: place) }
         for place in 0..<chats.count { checkChat(at: place) }
         checkOutbox()
-        checkNotes()
+        notes.checkInvariants()
         if !isDivided { checkUndividedState() }
     }
 
@@ -87,17 +87,6 @@ extension MembershipMachine {
         invariant(chatsInOutbox == ids, "the outbox lists \(chatsInOutbox) instead of \(ids)")
         let count = pending.reduce(0) { $0 + chats[$1].pending.count }
         invariant(outboxCount == count, "the outbox counts \(outboxCount) of \(count) changes")
-    }
-
-    private func checkNotes() {
-        let count = notes.queues.values.reduce(0) { $0 + $1.count }
-        invariant(notes.count == count, "the queue counts \(notes.count) of \(count) notes")
-        for (receiver, queue) in notes.queues {
-            let numbers = queue.map(\.number)
-            invariant(
-                numbers.isAscending && numbers.last.map { $0 <= notes.lastNumber } == true,
-                "notes \(numbers) wait for \(receiver), and the last one was \(notes.lastNumber)")
-        }
     }
 
     /// Other groups learn these things by notes, so their copies may be behind.

@@ -17,3 +17,63 @@ extension Account {
         storedAccess = state.access?.status(withFirstIdentity: apps.externalUsers[user])
     }
 }
+
+extension Profile {
+    init(_ user: UserID, _ state: UserState, _ apps: AppState) {
+        self.init(user: user, name: state.isDeleted ? "" : state.name)
+        displayName = state.displayName
+        about = state.about
+        status = state.status
+        isDeleted = state.isDeleted
+        app = apps.profile(of: user, state)
+    }
+}
+
+extension DeviceDescription {
+    init(_ device: Device, hasPush: Bool) {
+        let seen = Int64(device.lastSeenDay) * 86_400_000
+        self.init(
+            device: device.id, client: device.client,
+            lastSeen: seen > 0 ? WallTime(milliseconds: seen) : nil,
+            hasPush: hasPush)
+    }
+}
+
+extension OwnData {
+    /// All keys, or the value of one.
+    func answer(for key: String?) -> MembershipAnswer {
+        guard let key else {
+            return .data(
+                values.map { OwnValue(key: $0.key, version: $0.value.version, value: nil) })
+        }
+        guard let found = values[key] else { return .refused(.notFound) }
+        return .data([OwnValue(key: key, version: found.version, value: found.bytes)])
+    }
+}
+
+extension PartitionID {
+    /// The partitions of `chats`, ascending. It looks at no more chats than it takes to find all
+    /// partitions.
+    static func all(of chats: [ChatID]) -> [PartitionID] {
+        guard chats.count < Limits.partitionsCount else { return everyPartition }
+        var words = [UInt64](repeating: 0, count: Int(Limits.partitionsCount) / 64)
+        for chat in chats {
+            let partition = Int(PartitionID.of(chat: chat).rawValue)
+            words[partition / 64] |= 1 << (partition % 64)
+        }
+        var found: [PartitionID] = []
+        found.reserveCapacity(chats.count)
+        for (number, var word) in words.enumerated() {
+            while word != 0 {
+                found.append(PartitionID(UInt16(64 * number + word.trailingZeroBitCount)))
+                word &= word - 1
+            }
+        }
+        return found
+    }
+
+    /// For users with so many chats that hardly any group has none of them.
+    private static let everyPartition: [PartitionID] = (0..<Limits.partitionsCount).map {
+        PartitionID($0)
+    }
+}

@@ -155,3 +155,16 @@ extension NoteQueue: ByteCodable {
         }
     }
 }
+
+extension NoteQueue {
+    func checkInvariants() {
+        let waiting = queues.values.reduce(0) { $0 + $1.count }
+        invariant(count == waiting, "the queue counts \(count) of \(waiting) notes")
+        for (receiver, queue) in queues {
+            let numbers = queue.map(\.number)
+            invariant(
+                numbers.isAscending && numbers.last.map { $0 <= lastNumber } == true,
+                "notes \(numbers) wait for \(receiver), and the last one was \(lastNumber)")
+        }
+    }
+}
