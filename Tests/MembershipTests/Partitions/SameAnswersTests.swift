@@ -99,7 +99,8 @@ struct SameAnswersTests {
             let (plain, queries) = try draw { [format] values in
                 let questions = values.questions(at: now)
                 guard format >= .fourth else { return questions }
-                return questions + [.logIns(of: values.user()), .ownAccount(values.user())]
+                let user = values.user()
+                return questions + [.logIns(of: user), .ownAccount(user)]
                     + RandomValues.addresses.map(MembershipQuery.account)
             }
             for (plain, query) in zip(plain, queries) {
