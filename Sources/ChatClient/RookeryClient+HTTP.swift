@@ -55,11 +55,7 @@ extension RookeryClient {
 }
 
 extension String {
-    var percentEncoded: String {
-        var writer = ByteWriter()
-        Query.write(Bytes(self), into: &writer)
-        return String(decoding: writer.take().array, as: UTF8.self)
-    }
+    var percentEncoded: String { Query.escaped(Bytes(self)) }
 
     /// The text as one segment of a path. A proxy would resolve dots, and so make another call.
     func pathSegment(for meaning: String) throws(ChatClientFailure) -> String {

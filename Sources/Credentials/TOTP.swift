@@ -31,24 +31,6 @@ public enum TOTP {
         return (max(present, 1) - 1...present + 1).last { self.code(of: secret, in: $0) == code }
     }
 
-    /// What a QR code tells an authenticator app.
-    public static func uri(for secret: Bytes, account: String, service: String) -> String {
-        let (account, service) = (escaped(account), escaped(service))
-        return "otpauth://totp/\(service):\(account)?secret=\(Base32.encode(secret))"
-            + "&issuer=\(service)"
-    }
-
-    /// Leaves only the unreserved characters of RFC 3986 §2.3 as they are.
-    private static func escaped(_ text: String) -> String {
-        text.utf8.map { byte in
-            let character = Character(Unicode.Scalar(byte))
-            let isPlain =
-                character.isASCII && (character.isLetter || character.isNumber)
-                || "-._~".contains(character)
-            return isPlain ? String(character) : "%" + HexDigits.encode(Bytes([byte])).uppercased()
-        }.joined()
-    }
-
     /// RFC 2104 §2. `HMAC` has only SHA-256.
     private static func hmac(of message: Bytes, key: Bytes) -> Bytes {
         invariant(key.count <= blockBytes, "a secret of \(key.count) bytes")

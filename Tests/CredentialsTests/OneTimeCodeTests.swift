@@ -42,14 +42,6 @@ struct OneTimeCodeTests {
         #expect(TOTP.step(of: TOTP.code(of: secret, in: step), for: secret, at: now) == step)
     }
 
-    @Test("have a URI in which a name cannot add a parameter")
-    func uri() {
-        #expect(
-            TOTP.uri(for: "foobar", account: "a&b=c", service: "Café: 1")
-                == "otpauth://totp/Caf%C3%A9%3A%201:a%26b%3Dc?secret=MZXW6YTBOI"
-                + "&issuer=Caf%C3%A9%3A%201")
-    }
-
     @Test("show their secret in the base32 of RFC 4648 §10, without padding")
     func base32() {
         let texts = (0...6).map { Base32.encode(Bytes(String("foobar".prefix($0)))) }

@@ -304,4 +304,12 @@ struct AccessTests {
             #expect(answer.body["code"]?.string == "unknown_op", "\(path)")
         }
     }
+
+    @Test("a name cannot add a parameter to the URI of a second factor")
+    func factorURI() {
+        #expect(
+            FactorSecret("foobar", account: "a&b=c", service: "Café: 1").uri
+                == "otpauth://totp/Caf%C3%A9%3A%201:a%26b%3Dc?secret=MZXW6YTBOI"
+                + "&issuer=Caf%C3%A9%3A%201")
+    }
 }

@@ -1,7 +1,7 @@
-import Base
+public import Base
 import ChatSchema
 import ChatTypes
-import ChatWire
+public import ChatWire
 import ClusterRequests
 import Credentials
 import MembershipWire
@@ -39,9 +39,7 @@ struct BeginFactor: Operation, ProvenOperation {
             return .makeSecret
         }
         guard answer == .membership(.recorded) else { return nil }
-        let shown = FactorSecret(
-            secret: Base32.encode(secret),
-            uri: TOTP.uri(for: secret, account: name, service: service))
+        let shown = FactorSecret(secret, account: name, service: service)
         return .end(.body(status: 201, shown.encoded()))
     }
 
@@ -101,4 +99,15 @@ struct RemoveFactor: Operation, ProvenOperation {
     }
 
     func begin() -> Step { check.decide(.removeFactor) }
+}
+
+extension FactorSecret {
+    /// The names are those that the authenticator app shows beside its codes.
+    public init(_ secret: Bytes, account: String, service: String) {
+        let (account, service) = (Query.escaped(Bytes(account)), Query.escaped(Bytes(service)))
+        let text = Base32.encode(secret)
+        self.init(
+            secret: text,
+            uri: "otpauth://totp/\(service):\(account)?secret=\(text)&issuer=\(service)")
+    }
 }

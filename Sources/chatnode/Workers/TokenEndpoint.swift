@@ -24,7 +24,7 @@ public struct TokenEndpoint: Sendable {
 
     public init(_ web: IssuerSettings.Web, clientID: String, secret: Bytes?) {
         url = web.tokenEndpoint
-        let (id, secret) = (Self.escaped(Bytes(clientID)), secret.map(Self.escaped))
+        let (id, secret) = (Query.escaped(Bytes(clientID)), secret.map(Query.escaped))
         if let secret, !web.hasSecretInBody {
             // Source: RFC 6749 §2.3.1 — both parts are escaped first.
             headers.append("Authorization: Basic " + Base64.text(of: Bytes("\(id):\(secret)")))
@@ -38,7 +38,7 @@ public struct TokenEndpoint: Sendable {
             ("code", exchange.code), ("code_verifier", exchange.verifier),
             ("redirect_uri", exchange.redirectURI),
         ]
-        let body = form + fields.map { "&\($0)=\(Self.escaped(Bytes($1)))" }.joined()
+        let body = form + fields.map { "&\($0)=\(Query.escaped(Bytes($1)))" }.joined()
         return HTTPTransfer(id: id, url: url, headers: headers, body: Array(body.utf8))
     }
 
@@ -63,11 +63,5 @@ public struct TokenEndpoint: Sendable {
         }
         return json["id_token"]?.string.map { .idToken($0) }
             ?? .refused(reason: "the answer lacks id_token; the scope needs openid")
-    }
-
-    private static func escaped(_ value: Bytes) -> String {
-        var writer = ByteWriter()
-        Query.write(value, into: &writer)
-        return String(decoding: writer.take().array, as: UTF8.self)
     }
 }
