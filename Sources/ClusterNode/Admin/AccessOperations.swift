@@ -23,7 +23,7 @@ struct ListLogIns: AdminOperation {
         switch response {
         case .found(.account(let account)): return [.ask(.lookUp(.logIns(of: account.user)))]
         case .found(.logIns(let all)):
-            let living = all.filter { $0.ends.map { now < $0 } ?? true }
+            let living = all.filter { !$0.hasEnded(at: now) }
             return [respond(LogInStatusList(logIns: living.map(LogInStatus.init)))]
         default: return nil
         }

@@ -135,7 +135,7 @@ struct ListLogIns: Operation {
 
     func next(_ answer: ClusterResponse) -> Step? {
         guard case .found(.logIns(let all)) = answer else { return nil }
-        let rows = all.filter { $0.ends.map { now < $0 } ?? true }.map { logIn in
+        let rows = all.filter { !$0.hasEnded(at: now) }.map { logIn in
             var row = SessionsAnswer.LogIn(id: logIn.id.text, device: logIn.id.device)
             row.client = logIn.client.map { ClientApp(name: $0.name, version: $0.version) }
             (row.began, row.refreshed) = (logIn.began, logIn.refreshed)

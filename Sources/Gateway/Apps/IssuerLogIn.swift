@@ -98,8 +98,7 @@ struct IssuerLogIn: RunningOperation {
             }
         } catch {
             guard beganWithCode else { return .end(.refused(ErrorReport(error))) }
-            var report = ErrorReport.invalidField("code", "its ID token: \(error)")
-            report.code = ErrorReport(error).code
+            let report = ErrorReport(ErrorReport(error).code, in: "code", "its ID token: \(error)")
             return .end(.refused(report))
         }
     }
@@ -140,10 +139,8 @@ struct IssuerLogIn: RunningOperation {
                     format: format, nonce: nonce))
             return start()
         case .refused(let reason):
-            var report = ErrorReport.invalidField(
-                "code", "the issuer \(issuer.name) gives no ID token for it: \(reason)")
-            report.code = .wrongCredentials
-            return .end(.refused(report))
+            let message = "the issuer \(issuer.name) gives no ID token for it: \(reason)"
+            return .end(.refused(ErrorReport(.wrongCredentials, in: "code", message)))
         case .unavailable(let reason):
             return Self.notReady("the issuer \(issuer.name) cannot take the code now: \(reason)")
         }

@@ -43,7 +43,7 @@ struct SetPush: Operation {
         try request.push.check(body)
         let target = PushTarget(provider: body.provider, token: body.token)
         let caller = request.identity
-        let logIn = LogInID(device: caller.device, generation: caller.generation)
+        let logIn = caller.logIn
         // A key on behalf of a user has no log-in of hers.
         let hasLogIn = caller.device != Identity.nobody.device
         command = AccountCommand(

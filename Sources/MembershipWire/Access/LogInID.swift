@@ -72,6 +72,9 @@ public struct ListedLogIn: Hashable, Sendable {
         self.id = id
         self.client = client
     }
+
+    /// Whether it has reached the age limit.
+    public func hasEnded(at now: WallTime) -> Bool { ends.map { $0 <= now } ?? false }
 }
 
 extension LogInID: ByteCodable {
