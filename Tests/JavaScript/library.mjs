@@ -307,8 +307,10 @@ check("an identity is linked, gives a new log-in, and is unlinked", async () => 
   const id = await account.link({ assertion }, { password });
   assert.deepEqual((await account.identities()).map((identity) => identity.id), [id]);
   const [before] = await account.logIns();
-  const foreign = account.logInAgain({ assertion: sign(randomUUID()) });
-  await assert.rejects(foreign, { code: "wrong_credentials" });
+  const foreign = { assertion: sign(randomUUID()) };
+  await assert.rejects(account.logInAgain(foreign), { code: "wrong_credentials" });
+  const stranger = await open(foreign);
+  assert.deepEqual((await stranger.account.logIns()).map(({ current }) => current), [true]);
   await account.logInAgain({ assertion });
   const [after, ...others] = await account.logIns();
   assert.deepEqual([after.current, after.device, others], [true, before.device, []]);

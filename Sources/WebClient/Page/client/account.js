@@ -63,6 +63,8 @@ export class Account {
     const { device } = this.#state;
     const { gateway, ...login } = await this.#createSession({ ...credentials, device });
     if (login.user === this.user) return this.#save({ ...login, refreshedAt: Date.now() });
+    // It has replaced the cookie, so the next refresh would bring the other account's tokens.
+    await this.endpoints.fetch("DELETE", "/v1/sessions/current", { token: login.token });
     const message = "the log-in is of another account";
     throw new RookeryError({ code: "wrong_credentials", retry: "no", message });
   }
