@@ -24,7 +24,7 @@ public struct SyncCursor: Hashable, Sendable {
     public struct Unfinished: Hashable, Sendable {
         public var groups: [GroupPosition]
         public var stream: UInt64
-        /// The time of the newest entry in the last chat of the previous page.
+        /// The time by which the last chat of the previous page is ordered.
         public var time: WallTime
         /// The last chat of the previous page.
         public var chat: ChatID

@@ -25,7 +25,7 @@ public enum ClusterRequest: Hashable, Sendable {
     case query(MessageQuery, chat: ChatID)
     /// Linearizable, at this message group.
     case groupQuery(MessageQuery, ReplicaGroupID)
-    /// A search or unread totals. The answers of all message groups are merged.
+    /// A search, a list of threads or unread totals. The answers of all message groups are merged.
     case everywhere(MessageQuery)
     /// A page of a chat list. The answers of all groups are merged.
     case list(ListRequest)

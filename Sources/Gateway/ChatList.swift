@@ -63,6 +63,9 @@ struct ChatList: Sendable {
             bytes += plain?.text.count ?? last.map(Self.textBytes) ?? 0
             let message = row.details?.lastMessage
             if let message { bytes += 256 + Self.textBytes(of: message) }
+            if let preview = row.details?.news?.preview {
+                bytes += 256 + Self.textBytes(of: preview)
+            }
             if bytes + people.count * Self.profileBytes > Self.pageBytesMaximum, count > 0 { break }
             var head = ConversationHead(row, last: last)
             if let settings = found.settings[row.chat] { head.apply(settings, to: row) }
@@ -86,6 +89,7 @@ struct ChatList: Sendable {
     ) {
         if let sender = row.settings.requestedBy { people[sender] = true }
         if let sender = row.lastMessage?.from { people[sender] = true }
+        if case .message(let preview) = row.preview { people[preview.from] = true }
         for user in row.users { people[user] = true }
         guard let last = row.last else { return }
         people[last.from] = true

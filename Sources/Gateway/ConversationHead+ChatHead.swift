@@ -19,9 +19,17 @@ extension ConversationHead {
         pins = details.pins
         lastMessage = details.lastMessage.map { EntryFrame(listing: $0, chat: head.chat) }
         groupSettings = details.settings
+        if let news = details.news { show(news) }
         guard head.kind == .group else { return }
         role = details.role
         membersCount = UInt64(details.membersCount)
+    }
+
+    private mutating func show(_ news: RowNews) {
+        (active, recount, hasMoreUnread) = (news.active, news.recount, news.hasMore)
+        (repliesUnread, repliesMentions) = (UInt64(news.replies), UInt64(news.repliesMentions))
+        guard !news.showsNewest else { return }
+        preview = news.preview.map { .message(EntryFrame(listing: $0, chat: chat)) } ?? .nothing
     }
 
     /// Adds the user's own settings, and takes out the messages that she has cleared.

@@ -46,8 +46,8 @@ struct NotificationBatch: Sendable {
     private var phase = Phase.devices
     private var notices: [Notice] = []
     private var senders: [Profile] = []
-    /// What to ask if a leader of format 2 refuses the last query.
-    private var fallback: Step?
+    /// What to ask next, in this order, if leaders of earlier formats refuse the last query.
+    private var fallbacks: [Step] = []
 
     init(of members: [Member], in group: ReplicaGroupID, for target: NotificationTarget) {
         self.members = members
@@ -60,14 +60,15 @@ struct NotificationBatch: Sendable {
 
     mutating func begin(at time: WallTime) -> Step {
         let users = Set(members.map(\.user)).sorted()
-        fallback = .ask(.lookUp(.pushRecipients(among: users, at: time)))
+        fallbacks = [.ask(.lookUp(.pushRecipients(among: users, at: time)))]
         return .ask(.lookUp(.filteringRecipients(among: users, at: time)))
     }
 
     mutating func next(_ answer: ClusterResponse?) -> Step {
         let isUnknown =
             answer == .page(.refused(.undecodable)) || answer == .found(.refused(.undecodable))
-        if let step = fallback.take(), isUnknown { return step }
+        if isUnknown, !fallbacks.isEmpty { return fallbacks.removeFirst() }
+        fallbacks = []
         switch (phase, answer) {
         case (.devices, .found(.filteringRecipients(let recipients))):
             choose(among: recipients)
@@ -104,7 +105,7 @@ struct NotificationBatch: Sendable {
             let counted = CountedChats(user: member.user, except: own.recipient.uncounted)
             return Notice(
                 member: member, wanted: wanted, devices: devices,
-                counted: ShownChats(counted, cleared: own.cleared))
+                counted: ShownChats(counted, cleared: own.cleared, blocked: own.blocked))
         }
     }
 
@@ -137,7 +138,9 @@ struct NotificationBatch: Sendable {
     private mutating func askForTotals() -> Step {
         let query = MessageQuery.shownTotals(notices.map(\.counted))
         phase = .totals
-        fallback = query.earlierForm.map { .askForTotals(.everywhere($0)) }
+        fallbacks = sequence(first: query, next: \.earlierForm).dropFirst().map {
+            .askForTotals(.everywhere($0))
+        }
         return .askForTotals(.everywhere(query))
     }
 

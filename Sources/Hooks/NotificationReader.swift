@@ -46,6 +46,12 @@ struct NotificationReader: HookReader {
             case .appended(let chat, _, _, _): chats.noteEntry(in: chat, at: now)
             case .marked(let mark, let left):
                 if target.wantsTotals { reads.note(mark, left: left, at: now) }
+            case .threadChanged(let update):
+                guard target.wantsTotals, update.isAfterReading else { continue }
+                for member in update.members {
+                    let mark = Mark(chat: update.chat, user: member.user, read: member.read)
+                    reads.note(mark, left: member.left, at: now)
+                }
             case .answered: break
             }
         }

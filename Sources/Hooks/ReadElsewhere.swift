@@ -32,7 +32,7 @@ struct ReadElsewhere: Sendable {
         let key = Key(chat: mark.chat, user: mark.user)
         if quiet.contains(key) { return }
         let wasQuiet = earlierQuiet.contains(key)
-        if wasQuiet || left.messages == 0 {
+        if wasQuiet || left.total == 0 {
             if quiet.count == Self.countMaximum { (earlierQuiet, quiet) = (quiet, []) }
             quiet.insert(key)
         }

@@ -107,6 +107,7 @@ extension MembershipMachine {
         list.lastRecovery = restores.lastRecovery
         list.keyPackages = users[index].keyPackages?.stocks.map(\.count) ?? []
         list.accountVersion = users[index].access?.version ?? 0
+        if isFourthFormat { list.blocked = users[index].friends.blocked }
         return .chatList(list)
     }
 

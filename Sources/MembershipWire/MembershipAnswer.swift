@@ -70,6 +70,8 @@ public struct UserChatList: Hashable, Sendable {
     public var keyPackages: [KeyPackageCount] = []
     /// See `AccessStatus.version`.
     public var accountVersion: UInt64 = 0
+    /// The users whom this one has blocked, ascending. Since format 4.
+    public var blocked: [UserID] = []
 
     public init(
         position: UInt64, count: UInt64, partitions: [PartitionID], settings: [ChatID] = [],
@@ -160,9 +162,9 @@ extension MembershipAnswer: ByteCodable {
             writer.writeList(changes) { $0.writeStored($1) }
         case .counts(let users, let chats, let outbox): writer.write(tag: 4, users, chats, outbox)
         case .refused(let refusal): writer.write(tag: 5, refusal)
-        case .chatList(let list) where list.accountVersion > 0:
+        case .chatList(let list) where list.accountVersion > 0 || !list.blocked.isEmpty:
             writer.write(tag: 106, list, list.timeline, list.lastRecovery, list.keyPackages)
-            writer.write(list.accountVersion)
+            writer.write(list.accountVersion, list.blocked)
         case .chatList(let list) where !list.keyPackages.isEmpty:
             writer.write(tag: 105, list, list.timeline, list.lastRecovery, list.keyPackages)
         case .chatList(let list) where list.timeline != .unnamed || list.lastRecovery > .zero:
@@ -221,7 +223,7 @@ extension MembershipAnswer: ByteCodable {
             var list: UserChatList = try reader.read()
             (list.timeline, list.lastRecovery) = try reader.readFields()
             if tag >= 105 { list.keyPackages = try reader.readList() }
-            if tag == 106 { list.accountVersion = try reader.read() }
+            if tag == 106 { (list.accountVersion, list.blocked) = try reader.readFields() }
             self = .chatList(list)
         case 7: self = try reader.readCase(Self.revocations)
         case 97: self = try reader.readCase(Self.lastRevocations)

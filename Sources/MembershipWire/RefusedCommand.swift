@@ -58,10 +58,10 @@ public struct RefusedCommand: Sendable {
         }
         switch command {
         case .createDirect(let actor, let other):
-            return ([Self.chats(of: .caller), Self.chats(of: .user(other))], Self.list(of: actor))
+            return ([Self.chats(of: .caller), Self.chats(of: .user(other))], .chatList(of: actor))
         case .createGroup(let group): return suspects(of: group)
         case .setMember(_, _, let user, _):
-            return ([Self.chats(of: .user(user)), members], Self.list(of: user))
+            return ([Self.chats(of: .user(user)), members], .chatList(of: user))
         case .group(let command): return suspects(of: command)
         case .account(let command): return Self.suspects(of: command)
         case .app(.createKey):
@@ -89,12 +89,12 @@ public struct RefusedCommand: Sendable {
             found.append(Self.chats(of: others.count == 1 ? .user(first) : .anotherUser))
         }
         if !group.key.isEmpty { found.append(Self.keys(of: .caller)) }
-        return (found, found.count > 1 ? Self.list(of: group.actor) : nil)
+        return (found, found.count > 1 ? .chatList(of: group.actor) : nil)
     }
 
     private func suspects(of command: GroupCommand) -> Suspects {
         switch command.change {
-        case .join: return ([Self.chats(of: .caller), members], Self.list(of: command.actor))
+        case .join: return ([Self.chats(of: .caller), members], .chatList(of: command.actor))
         case .silence:
             return ([ReachedLimit(of: .chat, GroupExtras.silencesMaximum, "silenced users")], nil)
         case .ban: return ([ReachedLimit(of: .chat, GroupExtras.bansMaximum, "banned users")], nil)
@@ -148,11 +148,6 @@ public struct RefusedCommand: Sendable {
 
     private static func keys(of holder: ReachedLimit.Holder) -> ReachedLimit {
         ReachedLimit(of: holder, Bounds.idempotencyKeysMaximum, "idempotency keys in 24 hours")
-    }
-
-    /// Without the updates, which nobody needs here.
-    private static func list(of user: UserID) -> MembershipQuery {
-        .chatList(user: user, since: LogIndex(.max))
     }
 
     // MARK: Fields and roles

@@ -50,7 +50,8 @@ public enum MessageQuery: Hashable, Sendable {
     /// For operators.
     case authored(AuthoredEntries)
     /// A `page` that leaves some entries out.
-    indirect case filtered(chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
+    indirect case filtered(
+        chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
     case welcomes(chat: ChatID, for: CommitWelcome.Recipient)
 
     // Since format 4.

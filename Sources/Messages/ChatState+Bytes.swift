@@ -75,7 +75,8 @@ extension ChatState {
         for seq in mentioning where seq > read {
             let entry = entries.entry(at: seq)
             guard let body = entry.body else { continue }
-            let message = message(at: seq, by: entry.from, lasting: Lifetime(start: entry.time), in: nil)
+            let message = message(
+                at: seq, by: entry.from, lasting: Lifetime(start: entry.time), in: nil)
             noteMentions(in: body, of: message, except: [], under: MessageRules())
         }
     }

@@ -31,7 +31,9 @@ extension ChatState {
         inEdit edit: ChatEntry, as amending: Amending, to state: AmendedState,
         except blockers: [UserID], under rules: MessageRules
     ) {
-        guard !edit.editedFields.isDisjoint(with: .anyMentions), let body = edit.body else { return }
+        guard !edit.editedFields.isDisjoint(with: .anyMentions), let body = edit.body else {
+            return
+        }
         let (target, sealed) = (amending.amendment.target, amending.sealed.index)
         let all = openBody(at: state.mentionsAllEdit ?? target)?.mentionsAll ?? sealed?.mentionsAll
         let users = openBody(at: state.mentionsEdit ?? target)?.mentions ?? sealed?.mentions

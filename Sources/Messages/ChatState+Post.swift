@@ -31,8 +31,10 @@ extension ChatState {
         if !post.isCommit { noteMessage(by: post.sender) }
         changedAt = position.index
         let followers = lifetime.map { noteRecipients(of: post, lasting: $0, in: thread, rules) }
-        let outcome = announceMessage(of: member, seen: seen, at: position.index, rules, into: &effects)
-        announce(thread?.first, to: followers ?? [], isAfterReading: false, under: rules, into: &effects)
+        let outcome = announceMessage(
+            of: member, seen: seen, at: position.index, rules, into: &effects)
+        announce(
+            thread?.first, to: followers ?? [], isAfterReading: false, under: rules, into: &effects)
         return outcome
     }
 
@@ -120,7 +122,8 @@ extension ChatState {
         aheadMilliseconds = max(aheadMilliseconds, key.id.time.milliseconds &- time.milliseconds)
         index.noteLast(of: entries, key: key, hash: hash)
         noteMessage(by: key.sender)
-        let message = RecentMessage(seq: head, author: key.sender, lifetime: Lifetime(start: time), thread: nil)
+        let message = RecentMessage(
+            seq: head, author: key.sender, lifetime: Lifetime(start: time), thread: nil)
         recent?.append(message)
         changedAt = position.index
         return announceMessage(of: member, seen: seen, at: position.index, rules, into: &effects)
@@ -221,8 +224,11 @@ extension ChatState {
     }
 
     /// Before format 4, own messages can move `read`.
-    private mutating func noteOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules) -> Mark? {
-        guard recent == nil, let read = members[member].noteOwnMessage(at: head, ord: entries.ord) else {
+    private mutating func noteOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
+        -> Mark?
+    {
+        guard recent == nil, let read = members[member].noteOwnMessage(at: head, ord: entries.ord)
+        else {
             return nil
         }
         let mark = Mark(chat: chat, user: members[member].user, read: read)

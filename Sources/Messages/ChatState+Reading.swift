@@ -75,7 +75,7 @@ extension ChatState {
             guard member.user != user else { return nil }
             return MemberPositions(
                 user: member.user, delivered: member.delivered,
- read: thread.map(member.read(in:)) ?? member.read)
+                read: thread.map(member.read(in:)) ?? member.read)
         }
     }
 

@@ -12,7 +12,6 @@ struct MemberState: Sendable {
     /// The maximum length of `own`. Before format 4, one more message moves `read` forward.
     static let ownMessagesMaximum = 64
 
-
     let user: UserID
     var role: ChatRole
     /// False in a direct chat if the other one has blocked this user.

@@ -66,7 +66,9 @@ extension MessageMachine {
         case .page(let chat, let user, let anchor, let limit):
             return page(chat, of: user, anchor, limit: limit).map { .reading($0) }
         case .filtered(let chat, let user, let anchor, let limit, let filter):
-            guard var reading = page(chat, of: user, anchor, limit: limit, filter.uncounted) else { return nil }
+            guard var reading = page(chat, of: user, anchor, limit: limit, filter.uncounted) else {
+                return nil
+            }
             (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
             return .reading(reading)
         case .welcomes(let chat, let recipient): return welcomes(in: chat, for: recipient)
@@ -140,7 +142,9 @@ extension MessageMachine {
         if rules.isFourthFormat, source.history.end.amendments.hasTree,
             let concerns = chats.concerns(of: user, in: chat, without: uncounted)
         {
-            reading.follower = [ThreadFollower(concerns: concerns, followsAll: source.kind == .direct)]
+            reading.follower = [
+                ThreadFollower(concerns: concerns, followsAll: source.kind == .direct)
+            ]
         }
         return reading
     }

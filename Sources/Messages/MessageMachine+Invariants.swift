@@ -60,7 +60,8 @@ extension ChatState {
     private func checkThreads(of member: MemberState) {
         let lowest = recent == nil ? member.read : member.joined
         invariant(
-            (lowest...member.read).contains(member.threadsRead) && member.threads.map(\.first).isAscending,
+            (lowest...member.read).contains(member.threadsRead)
+                && member.threads.map(\.first).isAscending,
             "\(chat) has \(member)")
         for position in [member.main] + member.threads.map(\.position) {
             invariant(

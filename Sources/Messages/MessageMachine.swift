@@ -462,7 +462,8 @@ public struct MessageMachine: ReplicatedMachine {
         let moved = chats.open[partition].chats[slot].raise(
             member, to: mark, at: applied.index, under: rules, knowing: findings)
         if let moved {
-            chats.open[partition].chats[slot].announce(moved, of: member, under: rules, into: &effects)
+            chats.open[partition].chats[slot].announce(
+                moved, of: member, under: rules, into: &effects)
         }
         if rules.isThirdFormat, !hadAnswered, chats.open[partition].chats[slot].hasAnswered(member)
         {

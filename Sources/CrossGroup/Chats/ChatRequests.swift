@@ -253,6 +253,17 @@ extension PartitionMap {
     }
 }
 
+extension UserChatList {
+    /// Whether a block may have begun or ended since the cursor. That changes the rows of chats in
+    /// which nothing has happened. The end of a block looks like that of a friendship.
+    fileprivate var hasNewBlocks: Bool {
+        updates.updates.contains { update in
+            guard case .friend(_, let change) = update else { return false }
+            return change == .blocked || change == .removed
+        }
+    }
+}
+
 extension ListRequest {
     fileprivate func position(of group: ReplicaGroupID) -> LogIndex? {
         since.first { $0.group == group }?.index
@@ -261,14 +272,6 @@ extension ListRequest {
     fileprivate func since(_ group: ReplicaGroupID) -> LogIndex {
         position(of: group) ?? .zero
     }
-
-    fileprivate func query(
-        to group: ReplicaGroupID, limit: Int, _ uncounted: [ChatID], _ cleared: [ClearedChat]
-    ) -> MessageQuery {
-        .shownList(
-            ShownChats(CountedChats(user: user, except: uncounted), cleared: cleared),
-            since: since(group), before: before, limit: UInt16(clamping: limit))
-    }
 }
 
 extension ChatRequests.PendingList {
@@ -276,8 +279,16 @@ extension ChatRequests.PendingList {
         guard let account else { return [] }
         let uncounted = zip(account.settings, account.values).filter { !$1.isCounted(at: time) }
             .map(\.0)
-        let cleared = account.cleared
-        return groups.map { (wanted.query(to: $0, limit: share, uncounted, cleared), $0) }
+        let shown = ShownChats(account, of: wanted.user, except: uncounted)
+        return groups.map { (query(to: $0, shown, before: wanted.before, limit: share), $0) }
+    }
+
+    private func query(
+        to group: ReplicaGroupID, _ shown: ShownChats, before: ListPlace?, limit: Int
+    ) -> MessageQuery {
+        .shownList(
+            shown, since: account?.hasNewBlocks == true ? .zero : wanted.since(group),
+            before: before, limit: UInt16(clamping: limit))
     }
 
     /// Returns the queries that replace the one to a group that has ended; nil if `newer` does not
@@ -343,14 +354,13 @@ extension ChatRequests.PendingList {
 
     /// For the group whose share ends the page before it is full.
     fileprivate var furtherQuery: (MessageQuery, ReplicaGroupID)? {
-        guard failed.isEmpty, let end,
+        guard failed.isEmpty, let end, let account,
             let group = ends.first(where: { $0.value == (end, true) })?.key
         else { return nil }
         let missing = wanted.limit - heads.indices.count { end <= heads[$0].place }
-        var rest = wanted
-        rest.before = end
         guard missing > 0 else { return nil }
-        return (rest.query(to: group, limit: missing, [], account?.cleared ?? []), group)
+        let shown = ShownChats(account, of: wanted.user)
+        return (query(to: group, shown, before: end, limit: missing), group)
     }
 
     /// The newest chats of all answers, as far as none can be missing between them.

@@ -7,9 +7,11 @@ struct MarkCollector: Sendable {
     private struct Reader: Hashable, Comparable {
         var chat: ChatID
         var user: UserID
+        /// Zero unless the mark is about one thread.
+        var thread: SequenceNumber
 
         static func < (left: Reader, right: Reader) -> Bool {
-            (left.chat, left.user) < (right.chat, right.user)
+            (left.chat, left.user, left.thread) < (right.chat, right.user, right.thread)
         }
     }
 
@@ -20,11 +22,8 @@ struct MarkCollector: Sendable {
     init(interval: Duration) { self.interval = interval }
 
     mutating func add(_ mark: Mark, to group: ReplicaGroupID, at now: Instant) {
-        let reader = Reader(chat: mark.chat, user: mark.user)
-        let present = marks[group]?[reader]
-        var merged = mark
-        merged.read = Self.later(present?.read, mark.read)
-        merged.delivered = Self.later(present?.delivered, mark.delivered)
+        let reader = Reader(chat: mark.chat, user: mark.user, thread: mark.thread ?? .zero)
+        let merged = marks[group]?[reader].map(mark.merged) ?? mark
         marks[group, default: SortedMap()][reader] = merged
         if nextDeadline == nil { nextDeadline = now + interval }
     }
@@ -45,11 +44,5 @@ struct MarkCollector: Sendable {
         marks = SortedMap()
         nextDeadline = nil
         return taken
-    }
-
-    private static func later(_ one: SequenceNumber?, _ other: SequenceNumber?) -> SequenceNumber? {
-        guard let one else { return other }
-        guard let other else { return one }
-        return max(one, other)
     }
 }

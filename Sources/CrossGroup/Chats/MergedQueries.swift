@@ -47,6 +47,8 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
         case (_, .page(.refused)): return .answer(partial, for: open.purpose)
         case (nil, .page(let first)): merged = first
         case (.found(let one), .page(.found(let other))): merged = .found(one.merged(with: other))
+        case (.threads(let one), .page(.threads(let other))):
+            merged = .threads(one.merged(with: other))
         case (.totals(let one), .page(.totals(let other))): merged = .totals(zip(one, other).map(+))
         default: return .answer(partial, for: open.purpose)
         }

@@ -23,10 +23,14 @@ extension GatewayInstance {
             if let removed { push(.removed(from: chat), to: removed) }
         case .marked(let mark, let left, let others, let membersCount):
             presence.marked(mark, for: others, membersCount: Int(membersCount), at: now.monotonic)
-            guard let read = mark.read else { return }
-            noteMove(of: mark.user, in: mark.chat, to: read)
+            guard let position = mark.read ?? mark.threadRead else { return }
+            noteMove(of: mark.user, in: mark.chat, to: position)
             gaps.noteMark(of: mark.user, in: mark.chat, of: delivery.group)
-            push(.read(mark.chat, through: read, left: left), to: mark.user)
+            guard let read = mark.read else { return }
+            let threadRead = format >= .fourth && mark.threads == .likeRead ? read : nil
+            push(.read(mark.chat, through: read, threadRead: threadRead, left: left), to: mark.user)
+        case .threadChanged(let update):
+            for member in update.members { push(.thread(update, for: member), to: member.user) }
         }
     }
 

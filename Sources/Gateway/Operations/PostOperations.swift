@@ -30,6 +30,7 @@ struct PostMessage: Operation {
         let draft = if let body { body.draft } else { try request.body(MessageDraft.self) }
         post = Post(draft, to: try request.id(), by: request.user)
         if let report = post.extras?.refusal(in: request.format) { throw report }
+        if request.format < .fourth { post = post.withOnePosition }
         // Before format 3 a key deletes like any member.
         if post.isRemoval, request.format >= .third, request.isKey(with: .write),
             let key = request.serverKey, key.bot == request.user

@@ -9,6 +9,7 @@ import MessageWire
 extension OperationTable {
     static let readOperations: [any Operation.Type] = [
         ListChats.self, ShowChat.self, ReadPage.self, SearchMessages.self, ListWelcomes.self,
+        ListThreads.self, PutFollowing.self,
     ]
 }
 
@@ -17,6 +18,7 @@ struct ShowChat: Operation {
     static let contract = Contract("showChat", answers: [200: .conversationHead])
     private let user: UserID
     private let chat: ChatID
+    private let format: ClusterFormat
     private var query: MessageQuery
     private var row: ChatHead?
     private var settings: ChatSettings?
@@ -24,6 +26,7 @@ struct ShowChat: Operation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         user = request.user
         chat = try request.id()
+        format = request.format
         query = .shownRow(chat: chat, user: user, cleared: .zero)
     }
 
@@ -41,7 +44,16 @@ struct ShowChat: Operation {
                 return .end(.refused(ErrorReport(MessageRefusal.notFound)))
             }
             row = found
-            if settings == nil { return .ask(.lookUp(.settings(of: user, chat))) }
+            guard settings == nil else { break }
+            return .ask(
+                .lookUp(format >= .fourth ? .chatList(of: user) : .settings(of: user, chat)))
+        case .found(.chatList(let account)):
+            let own = account.settings(of: chat)
+            settings = own
+            guard own.hiddenThrough > .zero || !account.blocked.isEmpty else { break }
+            query = .shownRow(
+                chat: chat, user: user, cleared: own.hiddenThrough, blocked: account.blocked)
+            return start()
         case .found(.settings(let own)):
             settings = own
             // Few users clear what they have not read, so only they cost a second query.
@@ -123,8 +135,11 @@ struct ReadPage: Operation {
         ], answers: [200: .entryPage])
     private let chat: ChatID
     private let user: UserID
-    private let query: MessageQuery
+    private var query: MessageQuery
     private let format: ClusterFormat
+    private var knowsHidden = false
+    /// A page with unread threads, while the user's blocks are looked up.
+    private var uncorrected: MessageAnswer?
     /// While the group is asked whether the user may read anything before it.
     private var page: (entries: [EncodedEntry], head: SequenceNumber)?
 
@@ -177,12 +192,37 @@ struct ReadPage: Operation {
             }
             return show(entries, head: head, digestBefore: digest)
         }
+        var answer = answer
+        if let found = uncorrected.take() {
+            if case .found(.chatList(let account)) = answer,
+                leaveUncounted(ShownChats(account, of: user)[chat])
+            {
+                return start()
+            }
+            answer = .page(found)
+        }
         guard case .page(.page(let entries, let head)) = answer else { return nil }
+        if format >= .fourth, !knowsHidden, entries.contains(where: \.hasUnreadReplies) {
+            (knowsHidden, uncorrected) = (true, .page(entries: entries, head: head))
+            return .ask(.lookUp(.chatList(of: user)))
+        }
         guard let first = entries.first, first.kind == .join, first.seq.rawValue > 1,
             first.decoded.users.contains(user)
         else { return show(entries, head: head) }
         page = (entries, head)
         return .ask(.query(.start(chat: chat, user: user), chat: chat))
+    }
+
+    /// Returns whether the query has changed.
+    private mutating func leaveUncounted(_ hidden: HiddenMessages) -> Bool {
+        guard !hidden.isEmpty else { return false }
+        if case .page(_, _, let anchor, let limit) = query {
+            query = .filtered(chat: chat, user: user, anchor: anchor, limit: limit, PageFilter())
+        }
+        guard case .filtered(_, _, let anchor, let limit, var filter) = query else { return false }
+        filter.uncounted = hidden
+        query = .filtered(chat: chat, user: user, anchor: anchor, limit: limit, filter)
+        return true
     }
 
     private func show(_ entries: [EncodedEntry], head: SequenceNumber, digestBefore: UInt64? = nil)
@@ -230,5 +270,13 @@ extension Step {
             AnsweredChat(chat: $0.chat, user: user, membersVersion: $0.membersVersion)
         }
         return .tell(.record(.answered(chats)), then: self)
+    }
+}
+
+extension EncodedEntry {
+    fileprivate var hasUnreadReplies: Bool {
+        guard plainText == nil, plainReply == nil, kind == .message else { return false }
+        for case .replies(let replies) in decoded.details { return replies.state?.unread ?? 0 > 0 }
+        return false
     }
 }

@@ -42,7 +42,7 @@ struct SearchMessages: Operation {
         search = Search(
             user: request.user, words: words,
             chat: try query.number("chat").map(ChatID.init(rawValue:)),
-            before: try Self.place(of: try query.value(of: "cursor")?.text ?? ""),
+            before: try EntryPlace(cursorIn: query, of: "a search"),
             limit: UInt16(min(try Page.clamped(try query.number("limit")), Self.hitsMaximum)))
     }
 
@@ -60,7 +60,7 @@ struct SearchMessages: Operation {
         case .page(.found(let found)):
             guard !found.hits.isEmpty else { return show(found) }
             self.found = found
-            let all = MembershipQuery.chatList(user: search.user, since: LogIndex(.max))
+            let all = MembershipQuery.chatList(of: search.user)
             return .ask(.lookUp(search.chat.map { .settings(of: search.user, $0) } ?? all))
         case .found(.settings(let settings)): return showHits { _ in settings.hiddenThrough }
         case .found(.chatList(let list)):
@@ -84,18 +84,25 @@ struct SearchMessages: Operation {
         let reached = hits.count < found.hits.count ? hits.last?.place : found.reached
         let page = SearchAnswer(
             entries: hits.map { EntryFrame(listing: $0.entry, chat: $0.chat) },
-            cursor: reached.map { Base64URL.encode($0.encoded()) })
+            cursor: reached?.cursor)
         guard !hits.isEmpty else { return .end(.body(status: 200, page.encoded())) }
         self.page = page
         return .ask(.lookUp(.people(Set(hits.map(\.entry.from)).sorted(), for: search.user)))
     }
+}
 
-    private static func place(of cursor: String) throws(ErrorReport) -> EntryPlace? {
-        guard !cursor.isEmpty else { return nil }
+extension EntryPlace {
+    var cursor: String { Base64URL.encode(encoded()) }
+
+    /// Nil for the first page.
+    ///
+    /// - Parameter list: for the words of a refusal.
+    init?(cursorIn query: Query, of list: String) throws(ErrorReport) {
+        guard let cursor = try query.value(of: "cursor")?.text, !cursor.isEmpty else { return nil }
         do throws(DecodeFailure) {
-            return try EntryPlace(decoding: Base64URL.decode(cursor) ?? Bytes())
+            try self.init(decoding: Base64URL.decode(cursor) ?? Bytes())
         } catch {
-            throw .invalidField("cursor", "is not that of a search")
+            throw .invalidField("cursor", "is not that of \(list)")
         }
     }
 }

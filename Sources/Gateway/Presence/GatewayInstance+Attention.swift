@@ -32,7 +32,7 @@ extension GatewayInstance {
         }
         guard type == PutMarks.self else { return }
         let mark = try PutMarks(request).mark
-        guard let read = mark.read else { return }
+        guard let read = mark.read ?? mark.threadRead else { return }
         for connection in sessions.connections(of: request.user)
         where isSession(connection, of: request.identity.device) {
             noteMark(mark.chat, read: read, on: connection)

@@ -134,14 +134,19 @@ struct PresenceTracker: Sendable {
         let shares = rights.sharesReads
         var frames: [(text: Bytes, users: [UserID])] = []
         for (number, waiting) in batch.enumerated() {
-            var receipt = waiting.receipt
+            let mark = waiting.mark
+            var receipt = Receipt(
+                chat: mark.chat, user: mark.user, delivered: mark.delivered, read: mark.read)
+            if format >= .fourth {
+                (receipt.thread, receipt.threadRead) = (mark.thread, mark.threadRead)
+            }
             var rest = rights.recipients(of: number, among: waiting.recipients)
             if shares(receipt.user) {
                 frames.append((ServerFrame.receipt(receipt).encoded(), rest.filter(shares)))
                 rest.removeAll(where: shares)
             }
             guard receipt.delivered != nil, !rest.isEmpty else { continue }
-            receipt.read = nil
+            (receipt.read, receipt.thread, receipt.threadRead) = (nil, nil, nil)
             frames.append((ServerFrame.receipt(receipt).encoded(), rest))
         }
         return frames

@@ -3,19 +3,20 @@ import ChatWire
 import MembershipWire
 import MessageWire
 
-/// Receipts for the sessions of this node. Those of one member of a chat are merged while they
+/// Receipts for the sessions of this node. Those of one member and one column are merged while they
 /// wait.
 ///
 /// They leave in batches, one batch at a time, so a later position never overtakes an earlier one.
 struct ReceiptQueue: Sendable {
     struct Waiting: Sendable {
-        var receipt: Receipt
+        var mark: Mark
         var recipients: [UserID]
     }
 
     private struct Reader: Hashable, Sendable {
         let chat: ChatID
         let user: UserID
+        let thread: SequenceNumber?
     }
 
     private static let smallChatMembersMaximum = 256
@@ -37,16 +38,13 @@ struct ReceiptQueue: Sendable {
     }
 
     mutating func add(_ mark: Mark, for recipients: [UserID], membersCount: Int, at now: Instant) {
-        let reader = Reader(chat: mark.chat, user: mark.user)
+        let reader = Reader(chat: mark.chat, user: mark.user, thread: mark.thread)
         let earlier = waiting[reader]
         let count = recipientsCount + recipients.count - (earlier?.recipients.count ?? 0)
         guard !recipients.isEmpty, count <= Self.recipientsMaximum else { return }
         recipientsCount = count
-        let receipt = Receipt(
-            chat: mark.chat, user: mark.user,
-            delivered: mark.delivered ?? earlier?.receipt.delivered,
-            read: mark.read ?? earlier?.receipt.read)
-        waiting[reader] = Waiting(receipt: receipt, recipients: recipients)
+        waiting[reader] = Waiting(
+            mark: earlier.map { mark.merged(with: $0.mark) } ?? mark, recipients: recipients)
         guard earlier == nil else { return }
         let isSmall = membersCount <= Self.smallChatMembersMaximum
         let delay = (isSmall ? Self.smallChatDelay : Self.largeChatDelay).nanoseconds
@@ -67,7 +65,7 @@ struct ReceiptQueue: Sendable {
         }
         recipientsCount -= count
         return batch.map {
-            SignOfLife(.receipt, of: $0.receipt.user, in: $0.receipt.chat, to: $0.recipients)
+            SignOfLife(.receipt, of: $0.mark.user, in: $0.mark.chat, to: $0.recipients)
         }
     }
 

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import MessageWire
 
@@ -27,12 +28,20 @@ struct ClientSession: Sendable {
             .change(.chat(ConversationChange(chat: chat, change: .removed)))
         }
 
-        static func read(_ chat: ChatID, through seq: SequenceNumber, left: UnreadCounts? = nil)
-            -> Push
-        {
-            var change = ConversationChange(chat: chat, change: .read, read: seq)
-            change.unread = left.map { UInt64($0.messages) }
-            change.mentions = left.map { UInt64($0.mentions) }
+        /// - Parameter threadRead: how far the user has now read all threads, if that has changed.
+        static func read(
+            _ chat: ChatID, through seq: SequenceNumber, threadRead: SequenceNumber? = nil,
+            left: UnreadCounts? = nil
+        ) -> Push {
+            var change = ConversationChange(of: chat, read: seq, left: left)
+            change.threadRead = threadRead
+            return .change(.chat(change))
+        }
+
+        static func thread(_ update: ThreadUpdate, for member: ThreadUpdate.Member) -> Push {
+            var change = ConversationChange(of: update.chat, read: member.read, left: member.left)
+            (change.thread, change.threadRead) = (update.thread, member.state.read)
+            if update.thread != nil { change.threadState = member.state }
             return .change(.chat(change))
         }
     }
@@ -193,5 +202,15 @@ struct ClientSession: Sendable {
         case .entry(_, _, let tail), .described(_, _, let tail, _): tail.count + smallPushBytes
         case .gap, .change: smallPushBytes
         }
+    }
+}
+
+extension ConversationChange {
+    fileprivate init(of chat: ChatID, read: SequenceNumber, left: UnreadCounts?) {
+        self.init(chat: chat, change: .read, read: read)
+        guard let left else { return }
+        (unread, mentions) = (UInt64(left.messages), UInt64(left.mentions))
+        (repliesUnread, repliesMentions) = (UInt64(left.replies), UInt64(left.repliesMentions))
+        hasMoreUnread = left.hasMore
     }
 }

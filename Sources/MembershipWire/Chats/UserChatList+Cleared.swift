@@ -1,11 +1,22 @@
-internal import Base
+public import Base
 public import ChatTypes
 
 extension UserChatList {
+    public func settings(of chat: ChatID) -> ChatSettings {
+        settings.firstIndex(of: chat).map { values[$0] } ?? ChatSettings()
+    }
+
     /// The chats that the user has cleared, ascending.
     public var cleared: [ClearedChat] {
         zip(settings, values).filter { $1.hiddenThrough > .zero }.map {
             ClearedChat(chat: $0, through: $1.hiddenThrough)
         }
+    }
+}
+
+extension MembershipQuery {
+    /// Without the updates.
+    public static func chatList(of user: UserID) -> MembershipQuery {
+        .chatList(user: user, since: LogIndex(.max))
     }
 }

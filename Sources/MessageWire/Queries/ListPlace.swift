@@ -27,6 +27,8 @@ extension ListPlace: ByteCodable {
 
 extension ChatHead {
     public var place: ListPlace {
-        ListPlace(time: details?.news?.active ?? encodedLast?.time ?? WallTime(milliseconds: 0), chat: chat)
+        ListPlace(
+            time: details?.news?.active ?? encodedLast?.time ?? WallTime(milliseconds: 0),
+            chat: chat)
     }
 }

@@ -134,12 +134,14 @@ extension ChatState {
 
     /// The target of a checked amendment. Nil for an import that concerns nobody.
     func message(amendedBy amending: Amending) -> RecentMessage? {
-        guard let author = amending.checked?.author, recent == nil || amending.facts?.isImported != true
+        guard let author = amending.checked?.author,
+            recent == nil || amending.facts?.isImported != true
         else { return nil }
         // Findings of format 2 have no facts.
         let lifetime = amending.facts?.lifetime ?? Lifetime(start: entries.end.time)
         return message(
-            at: amending.amendment.target, by: author, lasting: lifetime, in: amending.facts?.thread)
+            at: amending.amendment.target, by: author, lasting: lifetime, in: amending.facts?.thread
+        )
     }
 
     /// Nil if the entry is sealed.
@@ -252,10 +254,13 @@ extension ChatState {
         entries.index(summary, of: target, knowing: sealed)
         switch amending.amendment.action {
         case .edit:
-            followMentions(inEdit: entry, as: amending, to: summary.state, except: blockers, under: rules)
+            followMentions(
+                inEdit: entry, as: amending, to: summary.state, except: blockers, under: rules)
             if entry.body?.hasMentions == true { note(lifetime, of: target, expiry) }
         case .delete:
-            if let message = message(amendedBy: amending) { noteDeletion(of: message, under: rules) }
+            if let message = message(amendedBy: amending) {
+                noteDeletion(of: message, under: rules)
+            }
             if !isPlanted(.deletedMentionCounts) { forgetMentions(at: target) }
             if let first = amending.facts?.thread {
                 removeReply(target, from: first, knowing: sealed)

@@ -80,13 +80,16 @@ struct HeadsReading: EntryReading {
     /// False if the row ends with a plain message that the user may be shown.
     private func mayNeedPreview(_ head: ChatHead, _ concerns: Concerns) -> Bool {
         guard head.details?.news != nil, let last = head.encodedLast else { return false }
-        return last.plainText == nil || head.head <= concerns.hidden.cleared || !concerns.hears(last.from)
+        return last.plainText == nil || head.head <= concerns.hidden.cleared
+            || !concerns.hears(last.from)
     }
 
     private func mayHaveExpired(_ head: ChatHead, _ expiry: Expiry) -> Bool {
         guard expiry.isUsed else { return false }
         return head.encodedLast.map { expiry.mayChange($0) } == true
-            || head.details.map { $0.mentions > 0 || $0.news?.repliesMentions ?? 0 > 0 || !$0.pins.isEmpty } == true
+            || head.details.map {
+                $0.mentions > 0 || $0.news?.repliesMentions ?? 0 > 0 || !$0.pins.isEmpty
+            } == true
     }
 
     private func mayBeErased(_ head: ChatHead, _ erasures: borrowing Erasures) -> Bool {
@@ -162,7 +165,8 @@ struct HeadsReading: EntryReading {
     }
 
     private func preview(
-        in source: Source, _ cursor: inout EntryCursor, _ present: inout PresentEntries, _ load: ChunkLoader
+        in source: Source, _ cursor: inout EntryCursor, _ present: inout PresentEntries,
+        _ load: ChunkLoader
     ) throws(SealedPlace) -> ChatEntry? {
         var end = source.history.head
         for _ in 0..<Self.previewMessagesMaximum {

@@ -36,9 +36,11 @@ extension MessageMachine {
                 withChat(notice.chat, of: notice.user) { state, member in
                     var unread = notice
                     unread.after = max(notice.after, state.members[member].unreadAfter)
-                    let hidden = HiddenMessages(from: isPlanted(.blockedSenderRings) ? [] : notice.blocked)
+                    let hidden = HiddenMessages(
+                        from: isPlanted(.blockedSenderRings) ? [] : notice.blocked)
                     return NoticeReading.Source(
-                        wanted: unread, concerns: chats.concerns(of: state.summary(for: member), without: hidden),
+                        wanted: unread,
+                        concerns: chats.concerns(of: state.summary(for: member), without: hidden),
                         isDirect: state.kind == .direct,
                         title: state.title, history: chats.history(of: state))
                 }
@@ -49,7 +51,9 @@ extension MessageMachine {
         UnreadReading(
             sources: spans.compactMap { span in
                 chats.withChat(span.chat) { state, _ in
-                    UnreadReading.Source(span: span, members: state.members, recent: state.recent, history: chats.history(of: state))
+                    UnreadReading.Source(
+                        span: span, members: state.members, recent: state.recent,
+                        history: chats.history(of: state))
                 }
             })
     }

@@ -30,7 +30,8 @@ struct NoticeReading: EntryReading {
                     concerns.isUnread(message)
                 else { continue }
                 // A reply from before format 4 counts in the main column, but rings only for some.
-                if let first = stored.thread, message.thread == nil, !isDirect, !mentions.contains(seq),
+                if let first = stored.thread, message.thread == nil, !isDirect,
+                    !mentions.contains(seq),
                     try index.thread(of: first, load)?.hasMessage(of: wanted.user) != true
                 {
                     continue

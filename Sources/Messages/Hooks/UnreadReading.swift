@@ -41,7 +41,8 @@ struct UnreadReading: EntryReading {
             let mentions = member.allMentions
             let isMentioned = mentions.contains { $0 > span.after && $0 <= span.through }
             return UnreadMessage(
-                chat: span.chat, user: member.user, seq: seq, mention: isMentioned ? mentions.max() : nil)
+                chat: span.chat, user: member.user, seq: seq,
+                mention: isMentioned ? mentions.max() : nil)
         }
     }
 

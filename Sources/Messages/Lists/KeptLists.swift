@@ -75,7 +75,9 @@ struct KeptLists: Sendable {
 
     /// Nil unless it is up to date.
     subscript(user: UserID, basis: Basis) -> Kept? {
-        guard let kept = lists[user], kept.changed.isEmpty, kept.holds(on: basis) else { return nil }
+        guard let kept = lists[user], kept.changed.isEmpty, kept.holds(on: basis) else {
+            return nil
+        }
         return kept
     }
 
@@ -112,7 +114,9 @@ struct KeptLists: Sendable {
     }
 
     /// - Parameter lines: of those changed chats in which the user is a member.
-    mutating func refresh(_ user: UserID, with lines: [UserList.Line], on basis: Basis, at index: LogIndex) {
+    mutating func refresh(
+        _ user: UserID, with lines: [UserList.Line], on basis: Basis, at index: LogIndex
+    ) {
         let isNew = lists[user] == nil
         if isNew {
             lists[user] = Kept(basis: basis)
@@ -139,9 +143,11 @@ struct KeptLists: Sendable {
             if kept.rows.count > 2 * Self.rowsMaximum {
                 (kept.rows, kept.rowBytes) = (HashTable(), 0)
             }
-            for row in rows where row.head.place >= lowest && row.head.bytesEstimate <= Self.rowBytesMaximum {
+            for row in rows
+            where row.head.place >= lowest && row.head.bytesEstimate <= Self.rowBytesMaximum {
                 let copy = Row(head: row.head.detached(), cleared: row.cleared, end: row.end)
-                kept.rowBytes += Self.bytes(of: copy) - (kept.rows[row.head.chat].map(Self.bytes) ?? 0)
+                kept.rowBytes +=
+                    Self.bytes(of: copy) - (kept.rows[row.head.chat].map(Self.bytes) ?? 0)
                 kept.rows[row.head.chat] = copy
             }
         }

@@ -30,7 +30,8 @@ extension MessageMachine {
             reading.keeper = (chats, self.chats.expiry)
             withChat(chat, of: user) { state, member in
                 reading.add(
-                    state.row(for: member), of: state, for: member, in: self.chats, without: chats[chat])
+                    state.row(for: member), of: state, for: member, in: self.chats,
+                    without: chats[chat])
             }
         }
         return reading
@@ -47,14 +48,17 @@ extension MessageMachine {
         let hidden = HiddenMessages(from: shown.blocked)
         return ids.compactMap { chat in
             chats.summary(of: chat, for: shown.counted.user).map {
-                UserList.Line(of: chat, changedAt: $0.changedAt, chats.concerns(of: $0, without: hidden))
+                UserList.Line(
+                    of: chat, changedAt: $0.changedAt, chats.concerns(of: $0, without: hidden))
             }
         }
     }
 
     /// Brings the user's kept list up to date, or begins one.
     mutating func refreshList(of shown: ShownChats) {
-        let (user, basis) = (shown.counted.user, KeptLists.Basis(blocked: shown.blocked, chats.expiry))
+        let (user, basis) = (
+            shown.counted.user, KeptLists.Basis(blocked: shown.blocked, chats.expiry)
+        )
         let changed = chats.lists.outdatedChats(of: user, on: basis) ?? userChats[user]
         chats.lists.refresh(user, with: lines(of: shown, in: changed), on: basis, at: applied.index)
     }
@@ -77,7 +81,8 @@ extension MessageMachine {
             index <= applied.index
         else { return }
         let fresh = rows.filter { reading.isFresh($0.chat) }.map {
-            KeptLists.Row(head: $0, cleared: shown.cleared.through(in: $0.chat), end: expiry.end(of: $0))
+            KeptLists.Row(
+                head: $0, cleared: shown.cleared.through(in: $0.chat), end: expiry.end(of: $0))
         }
         let basis = KeptLists.Basis(blocked: shown.blocked, expiry)
         chats.lists.keep(fresh, of: shown.counted.user, readAt: index, on: basis)
@@ -163,6 +168,7 @@ extension MessageMachine {
             max(summary.changedAt, summary.member.changedAt) > since
         else { return nil }
         let member = summary.member
-        return .changed(chat, head: summary.end.head, read: member.changedAt > since ? member.read : nil)
+        return .changed(
+            chat, head: summary.end.head, read: member.changedAt > since ? member.read : nil)
     }
 }

@@ -54,7 +54,8 @@ extension ChatState {
     func summary(for member: Int) -> Summary {
         Summary(
             end: entries.end, changedAt: changedAt, member: members[member], recent: recent,
-            mentioning: MentioningMessages(authors: authors, lifetimes: storedRare.first?.lifetimes ?? SortedMap()))
+            mentioning: MentioningMessages(
+                authors: authors, lifetimes: storedRare.first?.lifetimes ?? SortedMap()))
     }
 
     /// Reads no more of a row than it must. Nil if the user is no member.
@@ -98,7 +99,9 @@ extension ChatState {
             }
         }
         let (kind, history): (ChatKind, HistoryAccess) = try reader.readFields()
-        return joined.map { ReadableSpan(first: history.lowestReadable(joined: $0), end: end, kind: kind) }
+        return joined.map {
+            ReadableSpan(first: history.lowestReadable(joined: $0), end: end, kind: kind)
+        }
     }
 
     func packRow(into writer: inout ByteWriter) {

@@ -206,7 +206,8 @@ struct ChatTable: Sendable {
         let unpacked: ReadableChat?? = withUnpacked(chat, in: partition) { state, _ in
             guard let member = state.memberIndex(of: user) else { return nil }
             return ReadableChat(
-                history: history(of: state), first: state.lowestReadable(by: member), kind: state.kind)
+                history: history(of: state), first: state.lowestReadable(by: member),
+                kind: state.kind)
         }
         if let unpacked { return unpacked }
         guard let span = sheets[partition].readableSpan(of: chat, for: user) else {

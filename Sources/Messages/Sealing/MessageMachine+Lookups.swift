@@ -116,7 +116,8 @@ extension MessageMachine {
 
     /// - Parameter post: the reply or the amendment; nil if the user follows the target's thread.
     private func plan(
-        target: SequenceNumber, of chat: ChatID, by user: UserID, for post: Post?, in lookup: inout Lookup
+        target: SequenceNumber, of chat: ChatID, by user: UserID, for post: Post?,
+        in lookup: inout Lookup
     ) {
         let extras = post?.extras
         chats.withChat(chat) { state, isOpen -> Void? in

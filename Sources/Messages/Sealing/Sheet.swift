@@ -55,7 +55,8 @@ struct Sheet: Sendable {
     func readableSpan(of chat: ChatID, for user: UserID) -> ChatState.ReadableSpan? {
         if let state = unpacked[chat] {
             return state.memberIndex(of: user).map {
-                ChatState.ReadableSpan(first: state.lowestReadable(by: $0), end: state.entries.end, kind: state.kind)
+                ChatState.ReadableSpan(
+                    first: state.lowestReadable(by: $0), end: state.entries.end, kind: state.kind)
             }
         }
         return read(chat) { (row) throws(DecodeFailure) in

@@ -109,10 +109,13 @@ struct MessageThread: Hashable, Sendable {
         )
         let needsOldest = history.expiry.reachesAll || lowest > .zero
         let oldest = needsOldest ? pieces.first.map(Self.unpack)?.first : nil
-        if hasLifetimes || history.expiry.hasEnded(oldest?.lifetime) || oldest?.seq ?? lowest < lowest
+        if hasLifetimes || history.expiry.hasEnded(oldest?.lifetime)
+            || oldest?.seq ?? lowest < lowest
             || users.contains(where: { history.erased[$0] != nil })
         {
-            let present = pieces.flatMap(Self.unpack).filter { $0.seq >= lowest && history.isPresent($0) }
+            let present = pieces.flatMap(Self.unpack).filter {
+                $0.seq >= lowest && history.isPresent($0)
+            }
             // Only used for look-ups.
             let remaining = Set(present.lazy.map(\.author))
             (users, count, last) = (

@@ -58,8 +58,8 @@ extension ChatState {
         knowing findings: Findings, into effects: inout [AppliedChange]
     ) throws(MessageRefusal) {
         guard let member = memberIndex(of: following.user) else { throw .notFound }
-        // The cluster has just finished its upgrade, and the group's new rules are on their way.
-        guard recent != nil else { throw .tooSoon(afterMilliseconds: 1_000) }
+        // Right after an upgrade, this command can arrive before the group's new rules.
+        if recent == nil { beginRecentMessages() }
         let (first, lowest) = (following.thread, lowestReadable(by: member))
         let thread = try thread(
             of: first, from: lowest, knowing: (findings.target, findings.amendments), under: rules)
@@ -69,7 +69,8 @@ extension ChatState {
         if following.isOn {
             members[member].threads[slot].follow(after: head, choice: true)
             if let reply = thread.replies.lastReply, reply.seq >= lowest {
-                members[member].threads[slot].activity.note(at: reply.lifetime.start, by: reply.author)
+                members[member].threads[slot].activity.note(
+                    at: reply.lifetime.start, by: reply.author)
             }
         } else {
             members[member].threads[slot].unfollow()
@@ -92,17 +93,21 @@ extension ChatState {
         let states = told.map { member in
             let concerns = concerns(of: member, under: rules)
             return ThreadUpdate.Member(
-                user: members[member].user, read: members[member].read, left: concerns.unread.counts,
+                user: members[member].user, read: members[member].read,
+                left: concerns.unread.counts,
                 state: concerns.state(of: first ?? .zero, followsByDefault: kind == .direct))
         }
         effects.append(
             .threadChanged(
-                ThreadUpdate(chat: chat, thread: first, isAfterReading: isAfterReading, members: states)))
+                ThreadUpdate(
+                    chat: chat, thread: first, isAfterReading: isAfterReading, members: states)))
     }
 
     /// The members who have a position in the thread that lies before `seq`.
     func members(in first: SequenceNumber, before seq: SequenceNumber) -> [Int] {
-        members.indices.filter { members[$0].thread(first) != nil && members[$0].read(in: first) < seq }
+        members.indices.filter {
+            members[$0].thread(first) != nil && members[$0].read(in: first) < seq
+        }
     }
 
     /// If there are too many thread positions, drops an eighth of them, so that it seldom sorts.

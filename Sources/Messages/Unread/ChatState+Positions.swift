@@ -12,7 +12,9 @@ extension ChatState {
         knowing findings: Findings
     ) -> Mark? {
         let before = members[member].delivered
-        if let delivered = mark.delivered { members[member].raiseDelivered(to: min(delivered, head)) }
+        if let delivered = mark.delivered {
+            members[member].raiseDelivered(to: min(delivered, head))
+        }
         var moved = Mark(chat: chat, user: members[member].user)
         if let target = mark.read.map({ min($0, head) }), target > members[member].read,
             let ord = ord(at: target, for: member, findings)
@@ -67,7 +69,8 @@ extension ChatState {
 
     /// Adds the effects of what `raise` has returned.
     func announce(
-        _ moved: Mark, of member: Int, under rules: MessageRules, into effects: inout [AppliedChange]
+        _ moved: Mark, of member: Int, under rules: MessageRules,
+        into effects: inout [AppliedChange]
     ) {
         guard moved.read != nil || moved.threadRead != nil else {
             return effects.append(.marked(moved, left: UnreadCounts()))
@@ -81,11 +84,14 @@ extension ChatState {
     /// earlier formats count as read by all.
     ///
     /// - Parameter before: the chat's head before the import.
-    mutating func readImport(after before: SequenceNumber, at index: LogIndex, under rules: MessageRules) {
+    mutating func readImport(
+        after before: SequenceNumber, at index: LogIndex, under rules: MessageRules
+    ) {
         for member in members.indices
         where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0 {
             // She may not have seen the replies in the threads of others.
-            let columns: ThreadFilter = members[member].threadsRead == before ? .everything : .withoutReplies
+            let columns: ThreadFilter =
+                members[member].threadsRead == before ? .everything : .withoutReplies
             let mark = Mark(chat: chat, user: members[member].user, read: head, in: columns)
             _ = raise(member, to: mark, at: index, under: rules, knowing: Findings())
         }

@@ -134,7 +134,8 @@ struct Concerns: Sendable {
             isFollowing: thread.choice ?? (thread.followsAfter != nil || followsByDefault))
     }
 
-    private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally) {
+    private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally)
+    {
         var hasUnheard = false
         for message in recent.messages(after: max(position.read, hidden.cleared))
         where message.thread == first {

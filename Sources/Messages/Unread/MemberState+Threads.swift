@@ -20,7 +20,9 @@ extension MemberState {
 
     /// Of all columns, in no order.
     var allMentions: [SequenceNumber] {
-        threads.reduce(main.mentions) { $1.position.mentions.isEmpty ? $0 : $0 + $1.position.mentions }
+        threads.reduce(main.mentions) {
+            $1.position.mentions.isEmpty ? $0 : $0 + $1.position.mentions
+        }
     }
 
     /// Whether the message is in the main column, in a thread that she follows, or an unread

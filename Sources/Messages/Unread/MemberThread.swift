@@ -1,4 +1,5 @@
 internal import Base
+internal import MessageWire
 
 /// One member's part in one thread. She gets it with the first reply that concerns her, or when she
 /// reads or follows the thread.

@@ -76,7 +76,9 @@ struct RecentMessages: Sendable {
     /// Begins the next batch at the chat's end. Returns the messages that leave the list.
     mutating func endBatch(at end: ChatPosition) -> [RecentMessage] {
         let count = place(after: batchAfter.seq)
-        (completeAfter, batchAfter, batchCount) = (batchAfter, Border(seq: end.head, ord: end.ord), 0)
+        (completeAfter, batchAfter, batchCount) = (
+            batchAfter, Border(seq: end.head, ord: end.ord), 0
+        )
         defer { messages.removeFirst(count) }
         return Array(messages[..<count])
     }
@@ -154,7 +156,9 @@ extension RecentMessages {
 
     mutating func unpackMessages(_ bytes: Bytes, at end: ChatPosition) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
-        var (seq, time, author) = (completeAfter.seq.rawValue, end.time.milliseconds, Activity.nobody)
+        var (seq, time, author) = (
+            completeAfter.seq.rawValue, end.time.milliseconds, Activity.nobody
+        )
         messages.reserveCapacity(bytes.count / 4)
         while !reader.isAtEnd {
             let word = try reader.readVarint()

@@ -31,12 +31,15 @@ struct ThreadsReading: EntryReading {
             let (history, seq) = (source.chat.history, source.place.seq)
             let lowest = max(source.chat.first, min(source.cleared, history.head).next)
             var present = PresentEntries(history, from: source.chat.first)
-            guard let replies = try present.amendments.thread(of: seq, load)?.shown(in: history, from: lowest)
+            guard
+                let replies = try present.amendments.thread(of: seq, load)?.shown(
+                    in: history, from: lowest)
             else { continue }
             var cursor = EntryCursor(history)
             let first = seq < lowest ? nil : try present.show(try cursor.entry(at: seq, load), load)
             bytes += first?.encodedBytesEstimate ?? 0
-            found.append(FoundThread(at: source.place, first: first, replies: replies, state: source.state))
+            found.append(
+                FoundThread(at: source.place, first: first, replies: replies, state: source.state))
         }
         return .threads(FoundThreads(found, reached: hasMore ? sources.last?.place : nil))
     }
@@ -60,10 +63,12 @@ extension MessageMachine {
         let user = query.shown.counted.user
         var found: [(place: EntryPlace, state: ThreadState)] = []
         for chat in query.chat.map({ [$0] }) ?? userChats[user] {
-            guard let concerns = chats.concerns(of: user, in: chat, without: query.shown[chat]) else {
+            guard let concerns = chats.concerns(of: user, in: chat, without: query.shown[chat])
+            else {
                 return nil
             }
-            for thread in concerns.member.threads where thread.mayHaveUnread || !query.isUnreadOnly {
+            for thread in concerns.member.threads where thread.mayHaveUnread || !query.isUnreadOnly
+            {
                 let state = concerns.state(of: thread.first, followsByDefault: false)
                 guard state.unread > 0 || !query.isUnreadOnly,
                     let time = thread.activity.time(without: concerns.hidden)
@@ -73,7 +78,8 @@ extension MessageMachine {
             }
         }
         let limit = min(max(Int(query.limit), 1), ThreadsReading.threadsMaximum)
-        let sources = found.sorted { $1.place < $0.place }.prefix(limit).compactMap { place, state in
+        let sources = found.sorted { $1.place < $0.place }.prefix(limit).compactMap {
+            place, state in
             chats.readable(place.chat, by: user).map {
                 ThreadsReading.Source(
                     place: place, state: state, chat: $0, cleared: query.shown[place.chat].cleared)
