@@ -318,6 +318,17 @@ extension PlantedFault {
         case .keyTakenWithoutClaim:
             (.plan("stolen_tokens"), "an identity or address has one account")
         case .claimNeverDropped: (.plan("stolen_tokens"), "a refused command drops its claim")
+        case .deletedMessageIsUnread: (.plan("unread"), "a deleted message is not unread")
+        case .deletionSparesOlder: (.plan("unread"), "a deletion also lowers an older count")
+        case .olderRepliesForgotten: (.plan("unread"), "an unread reply counts at any age")
+        case .keptListOutlivesBlock: (.plan("unread"), "a kept list follows blocks")
+        case .totalsOutliveExpiry: (.plan("unread"), "totals are the sum of the rows")
+        case .repeatedMarkSkipsThreads: (.plan("unread"), "a plain mark at the head leaves nothing")
+        case .mainMarkReadsThreads: (.plan("unread"), "a mark moves only its own column")
+        case .importReadsUnread: (.plan("unread"), "an import passes nothing unread")
+        case .strangeReplyIsPreview: (.plan("unread"), "a preview concerns its reader")
+        case .strangeReplyRings: (.plan("unread"), "only an unread message rings")
+        case .passedReplyIsSilent: (.plan("unread"), "a reply rings until its thread is read")
         case .goneNodeLetIn: (.plan("joins_and_removals"), "a removed node is turned away")
         case .otherTimelineOverwritten:
             (.plan("going_back"), "a backup replaces none of another timeline")

@@ -431,6 +431,31 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A one-time key package stays after it was given.
     case keyPackageGivenTwice
 
+    // MARK: What is unread
+
+    /// A deleted message stays among the recent ones.
+    case deletedMessageIsUnread
+    /// A deletion does not lower the members' sums of older messages.
+    case deletionSparesOlder
+    /// A reply no longer counts when it leaves the recent messages.
+    case olderRepliesForgotten
+    /// A kept list stays when its user's blocks change.
+    case keptListOutlivesBlock
+    /// The totals of a kept list count messages that have expired since.
+    case totalsOutliveExpiry
+    /// A plain mark reads the threads only if it moves the main position.
+    case repeatedMarkSkipsThreads
+    /// A mark of the main column also reads all threads.
+    case mainMarkReadsThreads
+    /// An import moves the position of a member who has unread messages.
+    case importReadsUnread
+    /// A reply in a thread of others is shown in the chat list.
+    case strangeReplyIsPreview
+    /// A notification shows a reply that is not unread for its receiver.
+    case strangeReplyRings
+    /// A reply causes no notification once the main position has passed it.
+    case passedReplyIsSilent
+
     // MARK: Identity, placement and changes of voters
 
     /// The coordination group gets five voters from five nodes on, whatever their zones are.

@@ -36,6 +36,9 @@ extension MessageMachine {
                 withChat(notice.chat, of: notice.user) { state, member in
                     var unread = notice
                     unread.after = max(notice.after, state.members[member].unreadAfter)
+                    if isPlanted(.passedReplyIsSilent) {
+                        unread.after = max(notice.after, state.members[member].read)
+                    }
                     let hidden = HiddenMessages(
                         from: isPlanted(.blockedSenderRings) ? [] : notice.blocked)
                     return NoticeReading.Source(

@@ -28,6 +28,7 @@ struct NoticeReading: EntryReading {
                 let stored = try cursor.entry(at: seq, load)
                 guard !stored.isImported, let message = concerns.message(in: stored),
                     concerns.isUnread(message)
+                        || isPlanted(.strangeReplyRings) && message.thread != nil
                 else { continue }
                 // A reply from before format 4 counts in the main column, but rings only for some.
                 if let first = stored.thread, message.thread == nil, !isDirect,

@@ -1,6 +1,7 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
+internal import Settings
 
 // Moves the positions of members. Since format 4 only a member's own call does that, so every
 // receipt is true. The one exception is an import, which passes nothing unread.
@@ -42,8 +43,10 @@ extension ChatState {
         of member: Int, to mark: Mark, noting moved: inout Mark, under rules: MessageRules
     ) {
         if moved.read != nil { moved.threads = .unchanged }
-        guard let wanted = mark.threadRead else { return }
+        let wanted = mark.threadRead ?? (isPlanted(.mainMarkReadsThreads) ? mark.read : nil)
+        guard let wanted else { return }
         guard let first = mark.thread else {
+            if isPlanted(.repeatedMarkSkipsThreads), moved.read == nil { return }
             let target = min(wanted, members[member].read)
             guard members[member].raiseThreads(to: target) else { return }
             return moved.threads = target == moved.read ? .likeRead : .all(through: target)
@@ -88,7 +91,9 @@ extension ChatState {
         after before: SequenceNumber, at index: LogIndex, under rules: MessageRules
     ) {
         for member in members.indices
-        where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0 {
+        where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0
+            || isPlanted(.importReadsUnread)
+        {
             // She may not have seen the replies in the threads of others.
             let columns: ThreadFilter =
                 members[member].threadsRead == before ? .everything : .withoutReplies

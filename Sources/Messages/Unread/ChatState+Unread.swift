@@ -1,6 +1,7 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
+internal import Settings
 
 // Keeps `recent` and the members' older messages in step with the chat's log.
 extension ChatState {
@@ -52,7 +53,8 @@ extension ChatState {
     /// Call it before the message's mentions end.
     mutating func noteDeletion(of message: RecentMessage, under rules: MessageRules) {
         guard let border = recent?.completeAfter.seq else { return }
-        recent?.remove(message.seq)
+        if !isPlanted(.deletedMessageIsUnread) { recent?.remove(message.seq) }
+        if isPlanted(.deletionSparesOlder) { return }
         // An expired or erased message may never have been added to the sums.
         guard message.seq <= border, rules.isPresent(message) else { return }
         for member in members.indices where members[member].hasUnread(message) {
@@ -68,6 +70,7 @@ extension MemberState {
     /// Adds those of the messages that she has not read.
     fileprivate mutating func addOlder(_ messages: [RecentMessage], _ expiry: Expiry) {
         for message in messages where hasUnread(message) {
+            if isPlanted(.olderRepliesForgotten), message.thread != nil { continue }
             updatePosition(of: message) { $0.older.add(message, expiry) }
         }
     }

@@ -106,15 +106,25 @@ extension CountedChat {
         among left: ArraySlice<Message>, of column: SequenceNumber?, after position: Position,
         in view: View
     ) -> Int {
-        if position.isRough || column == nil && left.first?.isOfThirdFormat == true {
-            return left.count
+        guard let member = members[view.reader] else { return 0 }
+        let passed = max(position.read, member.cleared)
+        // After a mark or a clearing among them, all messages that follow it may count. A thread
+        // does not know which entries are messages.
+        let following =
+            column == nil
+            ? left.count { $0.seq > passed }
+            : Int(max(newestOlder, passed).rawValue - passed.rawValue)
+        if column == nil, left.first?.isOfThirdFormat == true { return following }
+        func isNoted(_ message: Message) -> Bool {
+            message.isOfThirdFormat && column == nil
+                || message.column == column && message.concerns[view.reader] != .no
         }
-        let noted = left.filter { $0.column == column && $0.concerns[view.reader] != .no }
+        if position.isRough { return min(following, messages.count(where: isNoted)) }
+        let noted = left.filter(isNoted)
         let authors = Set(noted.lazy.map(\.draft.author))
         if authors.count == 1, authors.allSatisfy({ view.blocks[$0] == .yes }) { return 0 }
         if noted.allSatisfy({ hasExpired($0, during: view.times) == .yes }) { return 0 }
-        let cleared = members[view.reader]?.cleared ?? .zero
-        return min(noted.count { !$0.isDeleted }, left.count { $0.seq > cleared })
+        return min(following, noted.count { !$0.isDeleted })
     }
 
     /// The messages that her row may show as its preview; nil stands for none.
@@ -149,7 +159,7 @@ extension CountedChat {
         guard let member = members[view.reader], let older = latest.last,
             !latest.contains(where: \.isOfThirdFormat)
         else { return nil }
-        let blocked = view.blocks[latest[0].author]
+        let blocked = latest[0].author.map { view.blocks[$0] } ?? .no
         let lowest = blocked == .no ? latest[0].time : older.time
         let reply = messages.last { message in
             message.seq > member.joined

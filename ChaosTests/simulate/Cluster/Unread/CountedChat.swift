@@ -80,8 +80,9 @@ struct CountedChat {
     var messages: [Message] = []
     private(set) var head = SequenceNumber.zero
     private(set) var lastTime = WallTime(milliseconds: 0)
-    /// The newest join or main message of each of the last two authors, the newer one first.
-    private(set) var latest: [(author: Int, time: WallTime, isOfThirdFormat: Bool)] = []
+    /// The newest join or main message of each of the last two authors, the newer one first. The
+    /// creation has no author.
+    private(set) var latest: [(author: Int?, time: WallTime, isOfThirdFormat: Bool)] = []
     private var expireSeconds: Int64 = 0
 
     init(_ id: ChatID, _ kind: Kind, users: [UserID], isInThirdFormat: Bool) {
@@ -112,7 +113,7 @@ struct CountedChat {
             for reader in named {
                 members[reader] = Member(joined: head, main: start, allThreads: start)
             }
-            noteActivity(of: author)
+            noteActivity(of: head.rawValue == 1 ? nil : author)
         case .leave: for reader in named { members[reader] = nil }
         case .message, .delete:
             let own = entry.clientID.flatMap { drafts.removeValue(forKey: "\($0)") }
@@ -163,7 +164,7 @@ struct CountedChat {
             message.column.map { max(follows($0, reader), message.mentions[reader]) } ?? .yes
     }
 
-    private mutating func noteActivity(of author: Int) {
+    private mutating func noteActivity(of author: Int?) {
         latest =
             [(author, lastTime, isInThirdFormat)] + latest.filter { $0.author != author }.prefix(1)
     }
