@@ -52,7 +52,9 @@ struct CountedChat {
         var position = Position()
         /// By her call, or by a mention. Nil if only her own messages decide.
         var following: Certainty?
-        /// Whether the chat may have dropped the position, to make room for another.
+        /// Whether the chat certainly has her position now.
+        var isOpen = false
+        /// Whether it may have dropped one, to make room for another.
         var mayBeDropped = false
         var wasUnfollowed = false
         /// The head at her last call for the thread, or at its last reply to her.
@@ -141,7 +143,9 @@ struct CountedChat {
         if draft.thread == nil, !draft.isCommit { noteActivity(of: draft.author) }
         guard let first = message.column, message.canBeUnread else { return }
         for reader in readers where reader == draft.author || message.concerns[reader] != .no {
+            let isCertain = reader == draft.author || message.concerns[reader] == .yes
             makeRoom(for: first, of: reader)
+            if isCertain { members[reader]?.threads[first]?.isOpen = true }
         }
     }
 
@@ -184,7 +188,9 @@ struct CountedChat {
             if seq > first { raise(&member.threads[first, default: Thread()].position) }
         }
         members[reader] = member
-        if case .replies(let first) = columns { makeRoom(for: first, of: reader) }
+        guard case .replies(let first) = columns else { return }
+        // The mark is not stored if all her positions are worth more.
+        if makeRoom(for: first, of: reader) { members[reader]?.threads[first]?.mayBeDropped = true }
     }
 
     /// Her position in a thread, or with nil in the main column.
@@ -223,20 +229,23 @@ struct CountedChat {
 
     mutating func setFollowing(_ isFollowing: Bool, of first: SequenceNumber, by reader: Int) {
         members[reader]?.threads[first, default: Thread()].following = Certainty(isFollowing)
-        if isFollowing {
-            makeRoom(for: first, of: reader)
-        } else {
-            members[reader]?.threads[first]?.wasUnfollowed = true
-            mark(head, in: .replies(to: first), by: reader)
-        }
+        makeRoom(for: first, of: reader)
+        members[reader]?.threads[first]?.isOpen = true
+        guard !isFollowing else { return }
+        members[reader]?.threads[first]?.wasUnfollowed = true
+        mark(head, in: .replies(to: first), by: reader)
     }
 
     /// A member has few positions in a chat. Any read thread may lose its own, and with it her
     /// choice. An unread one loses it only to newer unread ones, and then no longer counts.
-    private mutating func makeRoom(for first: SequenceNumber, of reader: Int) {
+    ///
+    /// - Returns: whether there may have been no room.
+    @discardableResult
+    private mutating func makeRoom(for first: SequenceNumber, of reader: Int) -> Bool {
         members[reader]?.threads[first, default: Thread()].lastUse = head
-        guard let member = members[reader], member.threads.count > Readers.threadPositionsMaximum
-        else { return }
+        guard let member = members[reader], member.threads[first]?.isOpen == false,
+            member.threads.count > Readers.threadPositionsMaximum
+        else { return false }
         let waiting = member.threads.map { thread, state in
             let read = position(of: member, in: thread).read
             let replies = messages.indices[index(of: read.next)...].filter {
@@ -244,7 +253,7 @@ struct CountedChat {
             }
             return (thread: thread, lastUse: state.lastUse, replies: replies)
         }
-        for (thread, _, replies) in waiting {
+        for (thread, _, replies) in waiting where thread != first {
             let unread = replies.lazy.map { [messages] in messages[$0] }
                 .last { $0.concerns[reader] == .yes && !$0.isDeleted }
             if let unread {
@@ -252,12 +261,14 @@ struct CountedChat {
                     let isNewer = !other.replies.isEmpty && other.lastUse >= unread.seq
                     return other.thread != thread && (other.thread == first || isNewer)
                 }
-                guard thread != first, newer >= Readers.threadPositionsMaximum else { continue }
+                guard newer >= Readers.threadPositionsMaximum else { continue }
             }
             let following = follows(thread, reader).blurred(with: followsByDefault(thread, reader))
             members[reader]?.threads[thread]?.following = following
             members[reader]?.threads[thread]?.mayBeDropped = true
+            members[reader]?.threads[thread]?.isOpen = false
             for reply in replies { messages[reply].concerns[reader] = .maybe }
         }
+        return true
     }
 }

@@ -178,13 +178,14 @@ extension Readers {
         for member in chats[chat].readers {
             let row = try row(of: chat, for: member).row
             guard row.read >= seq else { continue }
-            let view = view(of: member, during: began...world.wall)
-            if let passed = chats[chat].messages.first(where: {
-                $0.column == nil && chats[chat].isUnread($0, in: view) == .yes
-            }) {
-                throw wrong("an import has read \(passed.seq)", in: chat, for: member)
+            let (known, view) = (chats[chat], view(of: member, during: began...world.wall))
+            // It passes the threads too if she had read them all.
+            let isPlain = known.members[member]?.allThreads.read.next == seq
+            let passed = known.messages.first {
+                (isPlain || $0.column == nil) && known.isUnread($0, in: view) == .yes
             }
-            chats[chat].mark(row.read, in: .withoutReplies, by: member)
+            if let passed { throw wrong("an import has read \(passed.seq)", in: chat, for: member) }
+            chats[chat].mark(seq, in: isPlain ? .everything : .withoutReplies, by: member)
             cluster.count(.positionsAfterImports)
         }
     }

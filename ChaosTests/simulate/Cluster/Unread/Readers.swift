@@ -78,7 +78,9 @@ struct Readers: Caller {
     private mutating func openChats() throws(Violation) {
         for number in 0..<Self.count {
             people.append(try register("reader-\(number)"))
-            try expect(Request(.turnOnPush(people[number].session.device)), by: number)
+            let push = "/v1/devices/\(people[number].session.device.digits)/push"
+            let token: JSONValue = ["provider": "apns", "token": .text("a0b\(number)")]
+            try expect(Request("PUT", push, token), by: number)
         }
         let ids: [JSONValue] = people.map { .text($0.user.digits) }
         let kinds: [(CountedChat.Kind, JSONValue)] = [
