@@ -11,7 +11,9 @@ enum HooksGetEverything {
         var received = SortedMap<ChatID, ClosedRange<SequenceNumber>>()
         for event in hook.accepted where event.user == nil {
             let known = received[event.chat] ?? event.seq...event.seq
-            if event.seq < known.lowerBound || event.seq > known.upperBound.next {
+            var next = known.upperBound.next
+            while hook.imported[event.chat]?.contains(next) == true { next = next.next }
+            if event.seq < known.lowerBound || event.seq > next {
                 report("\(event.chat):\(event.seq) follows \(known)")
             }
             received[event.chat] = known.lowerBound...max(known.upperBound, event.seq)

@@ -91,6 +91,8 @@ extension HistoryReader {
                     client: try value.client, chat: try line.chat, through: try value.field("seq"),
                     at: try value.field("at_ns")))
         case "mute": history.mutes[try line.chat] = try value.field("since_ns") as WorldTime
+        case "imported":
+            history.hook.imported[try line.chat, default: []].append(try value.field("seq"))
         case "session":
             history.connectedSince[try value.client] = try value.field("since_ns") as WorldTime
         case "end": try end(value)

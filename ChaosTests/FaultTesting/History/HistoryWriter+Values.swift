@@ -229,6 +229,9 @@ extension HistoryWriter {
                 ["client": Ordinal(arrival.client), "seq": arrival.through, "at_ns": arrival.at])
         }
         for (chat, since) in history.mutes { observe("mute", of: chat, ["since_ns": since]) }
+        for (chat, entries) in history.hook.imported {
+            for seq in entries { observe("imported", of: chat, ["seq": seq]) }
+        }
         for (client, since) in history.connectedSince {
             observe("session", ["client": Ordinal(client), "since_ns": since])
         }

@@ -13,6 +13,9 @@ public struct HookRecord: Sendable {
     public var since: WorldTime?
     public internal(set) var accepted: [Event] = []
 
+    /// The entries of each chat that cause no event, because they were imported.
+    public var imported = SortedMap<ChatID, [SequenceNumber]>()
+
     public init() {}
 
     /// Adds the events in the body of one request.

@@ -175,6 +175,8 @@ extension Readers {
         guard chats[chat].drafts.removeValue(forKey: CountedChat.importID) == nil,
             let seq = chats[chat].messages.last?.seq
         else { return }
+        let id = chats[chat].id
+        cluster.hook.record.imported[id, default: []].append(seq)
         for member in chats[chat].readers {
             let row = try row(of: chat, for: member).row
             guard row.read >= seq else { continue }
