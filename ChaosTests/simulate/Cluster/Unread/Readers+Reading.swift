@@ -83,10 +83,22 @@ extension Readers {
             ? random.below(Self.count) : random.choice(of: blocked)
         let (setting, ends) = (Setting.block(by: reader, of: other), blocked.contains(other))
         guard other != reader, !frozen.contains(setting) else { return }
+        // The nodes keep her list, and no chat changes before she asks again.
+        try checkList(of: reader)
         let user = people[other].user
         let request = Request(ends ? .unblock(user, block: 0) : .block(user, block: 0))
         if try expect(request, by: reader) { frozen.insert(setting) }
         blocks[reader][other] = Certainty(!ends)
+        try checkList(of: reader)
+    }
+
+    /// Only the clock changes her counts between the two lists.
+    mutating func awaitRecount(of reader: Int) throws(Violation) {
+        guard let end = try checkList(of: reader).compactMap(\.recount).min() else { return }
+        let milliseconds = end.milliseconds - world.wall.milliseconds + 100
+        guard milliseconds <= 1_200 else { return }
+        pass(nanoseconds: milliseconds * Nanoseconds.millisecond)
+        try checkList(of: reader)
     }
 
     mutating func clear(_ chat: Int, by reader: Int) throws(Violation) {

@@ -27,7 +27,7 @@ extension Readers {
 
     mutating func deleteMessage(in chat: Int) throws(Violation) {
         let known = chats[chat]
-        let candidates = known.messages.suffix(random.choice(of: [2, 12])).filter { message in
+        let candidates = known.messages.suffix(random.choice(of: [2, 12, 20])).filter { message in
             !message.isDeleted && !message.draft.isCommit
                 && known.members[message.draft.author].map { $0.joined < message.seq } == true
         }

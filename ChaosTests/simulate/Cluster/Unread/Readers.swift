@@ -122,7 +122,8 @@ struct Readers: Caller {
 
     private mutating func act(in chat: Int, as reader: Int) throws(Violation) {
         switch random.below(100) {
-        case 0..<22: try send(to: chat, by: reader)
+        case 0..<2: try awaitRecount(of: reader)
+        case 2..<22: try send(to: chat, by: reader)
         case 22..<54: try reply(in: chat, by: reader)
         case 54..<61: try deleteMessage(in: chat)
         case 61..<73: try mark(chat, by: reader)
