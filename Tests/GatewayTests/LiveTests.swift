@@ -105,10 +105,9 @@ import Testing
         }
         // Without an answer the reader may have blocked anybody, so the second receipt is dropped.
         let third = SequenceNumber(3)
-        #expect(
-            try rig.frames(on: client) == [
-                .receipt(Receipt(chat: chat, user: bob, delivered: third, read: third))
-            ])
+        var receipt = Receipt(chat: chat, user: bob, delivered: third, read: third)
+        receipt.threadRead = third
+        #expect(try rig.frames(on: client) == [.receipt(receipt)])
     }
 
     @Test func `signals have limits`() throws {

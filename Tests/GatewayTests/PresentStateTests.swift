@@ -184,6 +184,7 @@ struct PresentStateTests {
     }
 
     @Test mutating func `a cleared chat has no newest message and is counted again`() throws {
+        rig.gateway.format = .third
         let client = try call("/v1/chats/4")
         rig.answer(row(unread: 1))
         var settings = ChatSettings()
@@ -199,6 +200,7 @@ struct PresentStateTests {
 
     @Test(arguments: [false, true])
     mutating func `a request that was answered is accepted again`(hasAnswered: Bool) throws {
+        rig.gateway.format = .third
         let client = try call("/v1/chats/4")
         rig.answer(row(unread: 1, hasAnswered: hasAnswered))
         var settings = ChatSettings()

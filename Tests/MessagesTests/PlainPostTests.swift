@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct PlainPostTests {
     /// Findings without content. A command behind them is decoded, however plain it is.
-    private static let noFindings: [UInt8] = [6] + [UInt8](repeating: 0, count: 11)
+    static let noFindings: [UInt8] = [6] + [UInt8](repeating: 0, count: 11)
 
     @Test("A plain message has the same outcome, events and state as a decoded one")
     func sameAsDecoded() throws {

@@ -61,7 +61,7 @@ struct FormatThirdTests {
             [MembershipReply.partition(.again), .restated(next: 62)]
                 + FormatValues.keyPackageReplies)
         try recording.add(
-            cases: "messageCommand",
+            cases: "messageCommand", except: [128, 129],
             FormatValues.presentCommands + FormatValues.expiryMessageCommands)
         try recording.add(
             cases: "entryDetail", FormatValues.presentDetails + FormatValues.expiryDetails())
@@ -80,11 +80,12 @@ struct FormatThirdTests {
             cases: "action",
             [MembershipChange.Action.repair(Self.image)] + FormatValues.expiryActions)
         try recording.add(
-            cases: "query",
+            cases: "query", except: [128, 129, 130],
             surveys.map(MessageQuery.survey) + FormatValues.presentQueries
                 + FormatValues.expiryQueries)
         try recording.add(
-            cases: "answer", answers + FormatValues.presentAnswers + [FormatValues.welcomes])
+            cases: "answer", except: [128],
+            answers + FormatValues.presentAnswers + [FormatValues.welcomes])
         try recording.add(cases: "accountChange", FormatValues.pushChanges)
         try recording.add(
             cases: "refusal",

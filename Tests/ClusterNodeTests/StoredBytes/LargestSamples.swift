@@ -369,14 +369,28 @@ enum LargestSamples {
         .mark(
             [Mark](
                 repeating: Mark(chat: chat, user: user, delivered: seq, read: seq), count: 4_096)),
+        .mark(
+            [Mark](
+                repeating: Mark(
+                    chat: chat, user: user, delivered: seq, read: seq, in: .replies(to: seq)),
+                count: 4_096)),
+        post(
+            after: entry.clientID,
+            extras: FormatValues.with(extras) { $0.limitsSeenToColumn = true }),
+        .follow(Following(chat: chat, user: user, thread: seq, isOn: true)),
         .moveHook(reader: bytes(80), past: spans),
     ]
 
-    private static let shown = ShownChats(CountedChats(user: user, except: chats), cleared: cleared)
+    private static let shown = ShownChats(
+        CountedChats(user: user, except: chats), cleared: cleared, blocked: blocked)
+    private static let threadState = ThreadState(read: seq, isFollowing: true)
 
     static let messageQueries: [MessageQuery] = [
         .shownList(shown, since: LogIndex(.max), before: place, limit: .max),
         .shownRow(chat: chat, user: user, cleared: seq),
+        .shownRow(chat: chat, user: user, cleared: seq, blocked: blocked),
+        .threads(ThreadQuery(shown, chat: chat, before: found.place, limit: .max)),
+        .threadPositions(chat: chat, user: user, thread: seq),
         .shownTotals([ShownChats](repeating: shown, count: PushRecipient.usersMaximum)),
         .filtered(
             chat: chat, user: user, anchor: .at(seq), limit: .max,
@@ -409,7 +423,12 @@ enum LargestSamples {
         .attachment(.unused(claims)),
     ]
 
+    private static let thread = FoundThread(
+        at: found.place, first: entry, replies: Replies(count: .max, last: seq, users: [user]),
+        state: threadState)
+
     static let messageAnswers: [MessageAnswer] = [
+        .threads(FoundThreads([thread, thread, thread], reached: found.place)),
         .welcomes(
             Array(repeating: ReceivedWelcome(seq: seq, epoch: .max, bytes: sealed), count: 3)),
         .notices([entry, entry].map { NoticeMessage($0, chatTitle: title) }),
@@ -459,6 +478,15 @@ enum LargestSamples {
         .marked(
             Mark(chat: chat, user: user, delivered: seq, read: seq), others: recipients,
             membersCount: .max),
+        .threadChanged(
+            ThreadUpdate(
+                chat: chat, thread: seq, isAfterReading: false,
+                members: members.map {
+                    ThreadUpdate.Member(
+                        user: $0.user, read: seq,
+                        left: FormatValues.with(UnreadCounts()) { $0.hasMore = true },
+                        state: threadState)
+                })),
     ]
 
     // MARK: The coordination tree

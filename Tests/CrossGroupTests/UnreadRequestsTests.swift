@@ -1,0 +1,86 @@
+import Base
+import ChatTypes
+import ClusterRequests
+import CrossGroup
+import MembershipWire
+import MessageWire
+import Placement
+import Testing
+
+@Suite("Blocks, thread marks and lists of threads across groups")
+struct UnreadRequestsTests {
+    private let start = Instant(nanoseconds: 0)
+    private let partitions = PartitionMap.balanced(shardsCount: 2)
+    private let group = ReplicaGroupID(100)
+    private let user = UserID(1)
+    private var requests = ChatRequests(
+        markInterval: .milliseconds(100), accountsGroup: ReplicaGroupID(2))
+
+    @Test(arguments: [(nil, 3), (.blocked, 0), (.removed, 0)] as [(FriendChange?, UInt64)])
+    mutating func `a list brings her blocks, and has all rows after one begins or ends`(
+        change: FriendChange?, since: UInt64
+    ) {
+        let positions = [group, ReplicaGroupID(2)].map {
+            HeadsPosition(group: $0, index: LogIndex(3))
+        }
+        let wanted = ListRequest(user: user, since: positions, before: nil, limit: 3)
+        requests.askList(wanted, in: .fourth, for: RequestID(1))
+        let updates = change.map { [UserUpdate.friend(UserID(8), $0)] } ?? []
+        var account = UserChatList(
+            position: 1, count: 1, partitions: [PartitionID(3)],
+            updates: UserUpdateList(through: LogIndex(77), updates))
+        account.blocked = [UserID(9)]
+        requests.found(.found(.chatList(account)), partitions, for: RequestID(1), at: start)
+        var asked: [HiddenMessages] = []
+        for case .query(.shownList(let shown, let index, _, _), _, _) in requests.takeDirectives() {
+            #expect(index == LogIndex(since))
+            asked.append(shown[ChatID(1)])
+        }
+        #expect(asked == [HiddenMessages(from: [UserID(9)])])
+    }
+
+    @Test mutating func `marks are merged by column, and none reads more than it did`() throws {
+        func mark(_ seq: UInt64, in columns: ThreadFilter) -> Mark {
+            Mark(chat: ChatID(1), user: UserID(1), read: SequenceNumber(seq), in: columns)
+        }
+        let (one, other) = (
+            ThreadFilter.replies(to: SequenceNumber(2)), ThreadFilter.replies(to: SequenceNumber(3))
+        )
+        for added in [
+            mark(8, in: one), mark(9, in: .withoutReplies), mark(7, in: other),
+            mark(5, in: .everything), mark(6, in: one),
+        ] {
+            requests.add(added, to: group, at: start)
+        }
+        requests.timeDidAdvance(to: try #require(requests.nextDeadline))
+        var proposed: [Mark] = []
+        for case .propose(let marks, _) in requests.takeDirectives() { proposed += marks }
+        var main = mark(9, in: .everything)
+        main.threads = .all(through: SequenceNumber(5))
+        #expect(proposed == [main, mark(8, in: one), mark(7, in: other)])
+    }
+
+    @Test func `threads of two groups are merged as far as both have looked`() {
+        func thread(at time: Int64) -> FoundThread {
+            FoundThread(
+                at: EntryPlace(time: WallTime(milliseconds: time), chat: ChatID(1), seq: .zero),
+                first: nil, replies: Replies(count: 1, last: .zero, users: []),
+                state: ThreadState(read: .zero, isFollowing: true))
+        }
+        func page(_ times: [Int64], reached: Int64?) -> ClusterResponse {
+            .page(
+                .threads(
+                    FoundThreads(times.map(thread), reached: reached.map { thread(at: $0).place })))
+        }
+        var queries = MergedQueries<Int>()
+        let query = ThreadQuery(ShownChats(CountedChats(user: user, except: [])), limit: 2)
+        let request = queries.begin(.threads(query), to: partitions.messageGroups, for: 0)
+        _ = queries.received(page([90, 50], reached: 50), partitions, for: request)
+        let outcome = queries.received(page([70, 40], reached: nil), partitions, for: request)
+        guard case .answer(let merged, _)? = outcome else {
+            Issue.record("no answer")
+            return
+        }
+        #expect(merged == page([90, 70, 50], reached: 50))
+    }
+}
