@@ -106,7 +106,7 @@ struct UnreadTests {
 
     private mutating func changes(on client: ConnectionID) throws -> [ConversationChange] {
         try rig.frames(on: client).compactMap {
-            if case .chat(_, let change) = $0 { change } else { nil }
+            if case .change(_, .chat(let change)) = $0 { change } else { nil }
         }
     }
 
