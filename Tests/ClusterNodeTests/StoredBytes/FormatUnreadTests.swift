@@ -136,7 +136,7 @@ struct FormatUnreadTests {
             .change(MembershipChange(chat: chat, version: version, actor: anna, action: action))
         }
         let imported = ImportedEntry(
-            source: "s", time: FormatValues.with(FormatValues.time) { $0.milliseconds += 1 },
+            source: "s", time: WallTime(milliseconds: FormatValues.time.milliseconds + 1),
             from: anna, body: MessageBody(text: "old"), extras: MessageExtras())
         var deletion = Post(
             chat: chat, sender: anna, clientID: FormatValues.clientID(9),
