@@ -64,7 +64,7 @@ struct ThreadPositionTests {
     @Test func `a name makes her follow from there on, and a mention of all does not`() throws {
         var group = try begun()
         try group.write(by: 2, in: 2)
-        try group.write(by: 2, in: 2, naming: nil)
+        try group.write(by: 1, in: 2, naming: nil)
         try group.write(by: 2, in: 2)
         #expect(
             try group.threadState(2, for: 3) == state(2, unread: 1, mentions: 1, follows: false))
