@@ -37,8 +37,12 @@ extension ChatState {
         let (target, sealed) = (amending.amendment.target, amending.sealed.index)
         let all = openBody(at: state.mentionsAllEdit ?? target)?.mentionsAll ?? sealed?.mentionsAll
         let users = openBody(at: state.mentionsEdit ?? target)?.mentions ?? sealed?.mentions
-        if all != true { forgetMentions(at: target, except: users ?? []) }
-        guard body.hasMentions, let message = message(amendedBy: amending) else { return }
+        let message = message(amendedBy: amending)
+        if all != true {
+            if let message { noteEndOfMentions(in: message, except: users ?? [], under: rules) }
+            forgetMentions(at: target, except: users ?? [])
+        }
+        guard body.hasMentions, let message else { return }
         noteMentions(in: body, of: message, except: blockers, under: rules)
         if message.thread != nil { limitThreads() }
         authors.note(target, by: edit.from)

@@ -51,11 +51,31 @@ extension ChatState {
 
     /// Call it before the message's mentions end.
     mutating func noteDeletion(of message: RecentMessage, under rules: MessageRules) {
-        guard let border = recent?.completeAfter.seq else { return }
         recent?.remove(message.seq)
+        removeOlder(message, under: rules) { _ in true }
+    }
+
+    /// An edit leaves only these users mentioned in a reply. Call it before the other mentions end.
+    mutating func noteEndOfMentions(
+        in reply: RecentMessage, except users: [UserID], under rules: MessageRules
+    ) {
+        guard let first = reply.thread else { return }
+        removeOlder(reply, under: rules) { member in
+            !users.contains(member.user)
+                && member.thread(first).map { member.threads[$0].follows(reply.seq) } == false
+        }
+    }
+
+    /// Takes an unread message out of the older messages of some members.
+    private mutating func removeOlder(
+        _ message: RecentMessage, under rules: MessageRules, of isChosen: (MemberState) -> Bool
+    ) {
         // An expired or erased message may never have been added to the sums.
-        guard message.seq <= border, rules.isPresent(message) else { return }
-        for member in members.indices where members[member].hasUnread(message) {
+        guard message.seq <= recent?.completeAfter.seq ?? .zero, rules.isPresent(message) else {
+            return
+        }
+        for member in members.indices
+        where members[member].hasUnread(message) && isChosen(members[member]) {
             members[member].updatePosition(of: message) { position in
                 guard let older = position.older, message.seq <= older.last else { return }
                 position.older = older.limited(to: older.count - 1)

@@ -43,10 +43,11 @@ struct MemberThread: Sendable {
             lastUse: max(last, position.read, followsAfter ?? first))
     }
 
+    /// Whether she follows the thread at this reply.
+    func follows(_ seq: SequenceNumber) -> Bool { seq > followsAfter ?? seq }
+
     /// Whether she follows the thread at this reply, or it is an unread mention of her.
-    func includes(_ seq: SequenceNumber) -> Bool {
-        seq > followsAfter ?? seq || position.mentions.contains(seq)
-    }
+    func includes(_ seq: SequenceNumber) -> Bool { follows(seq) || position.mentions.contains(seq) }
 
     /// Keeps the earlier start if she follows already.
     mutating func follow(after seq: SequenceNumber, choice: Bool?) {
