@@ -88,7 +88,7 @@ import Testing
         #expect(join.kind == .join)
         #expect(join.users == [bob])
         var read = ConversationChange(chat: chat, change: .read, read: SequenceNumber(1))
-        (read.unread, read.mentions) = (0, 0)
+        (read.unread, read.mentions, read.threadRead) = (0, 0, read.read)
         #expect(frames[2] == .change(push: 3, .chat(read)))
         #expect(
             frames[3] == .change(push: 4, .chat(ConversationChange(chat: chat, change: .removed))))

@@ -65,7 +65,7 @@ struct FormatUnreadTests {
             ]
         #expect(commands.allSatisfy { $0.fits(.fourth) && !$0.fits(.third) })
         var recording = FormatRecording()
-        recording.tags = 128...255
+        recording.tags = 128...139
         try recording.add(cases: "command", commands)
         recording.tags = 0...255
         try recording.add(cases: "threads", threads + [.likeRead])
@@ -112,7 +112,7 @@ struct FormatUnreadTests {
         account.blocked = [Self.ben]
 
         var recording = FormatRecording()
-        recording.tags = 128...255
+        recording.tags = 128...139
         try recording.add(cases: "query", queries)
         try recording.add(
             cases: "answer", [MessageAnswer.threads(FoundThreads([found], reached: Self.place))])
