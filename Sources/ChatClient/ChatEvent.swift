@@ -10,7 +10,8 @@ public enum ChatEvent: Hashable, Sendable {
     /// The next entry of a chat, if it is no message: an amendment, or a change of the group. Also
     /// a message that is deleted or expired already.
     case entry(EntryFrame)
-    /// The user was added to a chat or removed, has read it, or has changed its settings.
+    /// The user was added to a chat or removed, has read it, or has changed its settings. `read`
+    /// also comes, with the new counts, after a reply in one of the user's threads.
     case chat(ConversationChange)
     case receipt(Receipt)
     /// Of the users named by `watch`.

@@ -14,6 +14,8 @@ public struct OutgoingMessage: Hashable, Sendable {
     public var thread: SequenceNumber?
     /// In a sealed chat, up to 96 KiB of ciphertext in place of `text`, `type` and `data`.
     public var sealed: Bytes?
+    /// Marks the message's own column as read up to here: its thread, or else the main column.
+    public var seen: SequenceNumber?
 
     public init(
         _ text: String, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],

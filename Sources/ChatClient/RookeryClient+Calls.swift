@@ -110,6 +110,7 @@ extension RookeryClient {
         return newestFirst.prefix(limit).reversed()
     }
 
+    /// Moves the user's read positions in the main column and in all threads.
     public func markRead(
         _ chat: ChatID, through seq: SequenceNumber
     ) async throws(ChatClientFailure) {
@@ -122,7 +123,7 @@ extension RookeryClient {
         try await mark(chat, MarksRequest(delivered: seq))
     }
 
-    /// How far the other members have received and read a chat.
+    /// How far the other members have received a chat, and read its main column.
     public func receipts(of chat: ChatID) async throws(ChatClientFailure) -> [Receipt] {
         try await perform("GET", "/v1/chats/\(chat.digits)/receipts").value(ReceiptsAnswer.self)
             .receipts.map {
@@ -167,7 +168,7 @@ extension RookeryClient {
         return try await perform("GET", path).value(SearchAnswer.self)
     }
 
-    private func mark(_ chat: ChatID, _ marks: MarksRequest) async throws(ChatClientFailure) {
+    func mark(_ chat: ChatID, _ marks: MarksRequest) async throws(ChatClientFailure) {
         try await perform("PUT", "/v1/chats/\(chat.digits)/marks", marks.encoded())
     }
 

@@ -54,6 +54,8 @@ public actor RookeryClient {
     var watched: [UserID] = []
     /// Whether the cluster is known to have finished its upgrade to format 3.
     var hasThirdFormat = false
+    /// The same for format 4.
+    var hasFourthFormat = false
 
     init(
         _ user: UserID, _ login: Login?, settings: ChatClientSettings, nodes: NodeList,

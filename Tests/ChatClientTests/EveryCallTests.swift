@@ -17,6 +17,7 @@ struct EveryCallTests {
             try await tour.friends()
             try await tour.groups()
             try await tour.messages()
+            try await tour.threads()
             try await tour.sealedChat()
             try await tour.backEnd()
             try await tour.otherLogIns()
@@ -165,6 +166,20 @@ private struct Tour {
             try await anna.send(OutgoingMessage("", data: deep), to: chat)
         }
         #expect(refusal == .invalid("data: is too deep, or has too many values"))
+    }
+
+    func threads() async throws {
+        let chat = try await anna.createGroup(nil, members: [ben.user])
+        let first = try await anna.send("When?", to: chat).seq
+        try await ben.follow(thread: first, in: chat)
+        let reply = try await anna.send(OutgoingMessage("Nine?", thread: first), to: chat).seq
+        let unread = try await ben.threads(in: chat, onlyUnread: true).threads
+        #expect(unread.map(\.thread) == [first] && unread.map(\.first?.text) == ["When?"])
+        try await ben.markRead(chat, through: reply, in: .replies(to: first))
+        #expect(try await anna.receipts(of: chat, thread: first).map(\.threadRead) == [reply])
+        try await ben.unfollow(thread: first, in: chat)
+        let page = try await ben.messagePage(of: chat, .withoutReplies)
+        #expect(page.entries.map(\.replies?.state?.isFollowing) == [false])
     }
 
     func sealedChat() async throws {

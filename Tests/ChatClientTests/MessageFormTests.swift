@@ -16,8 +16,8 @@ struct MessageFormTests {
             let older = try await anna.messagePage(of: chat, .replies(to: first), .before(last))
             #expect((older.entries + newest.entries).map(\.text) == ["Nine", "Ten"])
             let rest = try await anna.messagePage(of: chat, .withoutReplies).entries
-            #expect(
-                rest.map(\.replies) == [Replies(count: 2, last: last, users: [anna.user]), nil])
+            #expect(rest.map(\.replies?.count) == [2, nil] && rest[0].replies?.last == last)
+            #expect(rest[0].replies?.users == [anna.user])
             let nested = OutgoingMessage("Deeper", thread: last)
             #expect(try await refusal { try await anna.send(nested, to: chat) }?.field == "thread")
         }

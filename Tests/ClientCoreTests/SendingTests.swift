@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import ClientCore
 import TestSupport
@@ -61,6 +62,23 @@ struct SendingTests {
         sends = server.takeSends()
         #expect(sends.count == 1)
         #expect(server.client.sendsWaitingCount == 9)
+    }
+
+    @Test("marks of different columns go out one by one, each with its column")
+    func keepsColumnsOfMarks() {
+        var server = ScriptedServer { $0.following = .pushes }
+        server.open()
+        _ = server.takeFrames()
+        let columns: [ThreadFilter] = [
+            .withoutReplies, .replies(to: SequenceNumber(2)), .everything,
+        ]
+        let marks = columns.map { column in
+            var mark = MarkFrame(chat: ChatID(4), read: SequenceNumber(9))
+            mark.threads = column
+            return mark
+        }
+        for mark in marks { server.act { client, _, out in client.mark(mark, into: &out) } }
+        #expect(server.takeFrames() == marks.map(ClientFrame.mark))
     }
 
     @Test("the queue is bounded")

@@ -22,6 +22,7 @@ class Tour(Scene):
         self.profiles()
         self.messages()
         self.threads_and_expiry()
+        self.unread_threads()
         self.sealed_chat()
         self.files()
         self.apps()
@@ -90,6 +91,25 @@ class Tour(Scene):
         call(self.ben, f"POST {messages}", message("At nine") | {"thread": first})
         assert "expires" in call(anna, f"GET {messages}?thread={first}")["entries"][0]
         assert "replies" in call(anna, f"GET {messages}?threads=false")["entries"][-1]
+
+    def unread_threads(self) -> None:
+        call, anna, ben = self.call, self.anna, self.ben
+        group = {"kind": "group", "members": [ben["user"]]}
+        chat = "/v1/chats/" + call(anna, "POST /v1/chats", group)["chat"]
+        post = f"POST {chat}/messages"
+        first = call(anna, post, message("Where?"))["seq"]
+        call(ben, f"PUT {chat}/threads/{first}", {"following": True})
+        reply = {"thread": first, "mentions": [ben["user"]], "seen": first, "threads": False}
+        last = call(anna, post, message("Pier 3?") | reply)["seq"]
+        call(ben, f"PUT {chat}/marks", {"read": last, "threads": False})
+        assert call(ben, f"GET {chat}")["replies_mentions"] == 1
+        assert call(ben, "GET /v1/threads?unread=true")["threads"][0]["thread"] == first
+        call(ben, f"PUT {chat}/marks", {"read": last, "thread": first})
+        assert call(anna, f"GET {chat}/receipts?thread={first}")["receipts"][0]["read"] == last
+        call(anna, post, {"op": "delete", "seq": last, "client_id": client_id()})
+        assert call(ben, f"GET {chat}")["preview"]["seq"] == first
+        call(anna, post, {"op": "delete", "seq": first, "client_id": client_id()})
+        assert call(ben, f"GET {chat}")["preview"] == {}
 
     def sealed_chat(self) -> None:
         call, anna, ben = self.call, self.anna, self.ben
