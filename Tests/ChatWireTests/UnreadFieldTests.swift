@@ -25,7 +25,7 @@ struct UnreadFieldTests {
         #expect(try ClientFrame.decode(writer.take()) == frame)
     }
 
-    @Test(arguments: [ThreadFilter.everything, .withoutReplies, .replies(to: first)])
+    @Test(arguments: [ThreadFilter.everything, .withoutReplies, .replies(to: SequenceNumber(3))])
     func `a mark keeps its column`(column: ThreadFilter) throws {
         var frame = MarkFrame(chat: ChatID(1), read: SequenceNumber(9))
         var body = MarksRequest(read: SequenceNumber(9))
@@ -74,7 +74,7 @@ struct UnreadFieldTests {
         try expectRoundTrip(ServerFrame.change(push: 1, .chat(change)))
     }
 
-    @Test(arguments: [nil, first])
+    @Test(arguments: [nil, SequenceNumber(3)])
     func `a receipt keeps the position in threads`(thread: SequenceNumber?) throws {
         var receipt = Receipt(chat: ChatID(1), user: UserID(2))
         (receipt.thread, receipt.threadRead) = (thread, SequenceNumber(9))

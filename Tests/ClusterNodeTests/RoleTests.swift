@@ -150,7 +150,8 @@ struct RoleTests {
                 }
             let isAddition = endpoint.hasPrefix("PUT") && parts.count == 2
             let member = path.contains("/bans/") ? try #require(persons[.banned]) : other
-            let second = isAddition ? rita.user.digits : member.user.digits
+            var second = isAddition ? rita.user.digits : member.user.digits
+            if path.contains("/threads/") { second = "\(messages[known]?.rawValue ?? 1)" }
             for id in [first, second] {
                 guard let place = path.firstRange(of: "{id}") else { break }
                 path.replaceSubrange(place, with: id)
@@ -198,6 +199,7 @@ struct RoleTests {
                     #""op":"react","emoji":"👍","on":false,"user":"\#(author(for: role))""#,
                     in: chat(of: role))
             case "PUT /v1/chats/{id}/marks": #"{"read":1}"#
+            case "PUT /v1/chats/{id}/threads/{id}": #"{"following":true}"#
             case "POST /v1/chats/{id}/messages": cluster.draft(7, "hello")
             case let other where !other.hasPrefix("GET"): "{}"
             default: Bytes()
