@@ -28,7 +28,9 @@ public struct DescribedCall: Sendable {
         for index in segments.indices where segments[index].hasPrefix("{") {
             let previous = segments[index - 1]
             let name = Self.parameterNames[previous] ?? String(previous.dropLast())
-            let schema: Schema = segments[index] == "{id}" ? .id : .name
+            // A thread is named by a `seq`, which is a number in all answers.
+            let schema: Schema =
+                name == "thread" ? .thread : segments[index] == "{id}" ? .id : .name
             parameters.append(Schema.Member(name: name, isRequired: true, schema: schema))
             segments[index] = "{\(name)}"
         }
