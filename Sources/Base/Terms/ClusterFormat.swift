@@ -15,7 +15,8 @@ public struct ClusterFormat: Identifier {
     public static let rules = ClusterFormat(2)
     /// Adds the second version of the rules. Commit f2280241 cannot read it.
     public static let third = ClusterFormat(3)
-    /// Adds the id of the cluster to logs and greetings. Commit 94d21d99 cannot read it.
+    /// Adds the id of the cluster to logs and greetings, and the third version of the rules. Commit
+    /// 94d21d99 cannot read it.
     public static let fourth = ClusterFormat(4)
 
     public static let newest = fourth
