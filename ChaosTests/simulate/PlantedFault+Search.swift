@@ -244,6 +244,8 @@ extension PlantedFault {
         case .waitingPushKeepsText: (.plan("privacy"), "a late push has the present state")
         case .reportKeepsFirstText:
             (.plan("privacy"), "a report keeps the text that its author saw")
+        case .everyReportRecovers:
+            (.plan("privacy"), "only the report of a request has texts that are gone")
         case .exportShowsStoredText: (.plan("privacy"), "an export has the present state")
         case .refusedCallClaimsFile: (.plan("privacy"), "a refused call claims no file")
         case .deletedPictureShown: (.plan("privacy"), "a deleted account shows no picture")

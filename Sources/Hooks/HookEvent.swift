@@ -35,6 +35,8 @@ package struct HookEvent: Sendable {
         let device: PushDevice
         /// Whether the event only brings a new total.
         var isSilent = false
+        /// Whether the chat is a request to the user.
+        var isRequest = false
     }
 
     /// Reports belong to no chat. They have the chat 0, and their number as `seq`.
@@ -97,6 +99,7 @@ extension HookEvent {
     ) {
         self.init(HookSettings.notify, at: message.entry.seq, in: chat, for: receiver) { json in
             json.member("unread_total", ifAny: total)
+            if receiver.isRequest { json.member("request", true) }
             json.member("name", name)
             if !message.chatTitle.isEmpty { json.member("title", message.chatTitle) }
             json.key("entry")

@@ -97,10 +97,12 @@ struct NotificationBatch: Sendable {
             let isMentionsOnly = own.recipient.mentionsOnly.contains(member.chat)
             let devices = own.recipient.devices.filter(target.serves)
             guard !devices.isEmpty, !isMentionsOnly || member.mayBeMentioned else { return nil }
-            let wanted = WantedNotice(
+            var wanted = WantedNotice(
                 chat: member.chat, user: member.user,
                 after: max(member.after, own.cleared.through(in: member.chat)),
                 isMentionsOnly: isMentionsOnly, blocked: own.blocked)
+            if own.requests.ringing.contains(member.chat) { wanted.request = .ringsOnce }
+            if own.requests.silent.contains(member.chat) { wanted.request = .silent }
             let counted = CountedChats(user: member.user, except: own.recipient.uncounted)
             return Notice(
                 member: member, wanted: wanted, devices: devices,
@@ -148,7 +150,8 @@ struct NotificationBatch: Sendable {
             let name = sender.map { $0.displayName.isEmpty ? $0.name : $0.displayName } ?? ""
             return notice.devices.map { device in
                 let receiver = HookEvent.Receiver(
-                    user: member.user, device: device, isSilent: member.isSilent)
+                    user: member.user, device: device, isSilent: member.isSilent,
+                    isRequest: notice.message?.isRequest == true)
                 return notice.message.map {
                     target.event($0, in: member.chat, from: name, for: receiver, total: total)
                 } ?? target.event(read: member.after, in: member.chat, for: receiver, total: total)

@@ -167,7 +167,10 @@ struct NotifyingChats: Sendable {
         -> Bool
     {
         let device = receiver.device.device
-        if let seq = rung[event.chat]?[device], seq >= event.seq { return false }
+        // While another device fails, the span keeps its start, and so a request would ring again.
+        if let seq = rung[event.chat]?[device], seq >= event.seq || receiver.isRequest {
+            return false
+        }
         guard late[event.chat]?.contains(device) != true else {
             jobs[event.chat]?.retry([receiver.user], at: now + Self.answerTimeout * 2)
             return false

@@ -181,7 +181,12 @@ extension MembershipAnswer: ByteCodable {
         case .visible(let list): writer.write(tag: 15, list)
         case .privateReaders(let users): writer.write(tag: 16, users)
         case .blocks(let blocks): writer.write(tag: 17, blocks)
-        case .filteringRecipients(let recipients): writer.write(tag: 120, recipients)
+        case .filteringRecipients(let recipients):
+            guard recipients.contains(where: { $0.requests != RequestedChats() }) else {
+                return writer.write(tag: 120, recipients)
+            }
+            writer.write(tag: 140)
+            writer.writeList(recipients) { $0.write($1, $1.requests) }
         case .pushRecipients(let recipients): writer.write(tag: 18, recipients)
         case .choices(let choices): writer.write(tag: 98, choices)
         case .directory(let profiles, let next): writer.write(tag: 99, profiles, next)
@@ -233,6 +238,13 @@ extension MembershipAnswer: ByteCodable {
         case 16: self = .privateReaders(try reader.readList())
         case 17: self = .blocks(try reader.readList())
         case 120: self = .filteringRecipients(try reader.readList())
+        case 140:
+            self = .filteringRecipients(
+                try reader.readList { (reader) throws(DecodeFailure) in
+                    var recipient: FilteringRecipient = try reader.read()
+                    recipient.requests = try reader.read()
+                    return recipient
+                })
         case 18: self = .pushRecipients(try reader.readList())
         case 98: self = .choices(try reader.read())
         case 99: self = try reader.readCase(Self.directory)

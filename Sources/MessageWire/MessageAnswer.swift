@@ -35,6 +35,8 @@ public enum MessageAnswer: Hashable, Sendable {
     case listIn(TimelineID, index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals)
     /// In the order of the query; nil where nothing should ring. The last ones may be missing.
     case notices([NoticeMessage?])
+    /// Since format 4.
+    case reported(ReportedEntry)
     case authored(AuthoredPage)
     /// The newest first.
     case welcomes([ReceivedWelcome])
@@ -124,9 +126,16 @@ extension MessageAnswer: ByteCodable {
             writer.write(tag: 97, timeline, index)
             writer.writeRows(heads, areWhole: true)
             writer.write(isDone, totals)
+        case .notices(let messages) where messages.contains { $0?.isRequest == true }:
+            writer.write(tag: 141)
+            writer.writeList(messages) { writer, message in
+                writer.write(optional: message)
+                if let message { writer.write(message.isRequest) }
+            }
         case .notices(let messages):
             writer.write(tag: 98)
             writer.writeList(messages) { $0.write(optional: $1) }
+        case .reported(let entry): writer.write(tag: 140, entry)
         case .authored(let page): writer.write(tag: 115, page)
         case .welcomes(let welcomes): writer.write(tag: 99, welcomes)
         case .surveyed(let chats): writer.write(tag: 96, chats)
@@ -166,6 +175,14 @@ extension MessageAnswer: ByteCodable {
                 })
         case 99: self = .welcomes(try reader.readList())
         case 115: self = .authored(try reader.read())
+        case 140: self = .reported(try reader.read())
+        case 141:
+            self = .notices(
+                try reader.readList { (reader) throws(DecodeFailure) in
+                    var message = try reader.readOptional(NoticeMessage.self)
+                    if message != nil { message?.isRequest = try reader.readBool() }
+                    return message
+                })
         case 96: self = .surveyed(try reader.read())
         case 8: self = try reader.readCase(Self.updates)
         case 9: self = .recipients(try reader.readList())

@@ -52,6 +52,8 @@ public enum MessageQuery: Hashable, Sendable {
     /// A `page` that leaves some entries out.
     case filtered(chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
     case welcomes(chat: ChatID, for: CommitWelcome.Recipient)
+    /// For operators. Since format 4.
+    case reported(WantedReport)
 }
 
 extension MessageQuery {
@@ -64,6 +66,7 @@ extension MessageQuery {
             .filtered(let chat, _, _, _, _), .welcomes(let chat, _):
             chat
         case .search(let search): search.chat
+        case .reported(let wanted): wanted.chat
         case .attachment(let query): query.chat
         case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread, .survey: nil
         case .shownList, .shownTotals, .notices, .authored: nil
@@ -139,6 +142,7 @@ extension MessageQuery: ByteCodable {
         case .shownRow(let chat, let user, let cleared): writer.write(tag: 98, chat, user, cleared)
         case .shownTotals(let users): writer.write(tag: 99, users)
         case .notices(let wanted): writer.write(tag: 101, wanted)
+        case .reported(let wanted): writer.write(tag: 140, wanted)
         case .authored(let query): writer.write(tag: 115, query)
         case .filtered(let chat, let user, let anchor, let limit, let filter):
             writer.write(tag: 102, chat, user, anchor, limit, filter)
@@ -165,6 +169,7 @@ extension MessageQuery: ByteCodable {
         case 14: self = .entries(try reader.readList())
         case 15: self = .unread(try reader.readList())
         case 16: self = .attachment(try reader.read())
+        case 140: self = .reported(try reader.read())
         case 96: self = .survey(try reader.read())
         case 97: self = try reader.readCase(Self.shownList)
         case 98: self = try reader.readCase(Self.shownRow)

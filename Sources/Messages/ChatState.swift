@@ -23,6 +23,7 @@ struct ChatState: Sendable {
     private(set) var readers: [UserID] = []
     /// Users who have left and are no members now, the latest last.
     var formerMembers: [UserID] = []
+    var endedMemberships = EndedMemberships()
     /// The pinned messages, ascending.
     var pins: [SequenceNumber] = []
     var authors = MessageAuthors()
@@ -48,7 +49,10 @@ struct ChatState: Sendable {
     var head: SequenceNumber { entries.head }
 
     /// Whether its entries are not enough to restore it.
-    var needsRow: Bool { entries.end.amendments.hasTree || !authors.isEmpty || !storedRare.isEmpty }
+    var needsRow: Bool {
+        entries.end.amendments.hasTree || !authors.isEmpty || !storedRare.isEmpty
+            || !endedMemberships.isEmpty
+    }
 
     /// About what it takes in memory without its entries.
     var bytesEstimate: Int { 704 + 104 * members.count }

@@ -111,6 +111,7 @@ extension MessageMachine {
             return withChat(chat, of: user) { .now($0.recipients(of: $1, among: users, at: now)) }
         case .describe(let chat):
             return chats.withChat(chat) { state, _ in .now(.description(state.description)) }
+        case .reported(let wanted): return reading(for: wanted).map { .reading($0) }
         case .authored(let query): return .reading(reading(of: query))
         case .counts: return .now(countsAnswer)
         case .survey(let survey): return .now(.surveyed(answer(survey: survey)))

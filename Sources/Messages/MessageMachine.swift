@@ -97,6 +97,7 @@ public struct MessageMachine: ReplicatedMachine {
         (applied.index, applied.time) = (max(applied.index, position.index), position.time)
         rules.limits = position.rules.limits
         rules.isThirdFormat = position.rules.format >= .third
+        rules.isFourthFormat = position.rules.format >= .fourth
         guard !hooks.isEmpty else { return outcome(of: command, into: &effects) }
         let earlier = effects.count
         let outcome = outcome(of: command, into: &effects)
@@ -393,6 +394,9 @@ public struct MessageMachine: ReplicatedMachine {
             change.version = max(change.version, version + 1)
         }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
+        if rules.isFourthFormat {
+            chats.open[partition].chats[slot].noteMembership(endedBy: change)
+        }
         let reply = chats.open[partition].chats[slot].change(change, at: applied, into: &effects)
         noteGrowth(from: before, partition, slot)
         if isPlanted(.leaverForgotten) {

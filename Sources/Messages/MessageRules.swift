@@ -7,6 +7,7 @@ struct MessageRules: Sendable {
     var limits = MachineLimits()
     /// Whether the rules of format 3 are in force.
     var isThirdFormat = false
+    var isFourthFormat = false
     /// The users whose messages are erased.
     var erased = SortedMap<UserID, UInt64>()
     /// At log time. The path of plain messages does not need it, and leaves it as it was.

@@ -58,6 +58,7 @@ extension PushNotice.Message {
     fileprivate func addRareMembers(to members: inout JSONObject) {
         if let thread { members.set("thread", to: .count(thread.rawValue)) }
         if let expires { members.set("expires", to: .integer(expires.milliseconds)) }
+        if isRequest { members.set("request", to: true) }
         if isSealed { members.set("type", to: "sealed") }
         if let ciphertext { members.set("sealed", to: .text(Base64.text(of: ciphertext))) }
     }

@@ -17,6 +17,8 @@ public struct PushNotice: Hashable, Sendable {
         /// Of a reply: the first message of its thread.
         public var thread: SequenceNumber?
         public var expires: WallTime?
+        /// Whether the chat is a request to the user.
+        public var isRequest = false
         public var isSealed = false
         /// Up to 2 KiB. Nil for a longer one, and if the operator leaves texts out.
         public var ciphertext: Bytes?

@@ -39,7 +39,9 @@ extension PushPost {
     private static func strings(of members: JSONObject) -> JSONValue {
         var strings = JSONObject()
         for member in members.members {
-            let value = member.value.integer.map { JSONValue.text(String($0)) } ?? member.value
+            let text =
+                member.value.integer.map { String($0) } ?? member.value.bool.map { String($0) }
+            let value = text.map { JSONValue.text($0) } ?? member.value
             strings.set(String(decoding: member.key.array, as: UTF8.self), to: value)
         }
         return .object(strings)

@@ -332,6 +332,8 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case waitingPushKeepsText
     /// A second report about an edited message is taken for a repeat.
     case reportKeepsFirstText
+    /// A report copies a deleted or replaced text, although its author had accepted the chat.
+    case everyReportRecovers
     /// An export has texts that were deleted or replaced.
     case exportShowsStoredText
     /// A call that is refused still claims its file.

@@ -116,7 +116,8 @@ private let registered = Run().then(.ben, .setPush(phone))
 private let posted = registered.post(1)
 private let connected = registered.then(.ben, .connect)
 private let failing = PushToken(1, at: .fcm, .failing)
-private let besideFailure = registered.then(.cleo, .setPush(failing)).post(1, in: .group)
+private let accepted = registered.then(.ben, .accept(.group))
+private let besideFailure = accepted.then(.cleo, .setPush(failing)).post(1, in: .group)
     .notify(1, in: .group, failing, of: .cleo, .failed).notify(1, in: .group).post(2, in: .group)
 
 private let owed: [Pair] = [
@@ -147,6 +148,13 @@ private let owed: [Pair] = [
         good: Run().then(.cleo, .setPush(phone), isRepeated: true).then(.ben, .setPush(phone))
             .post(1),
         spoiled: Run().then(.cleo, .setPush(phone)).then(.ben, .setPush(phone)).post(1)),
+    .owed(
+        "the second message of a request",
+        good: registered.post(1, in: .group).notify(1, in: .group).post(2, in: .group),
+        spoiled: accepted.post(1, in: .group).notify(1, in: .group).post(2, in: .group)),
+    .owed(
+        "a sender's second request", good: registered.then(.anna, .open(.ben)).post(1),
+        spoiled: registered.then(.anna, .open(.ben)).post(1, in: .group)),
     .owed("a failing neighbour", good: besideFailure.notify(2, in: .group), spoiled: besideFailure),
 ]
 

@@ -31,6 +31,21 @@ struct ExpirySettingTests {
         #expect(try version(set(60, by: 1)) == 5)
     }
 
+    @Test("since format 4, neither does who has blocked the other", arguments: [1, 4])
+    func blocker(groupsCount: Int) throws {
+        var cluster = SplitRegistry()
+        cluster.groups[0].registry.rules.version = MachineRules.thirdVersion
+        let users = try cluster.register(0..<2)
+        try cluster.decide(.createDirect(actor: users[0], other: users[1]))
+        for place in [0, 1, 0].prefix(groupsCount - 1) { try cluster.split(place) }
+        let edit = GroupEdit(settings: GroupSettings(expireSeconds: 4))
+        let set = MembershipCommand.group(GroupCommand(.edit(edit), in: ChatID(1), by: users[1]))
+        try cluster.decide(.account(AccountCommand(users[1], .block(users[0]))))
+        #expect(try cluster.decide(set) == .refused(.notAllowed))
+        try cluster.decide(.account(AccountCommand(users[1], .unblock(users[0]))))
+        #expect(try cluster.decide(set) != .refused(.notAllowed))
+    }
+
     @Test("in a group, a member does not")
     func group() throws {
         var registry = try Registry.upgraded(users: 2)

@@ -259,6 +259,13 @@ class ThreeNodes(PushCase):
 class Errors(PushCase):
     """These leave problems and pauses behind, so each has a node of its own."""
 
+    def accepted_group(self, *members):
+        """A group of Anna that is no request, so that each message rings."""
+        chat = self.anna.group(*members)
+        for member in members:
+            member.call("POST", f"/v1/chats/{chat}/accept")
+        return chat
+
     def test_final_errors_are_not_repeated_and_hold_up_no_other_phone(self):
         self.start()
         phones = {"dead": [], "rejected": []}
@@ -269,7 +276,7 @@ class Errors(PushCase):
                     service.plan(error, phones[outcome][-1].token)
         _, healthy = self.cluster.with_all_phones()
         everybody = phones["dead"] + phones["rejected"] + healthy
-        chat = self.anna.group(*{phone.owner.id: phone.owner for phone in everybody}.values())
+        chat = self.accepted_group(*{phone.owner.id: phone.owner for phone in everybody}.values())
         first = self.anna.post(chat, PRIVATE)
         for phone in everybody:
             phone.await_attempts()
@@ -310,7 +317,7 @@ class Errors(PushCase):
         for phone, (service, answer, _) in zip(phones, [*short, *long, dated], strict=True):
             service.plan(answer, phone.token)
         ben, healthy = self.cluster.with_all_phones()
-        chat = self.anna.group(ben, *(phone.owner for phone in phones))
+        chat = self.accepted_group(ben, *(phone.owner for phone in phones))
         self.anna.post(chat, PRIVATE)
         for phone, (service, _, seconds) in zip(phones, short, strict=False):
             with self.subTest(service=service.name, seconds=seconds):

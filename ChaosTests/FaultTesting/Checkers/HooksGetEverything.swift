@@ -2,7 +2,7 @@ import Base
 import ChatWire
 
 /// A hook gets each entry at least once and in order. A member who is away is notified of the last
-/// message of each chat, unless it is muted.
+/// message of each chat, unless it is muted or was a request.
 enum HooksGetEverything {
     static func check(_ history: History, into violations: inout [Violation]) {
         let hook = history.hook
@@ -35,7 +35,8 @@ enum HooksGetEverything {
                     report("\(send.chat):\(seq) is muted, but notified")
                 }
             } else if !isNotified, send.invoked > away.since, let row = rows[send.chat]?.first,
-                row.unread > 0, row.head == seq
+                row.unread > 0, row.head == seq, row.settings.requestedBy == nil,
+                send.invoked > history.accepts[send.chat] ?? .start
             {
                 report("\(away.user) was not notified of \(send.chat):\(seq)")
             }

@@ -269,6 +269,8 @@ public struct History: Sendable {
     public var away: (user: UserID, since: WorldTime)?
     /// The chats that this user has muted, and since when.
     var mutes = SortedMap<ChatID, WorldTime>()
+    /// The same for the requests that this user has accepted.
+    var accepts = SortedMap<ChatID, WorldTime>()
     /// When clients sent without faults for the first time.
     public var faultsOver: WorldTime?
     /// Since then.

@@ -87,6 +87,7 @@ extension HistoryReader {
                 History.Arrival(
                     client: try value.client, chat: try line.chat, through: try value.field("seq"),
                     at: try value.field("at_ns")))
+        case "accept": history.accepts[try line.chat] = try value.field("since_ns") as WorldTime
         case "mute": history.mutes[try line.chat] = try value.field("since_ns") as WorldTime
         case "session":
             history.connectedSince[try value.client] = try value.field("since_ns") as WorldTime

@@ -226,6 +226,7 @@ extension HistoryWriter {
                 "arrival", of: arrival.chat,
                 ["client": Ordinal(arrival.client), "seq": arrival.through, "at_ns": arrival.at])
         }
+        for (chat, since) in history.accepts { observe("accept", of: chat, ["since_ns": since]) }
         for (chat, since) in history.mutes { observe("mute", of: chat, ["since_ns": since]) }
         for (client, since) in history.connectedSince {
             observe("session", ["client": Ordinal(client), "since_ns": since])

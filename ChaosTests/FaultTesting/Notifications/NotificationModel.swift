@@ -95,6 +95,37 @@ struct NotificationModel {
         }
     }
 
+    /// Whether the message may stay silent because its chat is a request to the user. Only the
+    /// first message of a sender's first request is sure to ring.
+    func maySilence(_ message: Message, for user: Role) -> Bool {
+        let (talk, earlier) = (message.talk, record.deeds[..<message.deed.index])
+        let begun = record.deeds.filter {
+            $0.mayHaveEffect && self.talk(begunBy: $0, with: user) != nil
+        }
+        guard let request = begun.first(where: { self.talk(begunBy: $0, with: user) == talk })
+        else { return false }
+        let hasAccepted = earlier.contains { deed in
+            guard deed.user == user, deed.isDone(by: message.deed.began) else { return false }
+            if deed.act == .accept(talk) || record.talk(writtenBy: deed.act) == talk { return true }
+            return deed.index < request.index && deed.act == .open(request.user) && talk != .group
+        }
+        let isFirstMessage = !earlier.contains {
+            $0.mayHaveEffect && record.talk(writtenBy: $0.act) == talk
+        }
+        let isFirstRequest = !begun.contains {
+            $0.user == request.user && self.talk(begunBy: $0, with: user) != talk
+                && ($0.index < request.index || request.isUncertain)
+        }
+        return !hasAccepted && !(isFirstMessage && isFirstRequest)
+    }
+
+    /// The chat that another user begins with `user` by this deed.
+    private func talk(begunBy deed: Deed, with user: Role) -> Talk? {
+        guard deed.user != user else { return nil }
+        if deed.act == .open(user) { return .between(deed.user, user) }
+        return deed.act.addedUsers.contains(user) ? .group : nil
+    }
+
     func mute(of talk: Talk, by user: Role) -> Deed? {
         record.deeds.first { $0.user == user && $0.act == .mute(talk) && $0.mayHaveEffect }
     }

@@ -2,6 +2,7 @@ import Base
 
 /// Each absent device is notified of each unread, unmuted message or of a later one of its chat,
 /// and no device of somebody else is. Web Push gets no silent notice, and `Retry-After` is obeyed.
+/// Of a request, only the first message is owed.
 public struct NotificationsAreRight {
     /// What it counts. A run must show each of them.
     enum Kind: Hashable {
@@ -188,7 +189,7 @@ public struct NotificationsAreRight {
         guard held.token.canRing, model.lasts(held, from: message.deed.began) else { return }
         if mute?.isDone(by: known) == true, !mayBePresent { count(.sparedMuted) }
         if mute == nil, mayBePresent, own.isEmpty { count(.sparedPresent) }
-        guard mute == nil, !mayBePresent else { return }
+        guard mute == nil, !mayBePresent, !model.maySilence(message, for: user) else { return }
         guard own.contains(where: { $0.call.outcome == .delivered }) else {
             if own.contains(where: { $0.call.outcome == .rejected }) { return }
             isWaiting = true

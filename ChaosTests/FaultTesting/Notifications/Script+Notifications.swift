@@ -28,6 +28,7 @@ extension Script {
                 .cleo(.setPush(PushToken(6, at: receivers[1], .flaky))).on(1),
                 .dan(.setPush(PushToken(7, at: receivers[2]))).on(1),
                 .anna(.createGroup([.ben, .cleo, .dan], .all)), .anna(.open(.ben)),
+                .ben(.accept(.group)), .cleo(.accept(.group)), .ben(.accept(withBen)),
                 .cleo(.open(.anna)), .cleo(.mute(withCleo)), .ben(.connect), .dan(.comeToFront),
                 .anna(.post(0, .group)), .anna(.post(1, withBen)), .anna(.post(2, withCleo)),
                 pauseForRinging, .ben(.markRead(withBen)).on(1),
@@ -48,7 +49,7 @@ extension Script {
         return Script(
             "ending tokens", tokens.enumerated().map { Step.ben(.setPush($1)).on($0) },
             [
-                .anna(.open(.ben)), .anna(.post(0, .between(.anna, .ben))), pauseForRinging,
+                .ben(.open(.anna)), .anna(.post(0, .between(.anna, .ben))), pauseForRinging,
                 .cleo(.setPush(tokens[0])), .ben(.logOut).on(1), .ben(.refresh).on(2),
                 .ben(.refresh).on(2), .ben(.reuseRefresh).on(2), .ben(.setPush(other)).on(3),
                 .ben(.refresh).on(4), .dan(.createGroup([.ben, .cleo], .all)),
@@ -64,6 +65,8 @@ extension Script {
         }
         var steps: [Step] = [.anna(.createGroup([.ben, .cleo, .dan], .all))]
         steps += Role.allCases.dropFirst().map { Step(user: $0, act: .open(.anna)) }
+        // For Dan the group stays a request until he answers.
+        steps += [.ben(.accept(.group)), .cleo(.accept(.group))]
         steps += tokens.map { token in
             Step(user: Role.allCases[token.number % 4], act: .setPush(token)).on(token.number / 4)
         }

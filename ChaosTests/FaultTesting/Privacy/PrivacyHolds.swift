@@ -200,9 +200,11 @@ public struct PrivacyHolds {
     private func reasonToHide(_ version: Deed, _ shown: Disclosure) -> String? {
         let (view, end) = (shown.view, shown.view.times.upperBound)
         if shown.kind == .report {
-            let seen = model.deeds(until: end).flatMap {
-                model.versions(reportedBy: $0, until: end)
+            let deeds = model.deeds(until: end)
+            if deeds.contains(where: { model.mayRecover(version, by: $0, until: end) }) {
+                return nil
             }
+            let seen = deeds.flatMap { model.versions(reportedBy: $0, until: end) }
             return seen.contains { $0.index == version.index } ? nil : "no reporter saw it"
         }
         // The hook and an export need no membership.

@@ -77,6 +77,24 @@ extension PrivacyModel {
         }
     }
 
+    /// Whether the report may copy this version although no user can read it. It may if its author
+    /// got the message, unless she has certainly written in the chat and never left it.
+    func mayRecover(_ version: Deed, by report: Deed, until end: WorldTime) -> Bool {
+        guard case .report(let message) = report.act, version.act.writtenMessage == message,
+            version.mayHaveEffect, let post = record.post(of: message),
+            let talk = record.talk(writtenBy: post.act)
+        else { return false }
+        let posted = post.isUncertain ? end : post.done ?? end
+        guard mayBeMember(report.user, of: talk, during: post.began...max(post.began, posted))
+        else { return false }
+        let hasWritten = record.deeds.contains {
+            guard case .post(_, talk, _, _) = $0.act else { return false }
+            return $0.user == report.user && $0.isDone(by: report.began)
+        }
+        return !hasWritten
+            || talk == .group && deeds(until: end).contains { mayRemove(report.user, $0) }
+    }
+
     func mayHave(file: Int, _ reader: Role, in view: View) -> Bool {
         deeds(until: view.times.upperBound).contains { deed in
             if deed.act == .beginUpload(file: file) { return deed.user == reader }

@@ -141,7 +141,11 @@ extension Script {
             .ben(.report(1)), .anna(.edit(1)), .anna(.look(.export)),
         ], reading(direct, by: .ben), [.anna(.react(1))], reading(direct, by: .ben),
         [.anna(.delete(1)), .ben(.download(file: 2)), .anna(.look(.export))],
-        reading(direct, by: .ben), [.ben(.look(.reports))])
+        reading(direct, by: .ben),
+        [
+            .ben(.post(2, direct)), .anna(.post(3, direct)), .anna(.edit(3)), .ben(.report(3)),
+            .ben(.look(.reports)),
+        ])
 
     static let clearedChat = Script(
         "a cleared chat",

@@ -31,6 +31,7 @@ public enum ChatRequest: Sendable {
     case readCounts(limit: Int)
     case turnOnPush(DeviceID)
     case mute(ChatID)
+    case accept(ChatID)
     case file(FileRequest)
     case access(AccessRequest)
 
@@ -55,6 +56,7 @@ public enum ChatRequest: Sendable {
         case .readCounts(let limit): .chats(cursor: nil, limit: limit)
         case .turnOnPush(let device): APIRoute("PUT", Bytes("/v1/devices/\(device.digits)/push"))
         case .mute(let chat): APIRoute("PUT", Bytes("/v1/chats/\(chat.digits)/settings"))
+        case .accept(let chat): APIRoute("POST", Bytes("/v1/chats/\(chat.digits)/accept"))
         case .block(let user, _): APIRoute("PUT", Bytes("/v1/blocks/\(user.digits)"))
         case .unblock(let user, _): APIRoute("DELETE", Bytes("/v1/blocks/\(user.digits)"))
         case .putValue(let key, _): APIRoute("PUT", Bytes("/v1/users/me/data/\(key)"))
@@ -69,7 +71,7 @@ public enum ChatRequest: Sendable {
         case .create, .add, .remove, .post, .repost, .read, .readWhole, .readAll, .readList,
             .logOut,
             .block, .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute, .amend,
-            .file:
+            .file, .accept:
             true
         }
     }
@@ -97,7 +99,8 @@ public enum ChatRequest: Sendable {
             .amend(let draft, let chat, _):
             draft.attachments.isEmpty ? chat : nil
         case .register, .openSession, .create, .add, .remove, .readList, .logOut, .probe, .block,
-            .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute, .file, .access:
+            .unblock, .putValue, .readValues, .readCounts, .turnOnPush, .mute, .file, .access,
+            .accept:
             nil
         }
     }
@@ -116,8 +119,7 @@ public enum ChatRequest: Sendable {
             draft.encoded()
         case .putValue(_, let number): ValueRequest(value: .integer(number)).encoded()
         case .remove, .read, .readWhole, .readAll, .readList, .logOut, .probe, .block, .unblock,
-            .readValues,
-            .readCounts:
+            .readValues, .readCounts, .accept:
             Bytes()
         }
     }

@@ -60,7 +60,7 @@ extension Workload {
                 history.blocks[block].completed = now
                 history.blocks[block].isUncertain = attempt.isUncertain
             case .putValue: if !isGood { reportViolation(attempt, status, body) }
-            case .readCounts, .turnOnPush, .mute:
+            case .readCounts, .turnOnPush, .mute, .accept:
                 guard isGood else { return reportViolation(attempt, status, body) }
                 try noteLive(attempt.request, body, client, at: now)
             case .readValues:
@@ -86,6 +86,7 @@ extension Workload {
         guard let user = clients[client].user else { return }
         if case .turnOnPush = request { return history.away = (user, now) }
         if case .mute(let chat) = request { return history.mutes[chat] = now }
+        if case .accept(let chat) = request { return history.accepts[chat] = now }
         history.counts += try ConversationPage(decoding: body).chats.map {
             CountsAreExact.Told($0, to: user)
         }

@@ -124,11 +124,20 @@ extension Workload {
         return draft
     }
 
-    /// The client that is away turns push notifications on, and mutes some of its direct chats.
+    /// The client that is away turns push notifications on, accepts its direct chats, and mutes
+    /// some of them.
     private mutating func changeNotifications(_ client: Int) {
         guard clients[client].isIdle, let device = clients[client].device else { return }
         guard let user = history.away?.user else {
             return clients[client].queuedRequests.append(.turnOnPush(device))
+        }
+        // Earlier nodes may not know the call.
+        if !history.hasEarlierNodes,
+            let asked = history.directs.first(where: {
+                $0.with == user && history.accepts[$0.chat] == nil
+            })
+        {
+            return clients[client].queuedRequests.append(.accept(asked.chat))
         }
         let direct = history.directs.first {
             $0.with == user && $0.chat.rawValue.isMultiple(of: 2) && history.mutes[$0.chat] == nil

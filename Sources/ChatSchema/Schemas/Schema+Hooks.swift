@@ -34,7 +34,10 @@ extension Schema {
 
     private static let notifyEvent: Schema = object(
         "NotifyEvent", extending: deviceEvent,
-        with: ["kind": word("notify"), "name": text, "title?": text, "entry": entry])
+        with: [
+            "kind": word("notify"), "name": text, "title?": text, "entry": entry,
+            "request?": flag.noting("The chat is a request that the user has not accepted."),
+        ])
 
     private static let unreadEvent: Schema = object(
         "UnreadEvent", extending: deviceEvent,
@@ -68,6 +71,14 @@ extension Schema {
         "ReportEvent",
         [
             "event": eventID, "kind": word("report"), "report": id, "time": time, "from": id,
-            "user": id, "reason": text, "text?": text, "entry?": entry,
+            "user": id, "reason": text, "text?": text, "entry?": reportedEntry,
+        ])
+
+    private static let reportedEntry: Schema = object(
+        "ReportedEntry", extending: entry,
+        with: [
+            "recovered?": flag.noting(
+                "The message is deleted or has expired. No user can read it."),
+            "earlier_texts?": list(text).noting("Texts that edits have replaced, oldest first."),
         ])
 }

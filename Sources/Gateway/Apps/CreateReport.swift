@@ -6,17 +6,19 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Reads the message as the user sees it now, and stores the report with a copy.
+/// Reads the message, and stores the report with a copy. The answer never has the copy, because it
+/// can contain what the user may not read.
 struct CreateReport: Operation {
     static let endpoint = Endpoint("POST /v1/reports", .user, onBehalf: .needs(.write))
     static let contract = Contract(
         "createReport", body: .reportRequest, answers: [200: .reportAnswer, 201: .reportAnswer])
     private let user: UserID
-    /// If it names an edit, its subject becomes the edited message.
+    private let format: ClusterFormat
+    /// Before format 4: if it names an edit, its subject becomes the edited message.
     private var body: ReportRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        user = request.user
+        (user, format) = (request.user, request.format)
         body = try request.body(ReportRequest.self)
         guard body.subject != .user(user) else {
             throw .invalidField("user", "must be another user")
@@ -26,6 +28,7 @@ struct CreateReport: Operation {
     func start() -> Step {
         switch body.subject {
         case .user(let other): report(other, nil)
+        case .message(let chat, _) where format >= .fourth: .ask(.lookUp(.settings(of: user, chat)))
         case .message(let chat, let seq):
             .ask(.query(.page(chat: chat, user: user, anchor: .at(seq), limit: 1), chat: chat))
         }
@@ -33,6 +36,12 @@ struct CreateReport: Operation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch (answer, body.subject) {
+        case (.found(.settings(let settings)), .message(let chat, let seq)):
+            let wanted = WantedReport(
+                chat: chat, user: user, seq: seq, isRequest: settings.request != nil)
+            return .ask(.query(.reported(wanted), chat: chat))
+        case (.page(.reported(let copy)), .message(let chat, _)): return report(copy, in: chat)
+        case (.page(.refused(.invalidField)), _): return Self.unreadable
         case (.page(.page(let entries, _)), .message(let chat, let seq)):
             return report(entries.first { $0.seq == seq }?.decoded, in: chat)
         case (.membership(.app(.reported(let report, let isNew))), _):
@@ -49,16 +58,40 @@ struct CreateReport: Operation {
             body.subject = .message(chat, target)
             return start()
         }
-        guard let entry, entry.kind == .message else {
-            return .end(.refused(.invalidField("seq", "must be a message that you can read")))
-        }
-        let copy = FoundEntry(chat: chat, entry: entry).shortDocument
-        return report(entry.from, ReportedMessage(chat: chat, seq: entry.seq, entry: copy))
+        guard let entry, entry.kind == .message else { return Self.unreadable }
+        return report(ReportedEntry(entry), in: chat)
+    }
+
+    private static var unreadable: Step {
+        .end(.refused(.invalidField("seq", "must be a message that you can read")))
+    }
+
+    private func report(_ copy: ReportedEntry, in chat: ChatID) -> Step {
+        let message = ReportedMessage(
+            chat: chat, seq: copy.entry.seq, entry: copy.document(in: chat))
+        return report(copy.entry.from, message)
     }
 
     private func report(_ other: UserID, _ message: ReportedMessage?) -> Step {
         var report = Report(from: user, user: other, reason: body.reason, text: body.text ?? "")
         report.message = message
         return .ask(.decide(.app(.report(report))))
+    }
+}
+
+extension ReportedEntry {
+    /// The entry as it is pushed, with the fields that only reports have.
+    fileprivate func document(in chat: ChatID) -> Bytes {
+        let pushed = FoundEntry(chat: chat, entry: entry).shortDocument
+        guard isRecovered || !earlierTexts.isEmpty else { return pushed }
+        var json = JSONWriter()
+        json.beginObject()
+        if isRecovered { json.member("recovered", true) }
+        if !earlierTexts.isEmpty {
+            json.key("earlier_texts")
+            json.value(.array(earlierTexts.map { .text($0.text ?? "") }))
+        }
+        json.endObject()
+        return Bytes(pushed.array.dropLast() + [UInt8(ascii: ",")] + json.take().array.dropFirst())
     }
 }

@@ -11,7 +11,7 @@ extension MembershipMachine {
         guard let index = index(of: command.chat) else { return .refused(.notFound) }
         switch (command.change, refusal(ofAdmin: actor, in: index)) {
         case (.join(let secret), _): return join(index, with: secret, as: actor, into: &effects)
-        case (.edit(let new), _) where new.isOnlyExpiry && mayWrite(actor, inDirect: index):
+        case (.edit(let new), _) where new.isOnlyExpiry && maySetExpiry(actor, inDirect: index):
             return edit(index, new, by: actor, into: &effects)
         case (_, let refusal?): return .refused(refusal)
         case (.edit(let new), nil): return edit(index, new, by: actor, into: &effects)
@@ -33,10 +33,14 @@ extension MembershipMachine {
         return role == .member ? .notAllowed : nil
     }
 
-    private func mayWrite(_ user: UserID, inDirect index: Int) -> Bool {
+    /// The user must be allowed to write. Since format 4 the other member must be too: otherwise a
+    /// sender could block her, and then set an expiry that she cannot turn off.
+    private func maySetExpiry(_ user: UserID, inDirect index: Int) -> Bool {
         let chat = chats[index]
-        guard chat.kind == .direct, let member = chat.memberIndex(of: user) else { return false }
-        return !marks(of: chat.members[member], in: chat).contains(.unheard)
+        guard chat.kind == .direct, chat.memberIndex(of: user) != nil else { return false }
+        return !chat.members.contains {
+            ($0.user == user || isFourthFormat) && marks(of: $0, in: chat).contains(.unheard)
+        }
     }
 
     /// Values that stay the same make no change. The reply names the chat's latest one.

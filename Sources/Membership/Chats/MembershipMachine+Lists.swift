@@ -23,7 +23,8 @@ extension MembershipMachine {
         users[index].addChat(chat)
         effects.append(.listChanged(user: user, chat: chat, isAdded: true))
         if let sender, needsConsent(index, from: sender), !users[index].isDeleted {
-            users[index].settings[chat, default: ChatSettings()].request = ChatRequest(from: sender)
+            let request = newRequest(to: index, from: sender)
+            users[index].settings[chat, default: ChatSettings()].request = request
             // Devices fetch the row of a new chat. They may have done so before this note came.
             if isElsewhere, let settings = users[index].settings[chat] {
                 tell(index, .settings(chat, settings), into: &effects)

@@ -9,9 +9,11 @@ extension MembershipMachine {
                 return nil
             }
             let cleared = users[index].settings.filter { $0.value.hiddenThrough > .zero }
-            return FilteringRecipient(
+            var filtering = FilteringRecipient(
                 recipient, blocked: users[index].friends.blocked,
                 cleared: cleared.map { ClearedChat(chat: $0.key, through: $0.value.hiddenThrough) })
+            if isFourthFormat { filtering.requests = RequestedChats(in: users[index].settings) }
+            return filtering
         }
     }
 
@@ -26,9 +28,23 @@ extension MembershipMachine {
         func chats(_ isWanted: (ChatSettings) -> Bool) -> [ChatID] {
             users[index].settings.filter { isWanted($0.value) }.map(\.key)
         }
+        // The last messages before a decline must not ring like those of an accepted chat.
+        let muted = chats {
+            $0.mutedUntil > now || isFourthFormat && $0.request?.isDeclined == true
+        }
         return PushRecipient(
-            user: user, devices: devices, muted: chats { $0.mutedUntil > now },
+            user: user, devices: devices, muted: muted,
             mentionsOnly: chats(\.notifiesMentionsOnly), uncounted: chats { !$0.isCounted(at: now) }
         )
+    }
+}
+
+extension RequestedChats {
+    fileprivate init(in settings: SortedMap<ChatID, ChatSettings>) {
+        self.init()
+        for (chat, own) in settings {
+            guard let request = own.request, !request.isDeclined else { continue }
+            if request.isSilent { silent.append(chat) } else { ringing.append(chat) }
+        }
     }
 }

@@ -127,7 +127,13 @@ extension MembershipMachine {
             !users[index].friends.hasBlocked(sender),
             lastingRefusal(ofRequestTo: index, from: sender) == nil
         else { return .recorded }
-        return set(ChatRequest(from: sender), for: chat, of: index, into: &effects)
+        let request = newRequest(to: index, from: sender)
+        return set(request, for: chat, of: index, into: &effects)
+    }
+
+    mutating func newRequest(to index: Int, from sender: UserID) -> ChatRequest {
+        guard isFourthFormat else { return ChatRequest(from: sender) }
+        return users[index].privacy.takeRequest(from: sender, at: applied.time)
     }
 
     // MARK: Accepting

@@ -68,6 +68,7 @@ public struct ReportedMessage: Hashable, Sendable {
             let (new, old) = (try JSONValue.parse(entry), try JSONValue.parse(earlier.entry))
             guard new["deleted"]?.bool != true else { return false }
             return new["text"] != old["text"] || new["edited"] != old["edited"]
+                || new["earlier_texts"] != nil && new["earlier_texts"] != old["earlier_texts"]
         } catch {
             // The copies differ, and nothing shows that the difference is harmless.
             return true

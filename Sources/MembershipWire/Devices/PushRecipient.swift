@@ -58,6 +58,8 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     /// Both ascend.
     public var blocked: [UserID]
     public var cleared: [ClearedChat]
+    /// Only in format 4. `MembershipAnswer` encodes them, so that other answers keep their bytes.
+    public var requests = RequestedChats()
 
     public init(_ recipient: PushRecipient, blocked: [UserID] = [], cleared: [ClearedChat] = []) {
         self.recipient = recipient
@@ -70,4 +72,23 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     }
 
     public func encode(into writer: inout ByteWriter) { writer.write(recipient, blocked, cleared) }
+}
+
+/// The open requests to a user. Both lists ascend, and no chat is in both.
+public struct RequestedChats: Hashable, Sendable, ByteCodable {
+    /// These cause one notification.
+    public var ringing: [ChatID]
+    /// These cause none.
+    public var silent: [ChatID]
+
+    public init(ringing: [ChatID] = [], silent: [ChatID] = []) {
+        self.ringing = ringing
+        self.silent = silent
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (ringing, silent) = try reader.readFields()
+    }
+
+    public func encode(into writer: inout ByteWriter) { writer.write(ringing, silent) }
 }

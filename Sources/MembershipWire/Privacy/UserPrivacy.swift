@@ -6,16 +6,26 @@ public struct ChatRequest: Hashable, Sendable, ByteCodable {
     public var from: UserID
     /// Only a direct chat stays when it is declined. The sender cannot write in it.
     public var isDeclined: Bool
+    /// Whether it causes no notification, because its sender had asked within the day before. Since
+    /// format 4.
+    public var isSilent: Bool
 
-    public init(from sender: UserID, isDeclined: Bool = false) {
+    public init(from sender: UserID, isDeclined: Bool = false, isSilent: Bool = false) {
         from = sender
         self.isDeclined = isDeclined
+        self.isSilent = isSilent
     }
 
-    public func encode(into writer: inout ByteWriter) { writer.write(from, isDeclined) }
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(from)
+        if isSilent { writer.write(ByteWriter.additionTag) }
+        writer.write(isDeclined)
+    }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (from, isDeclined) = try reader.readFields()
+        from = try reader.read()
+        isSilent = try reader.skipAdditionTag()
+        isDeclined = try reader.readBool()
     }
 }
 
@@ -43,14 +53,18 @@ public enum RequestBound: UInt8, Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The choices of one user, and the senders whom that user has declined lately.
+/// The choices of one user, and the senders who have asked or were declined lately.
 public struct UserPrivacy: Hashable, Sendable {
     private static let declinedMilliseconds: UInt64 = 24 * 3_600_000
     /// More than all the requests that can wait for one user. One more replaces the oldest.
     private static let declinedMaximum = 4_096
+    /// One more replaces the oldest.
+    private static let askedMaximum = 200
 
     public var choices = PrivacyChoices()
     private var declined = UserTimes()
+    /// When each sender made the last request that was not silent. Since format 4.
+    private var asked = UserTimes()
 
     public init() {}
 
@@ -61,13 +75,15 @@ public struct UserPrivacy: Hashable, Sendable {
     public func timeOfDecline(_ sender: UserID) -> WallTime? { declined[sender] }
 
     public mutating func decline(_ sender: UserID, at now: WallTime) {
-        declined.removeAll { !Self.counts($1, at: now) }
-        if declined.count >= Self.declinedMaximum,
-            let oldest = declined.all.min(by: { $0.time < $1.time })
-        {
-            declined[oldest.user] = nil
-        }
-        declined[sender] = now
+        declined.note(sender, at: now, keeping: Self.declinedMaximum)
+    }
+
+    /// A new request. It is silent if the sender has made one within a day that was not, whatever
+    /// has become of that one.
+    public mutating func takeRequest(from sender: UserID, at now: WallTime) -> ChatRequest {
+        let isSilent = asked[sender].map { Self.counts($0, at: now) } ?? false
+        if !isSilent { asked.note(sender, at: now, keeping: Self.askedMaximum) }
+        return ChatRequest(from: sender, isSilent: isSilent)
     }
 
     public mutating func admit(_ sender: UserID) { declined[sender] = nil }
@@ -79,10 +95,26 @@ public struct UserPrivacy: Hashable, Sendable {
     }
 }
 
+extension UserTimes {
+    /// Also forgets the times that no longer count, and the oldest one if there is no room.
+    fileprivate mutating func note(_ user: UserID, at now: WallTime, keeping maximum: Int) {
+        removeAll { !UserPrivacy.counts($1, at: now) }
+        if count >= maximum, let oldest = all.min(by: { $0.time < $1.time }) {
+            self[oldest.user] = nil
+        }
+        self[user] = now
+    }
+}
+
 extension UserPrivacy: ByteCodable {
-    public func encode(into writer: inout ByteWriter) { writer.write(choices, declined) }
+    public func encode(into writer: inout ByteWriter) {
+        // No `Reach`, with which the choices begin, has the byte of the addition's tag.
+        writer.write(addition: asked.isEmpty ? nil : asked)
+        writer.write(choices, declined)
+    }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        asked = try reader.readAddition() ?? UserTimes()
         (choices, declined) = try reader.readFields()
     }
 }

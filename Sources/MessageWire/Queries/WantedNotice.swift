@@ -5,12 +5,21 @@ internal import Settings
 /// that is not deleted, and is neither the member's own nor from a user the member has blocked.
 /// Commits do not count, nor replies in the threads of others unless they mention the member.
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
+    /// How a chat rings that is a request to the member.
+    public enum Request: UInt8, Hashable, Sendable, ByteCodable {
+        /// Only if no message lies between the member's join and `after`.
+        case ringsOnce = 0
+        case silent = 1
+    }
+
     public var chat: ChatID
     public var user: UserID
     public var after: SequenceNumber
     public var isMentionsOnly: Bool
     /// Ascending.
     public var blocked: [UserID]
+    /// Since format 4.
+    public var request: Request?
 
     public init(
         chat: ChatID, user: UserID, after: SequenceNumber, isMentionsOnly: Bool, blocked: [UserID]
@@ -23,11 +32,15 @@ public struct WantedNotice: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (chat, user, after, isMentionsOnly, blocked) = try reader.readFields()
+        (chat, user, after) = try reader.readFields()
+        request = try reader.readAddition()
+        (isMentionsOnly, blocked) = try reader.readFields()
     }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(chat, user, after, isMentionsOnly, blocked)
+        writer.write(chat, user, after)
+        writer.write(addition: request)
+        writer.write(isMentionsOnly, blocked)
     }
 
     public func mayRing(_ sender: UserID) -> Bool {
@@ -42,10 +55,14 @@ public struct NoticeMessage: Hashable, Sendable, ByteCodable {
     public var entry: ChatEntry
     /// Empty for a direct chat.
     public var chatTitle: String
+    /// Whether the chat is a request that the member has not answered. Only in format 4.
+    /// `MessageAnswer` encodes it, so that other answers keep their bytes.
+    public var isRequest = false
 
-    public init(_ entry: ChatEntry, chatTitle: String) {
+    public init(_ entry: ChatEntry, chatTitle: String, isRequest: Bool = false) {
         self.entry = entry
         self.chatTitle = chatTitle
+        self.isRequest = isRequest
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {

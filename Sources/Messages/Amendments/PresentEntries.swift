@@ -83,7 +83,7 @@ struct PresentEntries {
     }
 
     /// A message or an edit with everything that later edits have replaced.
-    private mutating func edited(
+    mutating func edited(
         _ entry: ChatEntry, by state: AmendedState, _ load: ChunkLoader
     ) throws(SealedPlace) -> ChatEntry {
         guard let newest = try edit(at: state.edit, after: entry, load) else { return entry }

@@ -36,7 +36,8 @@ extension MessageMachine {
                     unread.after = max(notice.after, state.members[member].read)
                     return NoticeReading.Source(
                         wanted: unread, mentions: state.members[member].mentions,
-                        title: state.title, history: chats.history(of: state))
+                        title: state.title, history: chats.history(of: state),
+                        request: UnansweredRequest(unread, in: state, to: member))
                 }
             })
     }

@@ -10,10 +10,12 @@ struct NoticeReading: EntryReading {
         let mentions: [SequenceNumber]
         let title: String
         let history: ChatHistory
+        let request: UnansweredRequest?
 
         fileprivate func message(
             _ cursor: inout EntryCursor, _ load: ChunkLoader
         ) throws(SealedPlace) -> ChatEntry? {
+            if try request?.mayRing(&cursor, load) == false { return nil }
             var present = PresentEntries(history)
             var index = AmendmentCursor(history)
             var end = history.head
@@ -65,7 +67,9 @@ struct NoticeReading: EntryReading {
             let message = try source.message(&cursor, load)
             kept = cursor
             bytes += message.map { $0.encodedBytesEstimate + source.title.utf8.count } ?? 0
-            found.append(message.map { NoticeMessage($0, chatTitle: source.title) })
+            let isRequest = source.request != nil
+            found.append(
+                message.map { NoticeMessage($0, chatTitle: source.title, isRequest: isRequest) })
         }
         return .notices(found)
     }

@@ -5,13 +5,14 @@ internal import MessageWire
 /// A row is a chat without its entries, packed into varints.
 ///
 ///     chat (8 bytes), position, changedAt, members, kind, access, title, changes, ids,
-///     former members, pins, authors, rare fields
+///     former members, pins, authors, rare fields, ended memberships
 ///
 /// What a chat list needs comes first.
 extension ChatState {
     /// In the count of pins, so that chats without authors keep the bytes of format 2.
     private static let authorsBit: UInt64 = 1 << 7
     private static let rareBit: UInt64 = 1 << 8
+    private static let endedBit: UInt64 = 1 << 9
 
     /// What the totals and updates of a member need.
     struct Summary {
@@ -103,10 +104,12 @@ extension ChatState {
         writer.writeVarint(count: formerMembers.count)
         for user in formerMembers { writer.writeVarint(user.rawValue) }
         let bits = (authors.isEmpty ? 0 : Self.authorsBit) | (storedRare.isEmpty ? 0 : Self.rareBit)
-        writer.writeVarint(UInt64(pins.count) | bits)
+        writer.writeVarint(
+            UInt64(pins.count) | bits | (endedMemberships.isEmpty ? 0 : Self.endedBit))
         for seq in pins { writer.writeVarint(seq.rawValue) }
         if !authors.isEmpty { writer.write(authors) }
         if let rare = storedRare.first { writer.write(rare) }
+        if !endedMemberships.isEmpty { writer.write(endedMemberships) }
     }
 
     init(row reader: inout ByteReader) throws(DecodeFailure) {
@@ -145,13 +148,16 @@ extension ChatState {
             formerMembers.append(UserID(try reader.readVarint()))
         }
         let word = try reader.readVarint()
-        let pinsCount = word & ~(Self.authorsBit | Self.rareBit)
+        let pinsCount = word & ~(Self.authorsBit | Self.rareBit | Self.endedBit)
         try reader.expect(pinsCount <= Amendment.pinsMaximum, "pins of \(chat)")
         for _ in 0..<pinsCount {
             pins.append(try reader.readPosition(after: .zero, upTo: end.head))
         }
         if word & Self.authorsBit != 0 { authors = try reader.read() }
         if word & Self.rareBit != 0 { storedRare = [try reader.read()] }
+        if word & Self.endedBit != 0 { endedMemberships = try reader.read() }
+        try reader.expect(
+            endedMemberships.all.last?.left ?? .zero <= end.head, "ended memberships of \(chat)")
     }
 
     /// The chat after `seal` has taken its entries: what its row unpacks to.

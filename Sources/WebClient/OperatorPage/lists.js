@@ -10,7 +10,8 @@ const LISTS_REFRESH_MILLISECONDS = 10_000;
  * @typedef {{user: string, name: string, display_name: string, state: string, bot: boolean,
  *     devices_count: number, chats: number}} Account
  * @typedef {{chat: string, seq: number, text?: string, more?: boolean, edited?: number,
- *     deleted?: boolean, attachments?: string[]}} Entry
+ *     deleted?: boolean, attachments?: string[], recovered?: boolean,
+ *     earlier_texts?: string[]}} Entry
  * @typedef {{report: string, time: number, from: string, user: string, reason: string,
  *     text?: string, entry?: Entry}} Report
  * @typedef {{key: string, name: string, user: string, may: string[], created: number}} Key
@@ -110,10 +111,12 @@ function accountLink(user) {
 }
 
 /** @param {Entry} entry */
-function quote({ chat, seq, text, more, edited, deleted, attachments }) {
+function quote({ chat, seq, text, more, edited, deleted, attachments, recovered, earlier_texts }) {
   const facts = [
     `chat ${chat}, entry ${seq}`, more && "shortened", edited && "edited", deleted && "deleted",
-    attachments?.length && "with files",
+    attachments?.length && "with files", recovered && "deleted or expired in the chat",
   ];
-  return element("div", "", usersText(text), small(facts.filter(Boolean).join(", ")));
+  const earlier = (earlier_texts ?? []).map((one) =>
+    element("div", "", usersText(one), small("replaced by an edit")));
+  return element("div", "", usersText(text), small(facts.filter(Boolean).join(", ")), ...earlier);
 }

@@ -42,6 +42,10 @@ struct ReportsCommand: Command {
                 short(report.reason), short(report.text), place ?? Table.nothing,
                 short(report.entry?["text"]?.string ?? ""),
             ])
+            for text in report.entry?["earlier_texts"]?.array ?? [] {
+                let blanks = [String](repeating: "", count: titles.count - 2)
+                table.append(blanks + ["before an edit", short(text.string ?? "")])
+            }
         }
         return table
     }

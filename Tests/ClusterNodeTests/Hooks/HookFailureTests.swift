@@ -23,7 +23,7 @@ struct HookFailureTests {
     @Test(arguments: [HookAnswer.none("closed without an answer"), .status(500)])
     func `one event that fails among many delays only its chat`(answer: HookAnswer) throws {
         var scene = try HookScene("message")
-        let other = try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0)
+        let other = try scene.group(of: [scene.ben])
         let texts = (1...40).map(String.init)
         scene.cluster.hook.answer = { _ in .status(503, retryAfter: .seconds(20)) }
         try scene.write("before", "poison", "after")
@@ -54,7 +54,7 @@ struct HookFailureTests {
         try scene.write("first")
         scene.cluster.pass(.seconds(1))
         for _ in 0..<4 {
-            let group = try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0)
+            let group = try scene.group(of: [scene.ben])
             try scene.write("later", to: group)
         }
         scene.cluster.hook.answer = { _ in .status(204) }
@@ -79,7 +79,7 @@ struct HookFailureTests {
 
     @Test func `a request that hangs holds up no other chat`() throws {
         var scene = try HookScene("message")
-        let other = try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0)
+        let other = try scene.group(of: [scene.ben])
         scene.cluster.hook.answer = { $0.body.text?.contains("hangs") == true ? nil : .status(204) }
         try scene.write("hangs")
         scene.cluster.pass(.seconds(1))

@@ -17,7 +17,7 @@ struct HookScene {
 
     init(
         nodes: Int = 1, shards: Int = 1, hooks: [String] = ["app"],
-        push: PushSettings = PushSettings(), _ events: String...
+        push: PushSettings = PushSettings(), isRequest: Bool = false, _ events: String...
     ) throws {
         let address = try #require(HookAddress("http://app"))
         cluster = try Cluster(nodes, shards: shards) { settings in
@@ -32,6 +32,21 @@ struct HookScene {
         chat = try cluster.createDirect(anna, ben, at: 0)
         try cluster.perform(
             "PUT /v1/devices/2/push", #"{"provider":"apns","token":"740f"}"#, by: ben)
+        if !isRequest { try accept(chat, by: [ben]) }
+    }
+
+    /// A request would ring only once.
+    mutating func accept(_ chat: ChatID, by members: [Person]) throws {
+        for member in members {
+            try cluster.perform("POST /v1/chats/\(chat.digits)/accept", "", by: member)
+        }
+    }
+
+    /// A group of Anna that its members have accepted.
+    mutating func group(of members: [Person]) throws -> ChatID {
+        let chat = try cluster.createGroup(anna, members, at: 0)
+        try accept(chat, by: members)
+        return chat
     }
 
     mutating func write(_ texts: String..., to other: ChatID? = nil, mentions: [UserID] = [])
@@ -67,7 +82,7 @@ struct HookScene {
     /// A group of Anna and new users with these tokens.
     mutating func group(tokens: [String], provider: String = "apns") throws -> ChatID {
         let members = try tokens.map { try person(token: $0, provider: provider) }
-        return try cluster.createGroup(anna, members, at: 0)
+        return try group(of: members)
     }
 
     mutating func change(_ part: String, _ body: String) throws {

@@ -66,7 +66,7 @@ struct HookTests {
         throws
     {
         var scene = try HookScene("message")
-        let other = try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0)
+        let other = try scene.group(of: [scene.ben])
         scene.cluster.hook.answer = {
             .status($0.body.text?.contains("poison") == true ? 500 : 204)
         }
@@ -102,7 +102,7 @@ struct HookTests {
         try scene.write("one", "two", "three")
         for _ in 0..<5 {
             try scene.write(
-                "other", to: try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0))
+                "other", to: try scene.group(of: [scene.ben]))
         }
         #expect(scene.texts(after: 1).isEmpty)
         #expect(scene.texts(after: 9).filter { $0 != "other" } == ["three"])
@@ -153,7 +153,7 @@ struct HookTests {
 
     @Test func `a blocked user does not ring in a group`() throws {
         var scene = try HookScene("notify")
-        let group = try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0)
+        let group = try scene.group(of: [scene.ben])
         try scene.write("before", to: group)
         #expect(scene.texts(after: 9) == ["before"])
         try scene.cluster.perform("PUT /v1/blocks/\(scene.anna.user.digits)", "", by: scene.ben)

@@ -35,7 +35,7 @@ struct PushServiceTests {
     ) throws {
         var scene = try Self.scene(showsTexts: showsTexts)
         let other = try scene.person(token: "x", provider: "fcm")
-        let group = try scene.cluster.createGroup(scene.anna, [scene.ben, other], at: 0)
+        let group = try scene.group(of: [scene.ben, other])
         try scene.cluster.perform(
             "PATCH /v1/chats/\(group.digits)", #"{"title":"Team"}"#, by: scene.anna)
         try scene.cluster.perform(
@@ -59,6 +59,7 @@ struct PushServiceTests {
         group.isSealed = true
         let created: ConversationAnswer = try scene.cluster.get(
             .createChat, ConversationRequest.group(group).encoded(), by: scene.anna, at: 0)
+        try scene.accept(created.chat, by: [scene.ben])
         try scene.cluster.expire(created.chat, afterSeconds: 60, by: scene.anna)
         let bytes = LargestSamples.bytes(bytesCount)
         var receipts: [SendReceipt] = []
@@ -97,7 +98,7 @@ struct PushServiceTests {
         let browser = try scene.person(
             token: Self.subscription(at: "one.example"), provider: "webpush")
         let other = try scene.person(token: "x", provider: "fcm")
-        let group = try scene.cluster.createGroup(scene.anna, [scene.ben, browser, other], at: 0)
+        let group = try scene.group(of: [scene.ben, browser, other])
         try scene.write("direct")
         // The second message is read in time, so nothing has rung.
         for seconds in [3, 0] {
@@ -162,7 +163,7 @@ struct PushServiceTests {
     @Test func `failures of one device in several chats at once count as one`() throws {
         var scene = try Self.scene()
         let groups = try (1...8).map { _ in
-            try scene.cluster.createGroup(scene.anna, [scene.ben], at: 0)
+            try scene.group(of: [scene.ben])
         }
         scene.cluster.pass(.seconds(5))
         scene.cluster.hook.outcome = { _ in .deviceFailed(retryAfter: .zero) }

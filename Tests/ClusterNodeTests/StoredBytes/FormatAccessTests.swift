@@ -106,7 +106,7 @@ struct FormatAccessTests {
         try recording.add(cases: "event", events)
         recording.tags = 106...255
         let answers: [MembershipAnswer] = [.chatList(list), .logIns([row]), .account(account)]
-        try recording.add(cases: "answer", except: [120], answers)
+        try recording.add(cases: "answer", except: [120, 140], answers)
         try recording.compare(with: "access-answers.txt", of: .fourth)
     }
 

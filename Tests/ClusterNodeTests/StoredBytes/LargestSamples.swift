@@ -151,6 +151,12 @@ enum LargestSamples {
     private static let chats = [ChatID](repeating: chat, count: 10_000 + RequestBound.chats.maximum)
     private static let cleared = chats.map { ClearedChat(chat: $0, through: seq) }
     private static let blocked = [UserID](repeating: user, count: 1_000)
+    private static let requested = FormatValues.with(
+        FilteringRecipient(
+            PushRecipient(
+                user: user, devices: devices, muted: chats, mentionsOnly: chats, uncounted: chats),
+            blocked: blocked, cleared: cleared)
+    ) { $0.requests.ringing = Array(chats.prefix(RequestBound.chats.maximum)) }
     private static let blocks = [UserBlock](
         repeating: UserBlock(by: user, user: user), count: 25_600)
     private static let devices = [PushDevice](
@@ -212,6 +218,8 @@ enum LargestSamples {
                         user: user, devices: devices, muted: chats, mentionsOnly: chats,
                         uncounted: chats), blocked: blocked, cleared: cleared),
                 count: PushRecipient.usersMaximum)),
+        .filteringRecipients(
+            [FilteringRecipient](repeating: requested, count: PushRecipient.usersMaximum)),
         .lastRevocations(through: LogIndex(.max), TokenEpoch(.max), []),
         .app(.audit(audited)),
         .account(
@@ -387,6 +395,7 @@ enum LargestSamples {
                     chat: chat, user: user, after: seq, isMentionsOnly: true, blocked: blocked),
                 count: PushRecipient.usersMaximum)),
         .authored(AuthoredEntries(of: user, after: AuthoredPlace(chat: chat, seq: seq))),
+        .reported(WantedReport(chat: chat, user: user, seq: seq, isRequest: true)),
         .survey(.missing(among: digests.map(\.chat))),
         .page(chat: chat, user: user, anchor: .at(seq), limit: .max),
         .heads(user: user, chats: [ChatID](repeating: chat, count: 32), since: LogIndex(.max)),
@@ -412,6 +421,13 @@ enum LargestSamples {
         .welcomes(
             Array(repeating: ReceivedWelcome(seq: seq, epoch: .max, bytes: sealed), count: 3)),
         .notices([entry, entry].map { NoticeMessage($0, chatTitle: title) }),
+        .notices([entry, entry].map { NoticeMessage($0, chatTitle: title, isRequest: true) }),
+        .reported(
+            FormatValues.with(ReportedEntry(entry)) {
+                $0.earlierTexts = Array(
+                    repeating: bytes(4 * ReportedEntry.earlierScalarsMaximum),
+                    count: ReportedEntry.earlierTextsMaximum)
+            }),
         .authored(
             AuthoredPage(
                 entries: [found, found, found], next: AuthoredPlace(chat: chat, seq: seq))),

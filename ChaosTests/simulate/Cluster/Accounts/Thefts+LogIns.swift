@@ -17,7 +17,8 @@ extension Thefts {
             let tablet = try submit(.logIn(to: owner))?.logIn
         else { return }
         if random.chance(0.5), try !refresh(&owner.logIn) { return }
-        let opened = try call(Request.openChat(with: owner.user).with(sender.logIn.token))
+        // The owner begins the chat, because a request would ring only once.
+        let opened = try call(Request.openChat(with: sender.user).with(owner.logIn.token))
         let chat = try decode(opened, ConversationAnswer.init(decoding:)).chat
 
         var others = [thief, tablet]

@@ -1,0 +1,54 @@
+public import Base
+
+/// Asks for the message that a user reports. The answer can have what no user may read, so it is
+/// only for the operator. Since format 4.
+public struct WantedReport: Hashable, Sendable, ByteCodable {
+    public var chat: ChatID
+    /// A member, or a former one.
+    public var user: UserID
+    /// Of a message, or of one of its edits.
+    public var seq: SequenceNumber
+    /// Whether the chat is a request to the user.
+    public var isRequest: Bool
+
+    public init(chat: ChatID, user: UserID, seq: SequenceNumber, isRequest: Bool) {
+        self.chat = chat
+        self.user = user
+        self.seq = seq
+        self.isRequest = isRequest
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (chat, user, seq, isRequest) = try reader.readFields()
+    }
+
+    public func encode(into writer: inout ByteWriter) { writer.write(chat, user, seq, isRequest) }
+}
+
+/// The answer to a `WantedReport`.
+public struct ReportedEntry: Hashable, Sendable, ByteCodable {
+    /// These two keep a report within its limit, also if JSON takes 6 bytes for each character.
+    public static let earlierTextsMaximum = 6
+    public static let earlierScalarsMaximum = 1_024
+
+    /// The message with its newest text.
+    public var entry: ChatEntry
+    /// Whether `entry` has a content that was deleted or has expired.
+    public var isRecovered = false
+    /// The starts of texts that edits have replaced, the oldest first.
+    public var earlierTexts: [Bytes] = []
+
+    public init(_ entry: ChatEntry) { self.entry = entry }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (entry, isRecovered) = try reader.readFields()
+        earlierTexts = try reader.readList { (reader) throws(DecodeFailure) in
+            try reader.readCounted()
+        }
+    }
+
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(entry, isRecovered)
+        writer.writeList(earlierTexts) { $0.writeCounted($1) }
+    }
+}

@@ -1,0 +1,110 @@
+internal import Base
+internal import ChatTypes
+internal import MessageWire
+internal import Settings
+
+/// The copy of a message for a report.
+///
+/// A sender could escape a report by removing the recipient, or by letting the message expire,
+/// deleting it or editing it before she opens the app. So former members can report what they got.
+/// And if she had not accepted the chat, the copy has the stored texts that no purge covers.
+struct ReportReading: EntryReading {
+    /// It looks for the edits of a message among this many entries after it.
+    private static let scannedMaximum: UInt64 = 1_000
+
+    let history: ChatHistory
+    let wanted: WantedReport
+    /// The entries that the user may report.
+    let reportable: [Range<SequenceNumber>]
+    /// Those that she got without having accepted the chat.
+    let unaccepted: [Range<SequenceNumber>]
+    let erasures: Erasures
+
+    var isQuick: Bool { unaccepted.isEmpty }
+
+    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+        var cursor = EntryCursor(history)
+        guard let named = try entry(at: wanted.seq, &cursor, load),
+            let message = named.kind == .edit ? try entry(at: named.message, &cursor, load) : named,
+            message.kind == .message
+        else { return .refused(.invalidField("seq")) }
+        var present = PresentEntries(history, to: wanted.user)
+        var copy = ReportedEntry(try present.show(message, load))
+        if unaccepted.contains(where: { $0.contains(message.seq) }) { try recover(&copy, load) }
+        return .reported(copy)
+    }
+
+    private func entry(
+        at seq: SequenceNumber, _ cursor: inout EntryCursor, _ load: ChunkLoader
+    ) throws(SealedPlace) -> ChatEntry? {
+        guard seq > .zero, seq <= history.head, reportable.contains(where: { $0.contains(seq) })
+        else { return nil }
+        return try cursor.entry(at: seq, load)
+    }
+
+    /// What a purge covers stays out, also while this replica still has it. So do the texts of
+    /// erased users, which each cursor withholds.
+    private func recover(_ copy: inout ReportedEntry, _ load: ChunkLoader) throws(SealedPlace) {
+        let (chat, seq) = (history.chat, copy.entry.seq)
+        let unexpired = ChatHistory(
+            chat: chat, newest: history.newest, older: history.older, erased: history.erased,
+            expiry: Expiry())
+        var (cursor, present) = (EntryCursor(unexpired), PresentEntries(unexpired))
+        let message = try cursor.entry(at: seq, load)
+        let state = try present.amendments.state(of: seq, load)
+        guard message.body != nil, message.lifetime.map(history.expiry.isPurged) != true,
+            !state.isDeleted || erasures.awaitsPurge(deletionOf: seq, in: chat)
+        else { return }
+        if copy.entry.body == nil {
+            (copy.entry, copy.isRecovered) = (try present.edited(message, by: state, load), true)
+        }
+        guard let newest = state.edit, erasures.awaitsPurge(editOf: seq, in: chat) else { return }
+        copy.earlierTexts = try texts(of: message, before: newest, &cursor, load)
+    }
+
+    /// The first texts of a message, and that of the edit which the report names.
+    private func texts(
+        of message: ChatEntry, before newest: SequenceNumber, _ cursor: inout EntryCursor,
+        _ load: ChunkLoader
+    ) throws(SealedPlace) -> [Bytes] {
+        var texts: [Bytes] = []
+        func add(_ entry: ChatEntry) {
+            guard entry.message == message.seq, let text = entry.body?.text else { return }
+            let start = text.prefix(unicodeScalars: ReportedEntry.earlierScalarsMaximum)
+            if !start.isEmpty, !texts.contains(start) { texts.append(start) }
+        }
+        add(message)
+        var seq = message.seq.next
+        while seq < newest, seq.rawValue - message.seq.rawValue <= Self.scannedMaximum,
+            texts.count < ReportedEntry.earlierTextsMaximum - 1
+        {
+            let stored = try cursor.encoded(at: seq, load)
+            if stored.kind == .edit { add(stored.decoded) }
+            seq = seq.next
+        }
+        if wanted.seq < newest { add(try cursor.entry(at: wanted.seq, load)) }
+        return texts
+    }
+}
+
+extension MessageMachine {
+    /// Nil if the chat does not exist, or the user is not known to have been a member.
+    func reading(for wanted: WantedReport) -> ReportReading? {
+        chats.withChat(wanted.chat) { state, _ in
+            let ended = state.endedMemberships.all.filter { $0.user == wanted.user }
+            var reportable = ended.map(\.entries)
+            var unaccepted = ended.filter { !$0.hadAnswered }.map(\.entries)
+            if let member = state.memberIndex(of: wanted.user) {
+                reportable.append(state.lowestReadable(by: member)..<state.head.next)
+                if wanted.isRequest, !state.hasAnswered(member) {
+                    unaccepted.append(state.members[member].joined..<state.head.next)
+                }
+            }
+            guard !reportable.isEmpty else { return nil }
+            if isPlanted(.everyReportRecovers) { unaccepted = reportable }
+            return ReportReading(
+                history: chats.history(of: state), wanted: wanted, reportable: reportable,
+                unaccepted: unaccepted, erasures: chats.erasures)
+        }
+    }
+}

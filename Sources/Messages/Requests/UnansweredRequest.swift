@@ -1,0 +1,35 @@
+internal import Base
+internal import MessageWire
+
+/// Decides whether a chat rings that is a request to a member.
+///
+/// Nothing records that a request has rung. A hook's position passes each message once, so the
+/// request rings while that position lies before the first message after the member's join.
+struct UnansweredRequest: Sendable {
+    /// After this many commits and messages of blocked users, a request stays silent.
+    private static let passedMaximum = 64
+
+    private let wanted: WantedNotice
+    private let joined: SequenceNumber
+
+    /// Nil if the chat rings as any other. `Membership` hears of an answer later than the chat.
+    init?(_ wanted: WantedNotice, in chat: borrowing ChatState, to member: Int) {
+        guard wanted.request != nil, !chat.hasAnswered(member) else { return nil }
+        self.wanted = wanted
+        joined = chat.members[member].joined
+    }
+
+    /// Commits and messages of blocked users never ring, so they do not use up the notification.
+    func mayRing(_ cursor: inout EntryCursor, _ load: ChunkLoader) throws(SealedPlace) -> Bool {
+        guard wanted.request == .ringsOnce else { return false }
+        var end = min(wanted.after, cursor.history.head)
+        for _ in 0..<Self.passedMaximum {
+            guard end > joined, let seq = try cursor.lastMessage(upTo: end, load), seq > joined
+            else { return true }
+            let handled = try cursor.entry(at: seq, load)
+            if !handled.isCommit, wanted.mayRing(handled.from) { return false }
+            end = SequenceNumber(seq.rawValue - 1)
+        }
+        return false
+    }
+}
