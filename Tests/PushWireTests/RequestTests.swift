@@ -94,6 +94,15 @@ struct RequestTests {
         #expect(aps?["alert"]?["body"]?.string?.hasSuffix(": Encrypted message") == true)
     }
 
+    @Test func aChatRequestSaysSoAtEachService() throws {
+        let notice = notice { $0.isRequest = true }
+        for payload in [try #require(notice.webPushPayload), try apns(notice).body] {
+            #expect(try JSONValue.parse(payload)["request"]?.bool == true)
+        }
+        let data = try JSONValue.parse(fcm(notice).body)["message"]?["data"]
+        #expect(data?["request"]?.string == "true")
+    }
+
     @Test func anIPhoneRingsAndShowsTheTotal() throws {
         let request = try apns(Samples.message())
         #expect(request.origin + request.target == "https://api.push.apple.com/3/device/ab12")

@@ -20,8 +20,8 @@ struct EndedMemberships: Sendable {
 
     /// One more replaces the oldest.
     static let countMaximum = 1_024
-    /// With one more, the user's oldest two become one. So whoever adds and removes a user again
-    /// and again displaces neither her first membership nor those of others.
+    /// With one more, the user's oldest two become one. So an admin who adds and removes a user
+    /// repeatedly displaces neither her first membership nor those of others.
     private static let ofOneUserMaximum = 4
 
     /// Ascending by `left`.

@@ -24,7 +24,9 @@ struct RequestNotificationTests {
         var scene = try HookScene("notify")
         let members = try ["bad", "good"].map { try scene.person(token: $0) }
         let group = try scene.cluster.createGroup(scene.anna, members, at: 0)
-        scene.cluster.hook.answer = { .status($0.body.text?.contains("bad") == true ? 500 : 204) }
+        scene.cluster.hook.answer = { post in
+            .status(post.body.text?.contains(#""token":"bad""#) == true ? 500 : 204)
+        }
         try scene.write("one", to: group)
         #expect(scene.texts(after: 10) == ["one"])
         try scene.write("two", to: group)
@@ -37,8 +39,9 @@ struct RequestNotificationTests {
         try scene.amend(2, .edit, text: "nothing")
         try scene.amend(2, .delete)
         let body = #"{"chat":"\#(scene.chat.digits)","seq":2,"reason":"threat"}"#
-        for status in [201, 200] {
-            #expect(try scene.cluster.status("POST /v1/reports", body, by: scene.ben) == status)
+        for _ in 1...2 {
+            let answer = try scene.cluster.perform("POST /v1/reports", body, by: scene.ben)
+            #expect(answer == ["report": "1"])
         }
         #expect(scene.texts(after: 3) == ["nothing"])
         let list = try ReportList.decode(

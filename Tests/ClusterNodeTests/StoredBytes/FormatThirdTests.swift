@@ -72,7 +72,8 @@ struct FormatThirdTests {
                 .audienceChanged(of: FormatValues.anna, [FormatValues.ben]),
             ])
         try recording.add(
-            cases: "accountAnswer", except: [106, 121], accountAnswers + FormatValues.consentAnswers
+            cases: "accountAnswer", except: [106, 121, 140],
+            accountAnswers + FormatValues.consentAnswers
         )
         try recording.add(cases: "appQuery", [AppQuery.accounts(before: UserID(63), limit: 64)])
         try recording.add(cases: "appAnswer", [AppAnswer.accounts([Self.listedAccount])])
@@ -80,11 +81,12 @@ struct FormatThirdTests {
             cases: "action",
             [MembershipChange.Action.repair(Self.image)] + FormatValues.expiryActions)
         try recording.add(
-            cases: "query",
+            cases: "query", except: [140],
             surveys.map(MessageQuery.survey) + FormatValues.presentQueries
                 + FormatValues.expiryQueries)
         try recording.add(
-            cases: "answer", answers + FormatValues.presentAnswers + [FormatValues.welcomes])
+            cases: "answer", except: [140, 141],
+            answers + FormatValues.presentAnswers + [FormatValues.welcomes])
         try recording.add(cases: "accountChange", FormatValues.pushChanges)
         try recording.add(
             cases: "refusal",
