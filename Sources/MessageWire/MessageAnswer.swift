@@ -40,6 +40,7 @@ public enum MessageAnswer: Hashable, Sendable {
     case authored(AuthoredPage)
     /// The newest first.
     case welcomes([ReceivedWelcome])
+    case threads(FoundThreads)
 }
 
 /// A chat as one user's chat list shows it.
@@ -138,6 +139,7 @@ extension MessageAnswer: ByteCodable {
         case .reported(let entry): writer.write(tag: 140, entry)
         case .authored(let page): writer.write(tag: 115, page)
         case .welcomes(let welcomes): writer.write(tag: 99, welcomes)
+        case .threads(let threads): writer.write(tag: 128, threads)
         case .surveyed(let chats): writer.write(tag: 96, chats)
         case .updates(let updates, let isDone): writer.write(tag: 8, updates, isDone)
         case .recipients(let users): writer.write(tag: 9, users)
@@ -174,6 +176,7 @@ extension MessageAnswer: ByteCodable {
                     try reader.readOptional(NoticeMessage.self)
                 })
         case 99: self = .welcomes(try reader.readList())
+        case 128: self = .threads(try reader.read())
         case 115: self = .authored(try reader.read())
         case 140: self = .reported(try reader.read())
         case 141:

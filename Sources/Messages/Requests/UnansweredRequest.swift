@@ -27,7 +27,7 @@ struct UnansweredRequest: Sendable {
             guard end > joined, let seq = try cursor.lastMessage(upTo: end, load), seq > joined
             else { return true }
             let handled = try cursor.entry(at: seq, load)
-            if !handled.isCommit, wanted.mayRing(handled.from) { return false }
+            if !handled.isCommit, !wanted.blocked.contains(handled.from) { return false }
             end = SequenceNumber(seq.rawValue - 1)
         }
         return false
