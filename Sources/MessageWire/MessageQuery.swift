@@ -59,6 +59,8 @@ public enum MessageQuery: Hashable, Sendable {
     indirect case threads(ThreadQuery)
     /// Like `positions`, with `read` in the thread of this first message.
     case threadPositions(chat: ChatID, user: UserID, thread: SequenceNumber)
+    /// For operators.
+    case reported(WantedReport)
 }
 
 extension MessageQuery {
@@ -72,6 +74,7 @@ extension MessageQuery {
             chat
         case .search(let search): search.chat
         case .threads(let query): query.chat
+        case .reported(let wanted): wanted.chat
         case .attachment(let query): query.chat
         case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread, .survey: nil
         case .shownList, .shownTotals, .notices, .authored: nil
@@ -162,6 +165,7 @@ extension MessageQuery: ByteCodable {
             writer.write(tag: 130, chat, user, first)
         case .shownTotals(let users): writer.write(tag: 99, users)
         case .notices(let wanted): writer.write(tag: 101, wanted)
+        case .reported(let wanted): writer.write(tag: 140, wanted)
         case .authored(let query): writer.write(tag: 115, query)
         case .filtered(let chat, let user, let anchor, let limit, let filter):
             writer.write(tag: 102, chat, user, anchor, limit, filter)
@@ -188,6 +192,7 @@ extension MessageQuery: ByteCodable {
         case 14: self = .entries(try reader.readList())
         case 15: self = .unread(try reader.readList())
         case 16: self = .attachment(try reader.read())
+        case 140: self = .reported(try reader.read())
         case 96: self = .survey(try reader.read())
         case 97: self = try reader.readCase(Self.shownList)
         case 98:
