@@ -151,6 +151,17 @@ struct AccessTests {
         #expect(try app.call(.get, Self.me, as: thief).status == 401)
     }
 
+    @Test func `a node without the revocations does not tell which accounts exist`() throws {
+        var app = try AccountRig()
+        let all = GroupShare(ReplicaGroupID(1), partitions: 0..<1_024).partitions
+        app.rig.act { $0.awaitRevocations(of: [all], at: $1, into: &$2) }
+        let code = String(repeating: "A", count: 32)
+        for name in ["ada", "nobody"] {
+            let body = #"{"name":"\#(name)","code":"\#(code)","password":"long enough"}"#
+            #expect(try app.call(.put, "/v1/passwords", body).status == 503)
+        }
+    }
+
     @Test("an address that nobody has confirmed gets no reset code and no notice")
     func unconfirmed() throws {
         var app = try AccountRig()

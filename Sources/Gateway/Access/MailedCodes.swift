@@ -14,6 +14,9 @@ enum CodeStep: Sendable {
     case offerReset(to: String)
     /// Sends a code if the user has just entered an address. The operation does not wait for that.
     case offerConfirmation(to: UserID)
+    /// Refuses while this node lacks a list of revocations. `check` needs only that of its account,
+    /// but its refusal would tell a stranger that the account exists.
+    case requireAllLists
     case check(AccountCode, as: AccountCode.Purpose, Account)
     case forgiveGuesses(at: String)
 }

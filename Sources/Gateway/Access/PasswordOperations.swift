@@ -69,7 +69,7 @@ struct ResetPassword: Operation {
         password = try NewPassword(body.password, in: "password", of: request)
     }
 
-    func start() -> Step { .ask(.lookUp(.account(name: name))) }
+    func start() -> Step { .code(.requireAllLists, then: .ask(.lookUp(.account(name: name)))) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch answer {

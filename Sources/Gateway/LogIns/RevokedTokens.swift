@@ -68,6 +68,8 @@ struct RevokedTokens: Sendable {
         return unread.contains { $0.contains(partition) } ? nil : epochs[Int(partition.rawValue)]
     }
 
+    var hasAllLists: Bool { unread.isEmpty }
+
     func hasList(of user: UserID) -> Bool { epoch(of: user) != nil }
 
     func accepts(_ identity: Identity) -> Bool {

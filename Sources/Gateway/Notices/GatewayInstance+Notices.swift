@@ -72,6 +72,7 @@ extension GatewayInstance {
             // Each new account could name another stranger's address.
             guard countCodeRequest(on: connection) == nil else { return nil }
             ask(.lookUp(.user(user)), .code(.emailConfirmation))
+        case .requireAllLists: return logIns.revoked.hasAllLists ? nil : .listUnread
         case .check(let code, let purpose, let account):
             guard let codes = codes(of: account) else { return .listUnread }
             guard codes.accepts(code, as: purpose, at: now.wall) else { return .wrongMailedCode }
