@@ -39,26 +39,21 @@ struct Erasures: Sendable {
     var deletionNotes: [Bytes] { sealed.values + [Bytes(open)] }
 
     /// Whether the message was deleted, and no purge covers that yet.
-    func awaitsPurge(deletionOf seq: SequenceNumber, in chat: ChatID) -> Bool {
-        let pending = sealed.filter { $0.key > generation }.map(\.value) + [Bytes(open)]
-        return pending.contains { notes in
+    func awaitsPurge(deletionOf seq: SequenceNumber, in chat: ChatID) throws(DecodeFailure) -> Bool
+    {
+        for notes in sealed.filter({ $0.key > generation }).map(\.value) + [Bytes(open)] {
             var reader = ByteReader(notes)
-            do throws(DecodeFailure) {
-                while !reader.isAtEnd {
-                    let note = (try reader.readVarint(), try reader.readVarint())
-                    if note == (chat.rawValue, seq.rawValue) { return true }
-                }
-                return false
-            } catch {
-                // A damaged note must not bring a text back.
-                return false
+            while !reader.isAtEnd {
+                let note = (try reader.readVarint(), try reader.readVarint())
+                if note == (chat.rawValue, seq.rawValue) { return true }
             }
         }
+        return false
     }
 
     /// Whether the message was edited, and no purge covers its last edit yet.
-    func awaitsPurge(editOf seq: SequenceNumber, in chat: ChatID) -> Bool {
-        replaced.hasNote(of: seq, in: chat, after: generation)
+    func awaitsPurge(editOf seq: SequenceNumber, in chat: ChatID) throws(DecodeFailure) -> Bool {
+        try replaced.hasNote(of: seq, in: chat, after: generation)
     }
 
     mutating func noteDeletion(of seq: SequenceNumber, in chat: ChatID, at time: WallTime) {

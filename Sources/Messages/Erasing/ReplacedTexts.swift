@@ -19,16 +19,13 @@ struct ReplacedTexts: Sendable {
         open.update(chat) { $0[seq] = state }
     }
 
-    func hasNote(of seq: SequenceNumber, in chat: ChatID, after seal: UInt64) -> Bool {
+    func hasNote(of seq: SequenceNumber, in chat: ChatID, after seal: UInt64) throws(DecodeFailure)
+        -> Bool
+    {
         var isFound = open[chat]?[seq] != nil
         for (number, notes) in sealed where number > seal && !isFound {
-            do throws(DecodeFailure) {
-                try Self.visit(notes) { edited, message, _ in
-                    if edited == chat, message == seq { isFound = true }
-                }
-            } catch {
-                // A damaged note must not bring a text back.
-                return false
+            try Self.visit(notes) { edited, message, _ in
+                if edited == chat, message == seq { isFound = true }
             }
         }
         return isFound

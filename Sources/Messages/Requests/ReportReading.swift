@@ -9,6 +9,12 @@ internal import Settings
 /// deleting it or editing it before she opens the app. So former members can report what they got.
 /// And if she had not accepted the chat, the copy has the stored texts that no purge covers.
 struct ReportReading: EntryReading {
+    /// The amendments of a message that no purge covers yet.
+    private struct Unpurged {
+        let hasDeletion: Bool
+        let hasEdit: Bool
+    }
+
     /// It looks for the edits of a message among this many entries after it.
     private static let scannedMaximum: UInt64 = 1_000
 
@@ -30,7 +36,18 @@ struct ReportReading: EntryReading {
         else { return .refused(.invalidField("seq")) }
         var present = PresentEntries(history, to: wanted.user)
         var copy = ReportedEntry(try present.show(message, load))
-        if unaccepted.contains(where: { $0.contains(message.seq) }) { try recover(&copy, load) }
+        guard unaccepted.contains(where: { $0.contains(message.seq) }) else {
+            return .reported(copy)
+        }
+        let unpurged: Unpurged
+        do throws(DecodeFailure) {
+            unpurged = Unpurged(
+                hasDeletion: try erasures.awaitsPurge(deletionOf: message.seq, in: history.chat),
+                hasEdit: try erasures.awaitsPurge(editOf: message.seq, in: history.chat))
+        } catch {
+            return .refused(.unreadable)
+        }
+        try recover(&copy, unpurged, load)
         return .reported(copy)
     }
 
@@ -44,7 +61,9 @@ struct ReportReading: EntryReading {
 
     /// What a purge covers stays out, also while this replica still has it. So do the texts of
     /// erased users, which each cursor withholds.
-    private func recover(_ copy: inout ReportedEntry, _ load: ChunkLoader) throws(SealedPlace) {
+    private func recover(_ copy: inout ReportedEntry, _ unpurged: Unpurged, _ load: ChunkLoader)
+        throws(SealedPlace)
+    {
         let (chat, seq) = (history.chat, copy.entry.seq)
         let unexpired = ChatHistory(
             chat: chat, newest: history.newest, older: history.older, erased: history.erased,
@@ -53,12 +72,12 @@ struct ReportReading: EntryReading {
         let message = try cursor.entry(at: seq, load)
         let state = try present.amendments.state(of: seq, load)
         guard message.body != nil, message.lifetime.map(history.expiry.isPurged) != true,
-            !state.isDeleted || erasures.awaitsPurge(deletionOf: seq, in: chat)
+            !state.isDeleted || unpurged.hasDeletion
         else { return }
         if copy.entry.body == nil {
             (copy.entry, copy.isRecovered) = (try present.edited(message, by: state, load), true)
         }
-        guard let newest = state.edit, erasures.awaitsPurge(editOf: seq, in: chat) else { return }
+        guard let newest = state.edit, unpurged.hasEdit else { return }
         copy.earlierTexts = try texts(of: message, before: newest, &cursor, load)
     }
 
