@@ -19,6 +19,18 @@ struct ReplacedTexts: Sendable {
         open.update(chat) { $0[seq] = state }
     }
 
+    func hasNote(of seq: SequenceNumber, in chat: ChatID, after seal: UInt64) throws(DecodeFailure)
+        -> Bool
+    {
+        var isFound = open[chat]?[seq] != nil
+        for (number, notes) in sealed where number > seal && !isFound {
+            try Self.visit(notes) { edited, message, _ in
+                if edited == chat, message == seq { isFound = true }
+            }
+        }
+        return isFound
+    }
+
     mutating func seal(_ number: UInt64) {
         guard !open.isEmpty else { return }
         sealed[number] = openNotes.detached()
