@@ -28,7 +28,7 @@ struct PositionTests {
         #expect(
             group.effects == [
                 .marked(
-                    mark, left: UnreadCounts(messages: 1), others: others,
+                    mark, others: others,
                     membersCount: UInt16(all.count))
             ])
         let some = [UserID(3), UserID(2_000), UserID(3)]
@@ -43,7 +43,8 @@ struct PositionTests {
         var group = try TestGroup(users: [1, 2])
         for _ in 0..<5 { _ = try group.post(by: 1) }
         try group.mark(user: 2, delivered: 4)
-        #expect(group.effects == [Self.marked(2, delivered: 4, left: 5)])
+        // Nothing is counted for a mark that reads nothing.
+        #expect(group.effects == [Self.marked(2, delivered: 4, left: 0)])
         try group.mark(user: 2, delivered: 3, read: 2)
         #expect(group.effects == [Self.marked(2, read: 2, left: 4)])
         try group.mark(user: 2, delivered: 4, read: 2)
