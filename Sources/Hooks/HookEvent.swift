@@ -37,6 +37,9 @@ package struct HookEvent: Sendable {
         var isSilent = false
         /// Whether the chat is a request to the user.
         var isRequest = false
+        /// Of a silent event after the user has read a thread. It tells apart events with the same
+        /// `read`.
+        var madeAt: WallTime?
     }
 
     /// Reports belong to no chat. They have the chat 0, and their number as `seq`.
@@ -72,7 +75,9 @@ package struct HookEvent: Sendable {
     private static func id(_ chat: ChatID, _ seq: SequenceNumber, _ receiver: Receiver?) -> String {
         let entry = "\(chat == ChatID(0) ? HookSettings.report : chat.digits)-\(seq.rawValue)"
         guard let receiver else { return entry }
-        return "\(entry)-\(receiver.device.device.digits)" + (receiver.isSilent ? "-unread" : "")
+        return "\(entry)-\(receiver.device.device.digits)"
+            + (receiver.madeAt.map { "-\($0.milliseconds)" } ?? "")
+            + (receiver.isSilent ? "-unread" : "")
     }
 }
 

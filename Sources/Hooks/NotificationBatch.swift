@@ -18,6 +18,8 @@ struct NotificationBatch: Sendable {
         var mayBeMentioned = true
         /// Whether the member gets a new total in place of a message.
         var isSilent = false
+        /// Whether that is because she has read a thread, so that `after` may not have moved.
+        var hasReadThread = false
     }
 
     enum Step: Sendable {
@@ -44,6 +46,7 @@ struct NotificationBatch: Sendable {
     private let group: ReplicaGroupID
     private let target: NotificationTarget
     private var phase = Phase.devices
+    private var beganAt: WallTime?
     private var notices: [Notice] = []
     private var senders: [Profile] = []
     /// What to ask next, in this order, if leaders of earlier formats refuse the last query.
@@ -59,6 +62,7 @@ struct NotificationBatch: Sendable {
     var chosen: [Member] { notices.map(\.member) }
 
     mutating func begin(at time: WallTime) -> Step {
+        beganAt = time
         let users = Set(members.map(\.user)).sorted()
         fallbacks = [.ask(.lookUp(.pushRecipients(among: users, at: time)))]
         return .ask(.lookUp(.filteringRecipients(among: users, at: time)))
@@ -154,7 +158,8 @@ struct NotificationBatch: Sendable {
             return notice.devices.map { device in
                 let receiver = HookEvent.Receiver(
                     user: member.user, device: device, isSilent: member.isSilent,
-                    isRequest: notice.message?.isRequest == true)
+                    isRequest: notice.message?.isRequest == true,
+                    madeAt: member.hasReadThread ? beganAt : nil)
                 return notice.message.map {
                     target.event($0, in: member.chat, from: name, for: receiver, total: total)
                 } ?? target.event(read: member.after, in: member.chat, for: receiver, total: total)

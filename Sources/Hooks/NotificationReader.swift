@@ -50,7 +50,7 @@ struct NotificationReader: HookReader {
                 guard target.wantsTotals, update.isAfterReading else { continue }
                 for member in update.members {
                     let mark = Mark(chat: update.chat, user: member.user, read: member.read)
-                    reads.note(mark, left: member.left, at: now)
+                    reads.note(mark, left: member.left, isThread: true, at: now)
                 }
             case .answered: break
             }
@@ -117,7 +117,11 @@ struct NotificationReader: HookReader {
     mutating func settle(_ event: HookEvent, as fate: HookEvent.Fate, at now: Instant) {
         guard let receiver = event.receiver else { unreachable("\(event.id) is for no device") }
         guard !receiver.isSilent else {
-            if fate != .done { reads.add(event.seq, of: receiver.user, in: event.chat, at: now) }
+            if fate != .done {
+                reads.add(
+                    event.seq, of: receiver.user, in: event.chat, isThread: receiver.madeAt != nil,
+                    at: now)
+            }
             return
         }
         let fate = isPlanted(.failedNotificationDropped) ? .done : fate
@@ -179,7 +183,9 @@ struct NotificationReader: HookReader {
             if !member.isSilent {
                 chats.close(member, as: fate, at: now)
             } else if fate != .done {
-                reads.add(member.after, of: member.user, in: member.chat, at: now)
+                reads.add(
+                    member.after, of: member.user, in: member.chat, isThread: member.hasReadThread,
+                    at: now)
             }
         }
     }

@@ -22,12 +22,13 @@ struct ReadElsewhere: Sendable {
     private var quiet: Set<Key> = []
     private var earlierQuiet: Set<Key> = []
     /// How far the members in `line` have read. Only used for look-ups.
-    private var positions: [Key: SequenceNumber] = [:]
+    private var positions: [Key: (read: SequenceNumber, isThread: Bool)] = [:]
     private var line: ArraySlice<(key: Key, due: Instant)> = []
 
     var nextDue: Instant? { line.first?.due }
 
-    mutating func note(_ mark: Mark, left: UnreadCounts, at now: Instant) {
+    /// - Parameter isThread: whether she has read a thread, and `mark` only says where she is.
+    mutating func note(_ mark: Mark, left: UnreadCounts, isThread: Bool = false, at now: Instant) {
         guard let read = mark.read else { return }
         let key = Key(chat: mark.chat, user: mark.user)
         if quiet.contains(key) { return }
@@ -36,7 +37,7 @@ struct ReadElsewhere: Sendable {
             if quiet.count == Self.countMaximum { (earlierQuiet, quiet) = (quiet, []) }
             quiet.insert(key)
         }
-        if !wasQuiet { add(read, of: mark.user, in: mark.chat, at: now) }
+        if !wasQuiet { add(read, of: mark.user, in: mark.chat, isThread: isThread, at: now) }
     }
 
     mutating func noteRinging(for user: UserID, in chat: ChatID) {
@@ -44,11 +45,15 @@ struct ReadElsewhere: Sendable {
         earlierQuiet.remove(Key(chat: chat, user: user))
     }
 
-    mutating func add(_ read: SequenceNumber, of user: UserID, in chat: ChatID, at now: Instant) {
+    mutating func add(
+        _ read: SequenceNumber, of user: UserID, in chat: ChatID, isThread: Bool, at now: Instant
+    ) {
         let key = Key(chat: chat, user: user)
-        if let earlier = positions[key] { return positions[key] = max(earlier, read) }
+        if let earlier = positions[key] {
+            return positions[key] = (max(earlier.read, read), earlier.isThread || isThread)
+        }
         guard line.count < Self.countMaximum else { return }
-        positions[key] = read
+        positions[key] = (read, isThread)
         line.append((key, now + Self.delay))
     }
 
@@ -56,9 +61,10 @@ struct ReadElsewhere: Sendable {
         let due = line.prefix(limit).prefix { $0.due <= now }.map(\.key)
         line = line.dropFirst(due.count)
         return due.map { key in
-            NotificationBatch.Member(
-                chat: key.chat, user: key.user, after: positions.removeValue(forKey: key) ?? .zero,
-                isSilent: true)
+            let position = positions.removeValue(forKey: key)
+            return NotificationBatch.Member(
+                chat: key.chat, user: key.user, after: position?.read ?? .zero, isSilent: true,
+                hasReadThread: position?.isThread == true)
         }
     }
 }

@@ -221,8 +221,8 @@ extension MemberState {
         }
         var count = try reader.readVarintCount()
         if flags & threadsReadBit != 0 { count += 1 }
-        if flags & olderBit != 0 { count += OlderMessages.packedNumbersCount }
         for _ in 0..<count { _ = try reader.readVarint() }
+        if flags & olderBit != 0 { try OlderMessages.skipPacked(in: &reader) }
         if flags & threadsBit != 0 { try reader.skip(try reader.readVarintCount()) }
     }
 }

@@ -61,6 +61,16 @@ struct RequestTests {
         #expect(try ringing(.ringsOnce, after: 2, blocked: [UserID(3)]) != nil)
     }
 
+    @Test("a reply in a thread of others does not use up the notification")
+    mutating func replyFirst() throws {
+        let first = try group.write(by: 3)
+        try group.decide(.leave(UserID(2)))
+        try rejoin()
+        let reply = try group.write(by: 1, in: first)
+        try group.write(by: 1)
+        #expect(try ringing(.ringsOnce, after: reply) != nil)
+    }
+
     @Test("an answered request rings as any chat, before the accounts know of the answer")
     mutating func answered() throws {
         for sender: UInt64 in [1, 2, 1] { _ = try group.post(by: sender) }

@@ -196,22 +196,63 @@ struct ThreadPositionTests {
 
     // MARK: Bounds
 
-    @Test func `read positions go first, then choices, then the oldest unread one`() throws {
+    @Test func `read threads go first, then the oldest unread one`() throws {
         var group = try begun(positionsMaximum: 2)
         try group.write(4, by: 1)
         try group.write(by: 2, in: 2)
         try group.write(by: 2, in: 3)
         try group.read(by: 1, in: .thread(3))
-        try group.setFollowing(true, of: 4, by: 1)
-        #expect(try group.listedThreads(of: 1) == [2])
         try group.write(by: 2, in: 5)
-        #expect(try group.listedThreads(of: 1) == [5, 2])
+        #expect(try group.listedThreads(of: 1) == [5, 2] && !group.listed(for: 1).counts.hasMore)
         // A mark costs her nothing unread.
         try group.read(by: 1, in: .thread(6))
         #expect(try group.listedThreads(of: 1) == [5, 2])
         try group.write(by: 2, in: 6)
+        try group.restart(isSealed: true)
         #expect(try group.listedThreads(of: 1) == [6, 5] && group.unread(for: 1) == 2)
-        #expect(try receipts(in: 2, of: group) == [2, 2])
+        #expect(try group.listed(for: 1).counts.hasMore && receipts(in: 2, of: group) == [2, 2])
+        try group.read(by: 1, in: .thread(6))
+        #expect(try !group.listed(for: 1).counts.hasMore)
+    }
+
+    @Test func `busy threads undo no choice`() throws {
+        var group = try begun(positionsMaximum: 2)
+        try group.write(4, by: 1)
+        try group.write(by: 2, in: 2)
+        try group.setFollowing(false, of: 2, by: 1)
+        for first: UInt64 in 3...6 { try group.write(by: 2, in: first) }
+        try group.read(by: 1)
+        try group.write(by: 2, in: 2)
+        #expect(try group.unread(for: 1) == 0)
+    }
+
+    @Test func `a sender who fills her positions displaces his own replies`() throws {
+        var group = try begun(positionsMaximum: 2)
+        try group.write(4, by: 1)
+        try group.write(by: 3, in: 2)
+        for first: UInt64 in 3...6 { try group.write(by: 2, in: first) }
+        #expect(try group.listed(for: 1, blocking: [2]).counts == UnreadCounts(messages: 1))
+    }
+
+    @Test func `marks of messages without replies displace each other`() throws {
+        var group = try begun(positionsMaximum: 2)
+        try group.write(4, by: 1)
+        try group.write(by: 2, in: 2)
+        for first: UInt64 in 2...6 { try group.read(by: 1, in: .thread(first)) }
+        #expect(try group.listedThreads(of: 1) == [2])
+    }
+
+    @Test func `a thread is listed as long as it counts`() throws {
+        var group = try begun(recentCount: 2)
+        try group.write(by: 2, in: 2)
+        let second = try group.write(by: 2, in: 2)
+        try group.write(6, by: 1)
+        try group.remove(second, by: 2)
+        // The sum cannot tell that she has cleared the reply that is left.
+        let shown = TestGroup.shown(to: 1, cleared: second - 1)
+        let listed = try group.threadPage(ThreadQuery(shown, isUnreadOnly: true, limit: 9))?.threads
+        #expect(try group.unread(for: 1, cleared: second - 1) == 1)
+        #expect(listed?.map(\.replies.count) == [0] && listed?.first?.state.unread == 1)
     }
 
     @Test(.needsOptimizer) func `a chat has at most 32,768 positions`() throws {

@@ -128,7 +128,40 @@ struct UnreadTests {
         try group.write(by: 3)
         try group.write(10, by: 2)
         let row = try group.listed(for: 1, blocking: [2])
-        #expect(row.unread == 1 && row.counts.hasMore && row.previewed == 2)
+        #expect(row.counts == UnreadCounts(messages: 1) && row.previewed == 2)
+        try group.write(6, by: 3)
+        try group.restart(isSealed: true)
+        #expect(try group.unread(for: 1, blocking: [2]) == 7)
+        #expect(try group.unread(for: 1, blocking: [2, 3]) == 0)
+    }
+
+    @Test func `a flood by more senders than there are sums counts as one`() throws {
+        var group = try TestGroup.counting(users: [1, 2, 3, 4, 5, 6], recentCount: 4)
+        try group.write(by: 2)
+        for _ in 1...6 { for user: UInt64 in 3...6 { try group.write(by: user) } }
+        let row = try group.listed(for: 1, blocking: [3, 4, 5, 6])
+        #expect(row.unread == 1 && row.counts.hasMore)
+        #expect(try group.listed(for: 1).counts == UnreadCounts(messages: 25))
+    }
+
+    @Test func `a lasting message does not keep expired ones in the count`() throws {
+        var group = try TestGroup.counting(recentCount: 2)
+        try group.write(by: 2)
+        try group.decide(.settings(GroupSettings(expireSeconds: 60)))
+        try group.write(10, by: 2)
+        #expect(try group.unread(for: 1) == 11)
+        group.wait(seconds: 61)
+        #expect(try group.unread(for: 1) == 1)
+    }
+
+    @Test(arguments: [128, 2])
+    func `a busy thread of others does not hide the preview of a message that waits`(
+        recentCount: Int
+    ) throws {
+        var group = try TestGroup.counting(recentCount: recentCount)
+        let question = try group.write(by: 2)
+        try group.write(64, by: 3, in: question)
+        #expect(try group.listed(for: 1).previewed == question)
     }
 
     @Test func `older messages end with the last of them, and do not return`() throws {

@@ -177,6 +177,11 @@ struct HeadsReading: EntryReading {
             if source.concerns.mayPreview(shown) { return shown }
             end = SequenceNumber(seq.rawValue - 1)
         }
+        // A busy thread of others must not hide a message that waits.
+        for seq in source.concerns.newestUnread {
+            let shown = try present.show(try cursor.entry(at: seq, load), load)
+            if source.concerns.mayPreview(shown) { return shown }
+        }
         return nil
     }
 }

@@ -16,7 +16,7 @@ struct NoticeReading: EntryReading {
         fileprivate func message(
             _ cursor: inout EntryCursor, _ load: ChunkLoader
         ) throws(SealedPlace) -> ChatEntry? {
-            if try request?.mayRing(&cursor, load) == false { return nil }
+            if try request?.mayRing(for: concerns, &cursor, load) == false { return nil }
             var present = PresentEntries(history)
             var index = AmendmentCursor(history)
             var end = history.head

@@ -6,7 +6,7 @@ internal import MessageWire
 /// Nothing records that a request has rung. A hook's position passes each message once, so the
 /// request rings while that position lies before the first message after the member's join.
 struct UnansweredRequest: Sendable {
-    /// After this many commits and messages of blocked users, a request stays silent.
+    /// After this many messages that could not ring, a request stays silent.
     private static let passedMaximum = 64
 
     private let wanted: WantedNotice
@@ -19,15 +19,23 @@ struct UnansweredRequest: Sendable {
         joined = chat.members[member].joined
     }
 
-    /// Commits and messages of blocked users never ring, so they do not use up the notification.
-    func mayRing(_ cursor: inout EntryCursor, _ load: ChunkLoader) throws(SealedPlace) -> Bool {
+    /// Commits, messages of blocked users and replies in the threads of others never ring, so they
+    /// do not use up the notification. A deleted message does: it may have rung.
+    func mayRing(for concerns: Concerns, _ cursor: inout EntryCursor, _ load: ChunkLoader)
+        throws(SealedPlace) -> Bool
+    {
         guard wanted.request == .ringsOnce else { return false }
         var end = min(wanted.after, cursor.history.head)
         for _ in 0..<Self.passedMaximum {
             guard end > joined, let seq = try cursor.lastMessage(upTo: end, load), seq > joined
             else { return true }
             let handled = try cursor.entry(at: seq, load)
-            if !handled.isCommit, !wanted.blocked.contains(handled.from) { return false }
+            let isForOthers =
+                handled.body?.hasMentions == false
+                && concerns.message(in: handled).map(concerns.member.attends) == false
+            guard isForOthers || handled.isCommit || wanted.blocked.contains(handled.from) else {
+                return false
+            }
             end = SequenceNumber(seq.rawValue - 1)
         }
         return false

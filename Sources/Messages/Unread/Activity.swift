@@ -20,6 +20,13 @@ struct Activity: Sendable {
 
     var isEmpty: Bool { newest == nil }
 
+    var newestTime: WallTime? { newest?.time }
+
+    /// Whether both turns, as far as there are any, are by these two.
+    func isOnly(by author: UserID, or other: UserID) -> Bool {
+        [newest, before].allSatisfy { $0 == nil || $0?.author == author || $0?.author == other }
+    }
+
     /// Does nothing for a message that is older than the newest one.
     mutating func note(at time: WallTime, by author: UserID) {
         guard time >= newest?.time ?? time else { return }

@@ -29,7 +29,7 @@ extension ChatState {
             let follows = choice ?? (isOwn || hasWritten || kind == .direct)
             guard follows || members[member].attends(to: reply) else { continue }
             let index = members[member].openThread(
-                thread.first, limit: rules.limits.threadPositionsMaximum)
+                thread.first, limit: rules.limits.threadPositionsMaximum, for: reply.author)
             if follows { members[member].threads[index].follow(after: beforeHead, choice: choice) }
             members[member].threads[index].note(reply, isOwn: isOwn)
             concerned.append(member)
@@ -44,7 +44,8 @@ extension ChatState {
     ) {
         guard let first = reply.thread, reply.seq > members[member].joined else { return }
         let wasUnread = members[member].hasUnread(reply)
-        let index = members[member].openThread(first, limit: rules.limits.threadPositionsMaximum)
+        let index = members[member].openThread(
+            first, limit: rules.limits.threadPositionsMaximum, for: reply.author)
         if isByName { members[member].threads[index].follow(after: beforeHead, choice: true) }
         members[member].threads[index].position.noteMention(at: reply.seq)
         members[member].threads[index].note(reply, isOwn: false)

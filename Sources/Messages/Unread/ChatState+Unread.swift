@@ -35,8 +35,23 @@ extension ChatState {
             let leaving = recent?.endBatch(at: entries.end).filter(rules.isPresent),
             let newest = leaving.last?.seq
         else { return }
+        // Most members of a large group have read all of the main column or none, and wrote nothing.
+        let (main, replies) = (
+            leaving.filter { $0.thread == nil }, leaving.filter { $0.thread != nil }
+        )
+        var whole: OlderMessages?
+        for message in main { whole.add(message, rules.expiry) }
+        // Only used for look-ups.
+        let authors = Set(main.lazy.map(\.author))
         for member in members.indices where members[member].unreadAfter < newest {
-            members[member].addOlder(leaving, rules.expiry)
+            if let whole, members[member].read < main[0].seq,
+                !authors.contains(members[member].user)
+            {
+                members[member].main.older.add(whole, rules.expiry)
+            } else {
+                members[member].addOlder(main, rules.expiry)
+            }
+            if !members[member].threads.isEmpty { members[member].addOlder(replies, rules.expiry) }
         }
     }
 
@@ -78,7 +93,7 @@ extension ChatState {
         where members[member].hasUnread(message) && isChosen(members[member]) {
             members[member].updatePosition(of: message) { position in
                 guard let older = position.older, message.seq <= older.last else { return }
-                position.older = older.limited(to: older.count - 1)
+                position.older = older.without(message)
             }
         }
     }

@@ -103,7 +103,11 @@ struct Concerns: Sendable {
         var tally = Tally()
         count(member.main, of: nil, into: &tally)
         for thread in member.threads where thread.mayHaveUnread {
+            let before = tally.counts.total
             count(thread.position, of: thread.first, into: &tally)
+            if thread.hasDisplacedUnread, tally.counts.total > before {
+                tally.counts.hasMore = true
+            }
         }
         return tally
     }
@@ -121,6 +125,12 @@ struct Concerns: Sendable {
         return all.isEmpty ? all : all.filter(isPresent(mention:)).sorted()
     }
 
+    /// Where her newest unread message may be, in the order in which to look.
+    var newestUnread: [SequenceNumber] {
+        let older = ([member.main] + member.threads.map(\.position)).compactMap(\.older?.last).max()
+        return [recent.messages.last(where: isUnread)?.seq, older].compactMap(\.self)
+    }
+
     /// - Parameter followsByDefault: whether she follows the thread unless she has chosen not to.
     func state(of first: SequenceNumber, followsByDefault: Bool) -> ThreadState {
         guard let thread = member.thread(first).map({ member.threads[$0] }) else {
@@ -136,25 +146,38 @@ struct Concerns: Sendable {
 
     private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally)
     {
-        var hasUnheard = false
+        // The blocked and erased authors among her recent messages.
+        var unheard: [UserID] = []
         for message in recent.messages(after: max(position.read, hidden.cleared))
         where message.thread == first {
             if isUnread(message) {
                 let end = expiry.end(of: message.lifetime)
                 tally.add(1, isAfterRead: message.seq > member.read, until: end)
-            } else if !hasUnheard {
-                hasUnheard = !hears(message.author) && member.hasUnread(message)
+            } else if position.older != nil, !hears(message.author), member.hasUnread(message) {
+                unheard.append(message.author)
             }
         }
-        guard let older = position.older?.after(hidden.cleared), !expiry.hasEnded(older.lifetime),
-            older.author.map(hears) != false
+        if let older = position.older { count(older, beside: unheard, into: &tally) }
+    }
+
+    private func count(_ all: OlderMessages, beside unheard: [UserID], into tally: inout Tally) {
+        guard
+            let older = all.after(hidden.cleared)?.keeping({
+                $0.author.map(hears) != false && !expiry.hasEnded($0.lifetime)
+            })
         else { return }
-        // Most of the sum may be a flood by that sender. It must not count, nor hide the rest.
-        let isDoubtful = hasUnheard && older.author == nil
-        if isDoubtful { tally.counts.hasMore = true }
-        tally.add(
-            isDoubtful ? 1 : older.count, isAfterRead: older.last > member.read,
-            until: expiry.end(of: older.lifetime))
+        // A sum of several authors may be a flood by a sender who has no sum of his own. It must
+        // not count, nor hide that something waits.
+        let isDoubtful =
+            older.sums.contains { $0.author == nil }
+            && unheard.contains { user in !all.sums.contains { $0.author == user } }
+        var count = older.count
+        if isDoubtful {
+            count = min(count, older.sums.reduce(1) { $0 + ($1.author == nil ? 0 : $1.count) })
+            tally.counts.hasMore = true
+        }
+        let end = older.sums.lazy.compactMap { expiry.end(of: $0.lifetime) }.min()
+        tally.add(count, isAfterRead: older.last > member.read, until: end)
     }
 
     private func isPresent(mention seq: SequenceNumber) -> Bool {

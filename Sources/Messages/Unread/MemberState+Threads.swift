@@ -48,22 +48,38 @@ extension MemberState {
         return true
     }
 
-    /// Finds or adds a thread, and returns its index. A new one may replace the one of least worth.
-    mutating func openThread(_ first: SequenceNumber, limit: Int) -> Int {
+    /// Finds or adds a thread, and returns its index. She keeps `limit` threads with a choice and as
+    /// many others, so that busy threads undo no choice. A new one replaces those of least worth.
+    ///
+    /// - Parameter author: of the reply that needs the thread. If an unread thread must go, one of
+    ///   his own goes first. So a sender whom she has blocked displaces at most one of the others.
+    mutating func openThread(_ first: SequenceNumber, limit: Int, for author: UserID? = nil) -> Int
+    {
         if let index = thread(first) { return index }
-        while threads.count >= limit, let index = leastThread { threads.remove(at: index) }
+        var new = MemberThread(of: first, read: threadsRead)
+        for (hasChoice, maximum) in [(true, limit), (false, limit - 1)] {
+            while let index = threadToDrop(hasChoice: hasChoice, keeping: maximum, for: author) {
+                if threads.remove(at: index).mayHaveUnread { new.hasDisplacedUnread = true }
+            }
+        }
         let index = threads.indices.lowerBound { threads[$0].first < first }
-        threads.insert(MemberThread(of: first, read: threadsRead), at: index)
+        threads.insert(new, at: index)
         return index
     }
 
-    /// Whether `openThread` would cost her no choice and nothing unread.
+    /// Whether `openThread` would drop no unread thread without a choice.
     func hasRoom(for first: SequenceNumber, limit: Int) -> Bool {
-        thread(first) != nil || threads.count < limit
-            || threads.count { $0.worth.rank != .read } < limit
+        thread(first) != nil || threads.count { $0.choice == nil && $0.mayHaveUnread } < limit
     }
 
-    private var leastThread: Int? { threads.indices.min { threads[$0].worth < threads[$1].worth } }
+    private func threadToDrop(hasChoice: Bool, keeping maximum: Int, for author: UserID?) -> Int? {
+        guard threads.count > maximum else { return nil }
+        func least(_ some: [Int]) -> Int? { some.min { threads[$0].worth < threads[$1].worth } }
+        let all = threads.indices.filter { (threads[$0].choice != nil) == hasChoice }
+        guard all.count > maximum, let index = least(all) else { return nil }
+        guard let author, threads[index].mayHaveUnread else { return index }
+        return least(all.filter { threads[$0].activity.isOnly(by: author, or: user) }) ?? index
+    }
 
     /// Changes her position in the column of a message, if she has one there.
     mutating func updatePosition(of message: RecentMessage, _ body: (inout ReadPosition) -> Void) {

@@ -6,7 +6,7 @@ internal import MessageWire
 struct MemberThread: Sendable {
     /// When there are too many threads, the lowest goes first.
     struct Worth: Comparable {
-        enum Rank: Comparable { case read, chosen, unread }
+        enum Rank: Comparable { case onlyMarked, read, chosen, unread }
 
         let rank: Rank
         let lastUse: SequenceNumber
@@ -29,6 +29,8 @@ struct MemberThread: Sendable {
     private(set) var last = SequenceNumber.zero
     /// Of the replies that have concerned her, and of her own.
     var activity = Activity()
+    /// Whether it has taken the place of an unread thread. That ends when she has read this one.
+    var hasDisplacedUnread = false
 
     init(of first: SequenceNumber, read: SequenceNumber) {
         self.first = first
@@ -38,8 +40,9 @@ struct MemberThread: Sendable {
     var mayHaveUnread: Bool { last > position.read }
 
     var worth: Worth {
-        Worth(
-            rank: mayHaveUnread ? .unread : choice == nil ? .read : .chosen,
+        let rank: Worth.Rank = choice != nil ? .chosen : activity.isEmpty ? .onlyMarked : .read
+        return Worth(
+            rank: mayHaveUnread ? .unread : rank,
             lastUse: max(last, position.read, followsAfter ?? first))
     }
 
@@ -58,6 +61,7 @@ struct MemberThread: Sendable {
 
     mutating func note(_ reply: RecentMessage, isOwn: Bool) {
         activity.note(at: reply.lifetime.start, by: reply.author)
+        if last > .zero, !mayHaveUnread { hasDisplacedUnread = false }
         if !isOwn { last = max(last, reply.seq) }
     }
 }
@@ -67,11 +71,13 @@ extension MemberThread {
     private static let followsBit: UInt8 = 1
     private static let choiceBit: UInt8 = 2
     private static let olderBit: UInt8 = 4
+    private static let displacedBit: UInt8 = 8
 
     func pack(at end: ChatPosition, into writer: inout ByteWriter) {
         var flags: UInt8 = followsAfter == nil ? 0 : Self.followsBit
         if choice != nil { flags |= Self.choiceBit }
         if position.older != nil { flags |= Self.olderBit }
+        if hasDisplacedUnread { flags |= Self.displacedBit }
         writer.write(flags)
         for seq in [first, position.read, last, followsAfter] {
             if let seq { writer.writeVarint(end.head.rawValue - seq.rawValue) }
@@ -87,7 +93,7 @@ extension MemberThread {
             SequenceNumber(end.head.rawValue - (try reader.readVarint(upTo: end.head.rawValue)))
         }
         self.init(of: try seq(), read: try seq())
-        last = try seq()
+        (last, hasDisplacedUnread) = (try seq(), flags & Self.displacedBit != 0)
         if flags & Self.followsBit != 0 { followsAfter = try seq() }
         if flags & Self.choiceBit != 0 { choice = followsAfter != nil }
         activity = try Activity(packedIn: &reader, at: end)

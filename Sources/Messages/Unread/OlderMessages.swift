@@ -1,24 +1,44 @@
 internal import Base
 internal import MessageWire
 
-/// A member's unread messages of one column that `RecentMessages` no longer has, as one sum.
+/// A member's unread messages of one column that `RecentMessages` no longer has, as a few sums.
 ///
-/// The count can be too high, because a sum cannot tell which part of it has expired or was read.
-/// It is never too low.
+/// The messages of one author, with a timer or without, have a sum of their own while there is
+/// room. The largest sums keep their authors, so a flood stops counting when its sender is blocked.
+/// The count can be too high, because a sum cannot tell which of its messages have expired or were
+/// read. It is never too low.
 struct OlderMessages: Sendable {
-    static let packedNumbersCount = 6
+    struct Sum: Sendable {
+        fileprivate(set) var count: UInt64
+        /// No message outlives it.
+        fileprivate(set) var lifetime: Lifetime
+        /// Nil unless one user is known to have written all of them.
+        fileprivate(set) var author: UserID?
 
-    /// At least 1.
+        fileprivate var hasTimer: Bool { lifetime.end != nil }
+
+        fileprivate mutating func add(_ other: Sum) {
+            var longer = Lifetime(start: max(lifetime.start, other.lifetime.start))
+            if let end = lifetime.end, let otherEnd = other.lifetime.end {
+                longer.end = max(end, otherEnd)
+            }
+            longer.sparedThrough = max(lifetime.sparedThrough, other.lifetime.sparedThrough)
+            (count, lifetime) = (count + other.count, longer)
+            if author != other.author { author = nil }
+        }
+    }
+
+    /// With one more, two of the sums agree in `hasTimer`, and can become one.
+    private static let sumsMaximum = 3
+
+    /// At least 1. It is less than the sums together if she has read some of their messages.
     private(set) var count: UInt64
     /// No message is newer.
     private(set) var last: SequenceNumber
-    /// No message outlives it.
-    private(set) var lifetime: Lifetime
-    /// Nil unless one user is known to have written all of them.
-    private(set) var author: UserID?
+    private(set) var sums: [Sum]
 
-    init(_ message: RecentMessage) {
-        (count, last, lifetime, author) = (1, message.seq, message.lifetime, message.author)
+    fileprivate init(_ message: RecentMessage) {
+        (count, last, sums) = (1, message.seq, [Sum(message)])
     }
 
     /// What a member has not read by the rule of format 3: all messages after her position but her
@@ -26,59 +46,111 @@ struct OlderMessages: Sendable {
     init?(of member: borrowing MemberState, at end: ChatPosition) {
         count = member.unread(headOrd: end.ord)
         guard count > 0 else { return nil }
-        (last, lifetime) = (end.head, Lifetime(start: end.time))
+        (last, sums) = (end.head, [Sum(count: count, lifetime: Lifetime(start: end.time))])
     }
 
-    mutating func add(_ message: RecentMessage) {
-        let other = message.lifetime
-        var longer = Lifetime(start: max(lifetime.start, other.start))
-        if let end = lifetime.end, let otherEnd = other.end { longer.end = max(end, otherEnd) }
-        longer.sparedThrough = max(lifetime.sparedThrough, other.sparedThrough)
-        (count, last, lifetime) = (count + 1, max(last, message.seq), longer)
-        if author != message.author { author = nil }
+    fileprivate mutating func add(_ new: Sum, upTo seq: SequenceNumber) {
+        (count, last) = (count + new.count, max(last, seq))
+        let same = sums.firstIndex { $0.author == new.author && $0.hasTimer == new.hasTimer }
+        if let same { return sums[same].add(new) }
+        sums.append(new)
+        guard sums.count > Self.sumsMaximum else { return }
+        var smallest = (first: 0, second: 0, count: UInt64.max)
+        for second in sums.indices {
+            for first in 0..<second where sums[first].hasTimer == sums[second].hasTimer {
+                let count = sums[first].count + sums[second].count
+                if count < smallest.count { smallest = (first, second, count) }
+            }
+        }
+        let merged = sums.remove(at: smallest.second)
+        sums[smallest.first].add(merged)
     }
 
-    /// Nil if none is left.
+    // These return nil if no message is left.
+
     func limited(to maximum: UInt64) -> OlderMessages? {
         var rest = self
         rest.count = min(count, maximum)
         return rest.count > 0 ? rest : nil
     }
 
-    /// What can lie after `seq`; nil if nothing can.
+    /// What can lie after `seq`.
     func after(_ seq: SequenceNumber) -> OlderMessages? {
         limited(to: last.rawValue - min(last, seq).rawValue)
+    }
+
+    func keeping(_ isKept: (Sum) -> Bool) -> OlderMessages? {
+        guard !sums.allSatisfy(isKept) else { return self }
+        var rest = self
+        rest.sums = sums.filter(isKept)
+        return rest.limited(to: rest.sums.reduce(0) { $0 + $1.count })
+    }
+
+    /// - Parameter message: one of these.
+    func without(_ message: RecentMessage) -> OlderMessages? {
+        var rest = self
+        let possible = sums.indices.filter {
+            sums[$0].author ?? message.author == message.author
+                && sums[$0].hasTimer == Sum(message).hasTimer
+        }
+        if possible.count == 1 { rest.sums[possible[0]].count -= 1 }
+        return rest.limited(to: count - 1)?.keeping { $0.count > 0 }
     }
 
     func pack(at end: ChatPosition, into writer: inout ByteWriter) {
         writer.writeVarint(count)
         writer.writeVarint(last.rawValue)
-        writer.writeVarint(signed: end.time.milliseconds &- lifetime.start.milliseconds)
-        writer.writeVarint(lifetime.packedEnd)
-        writer.writeVarint(lifetime.sparedThrough)
-        writer.writeVarint((author ?? Activity.nobody).rawValue)
+        writer.writeVarint(count: sums.count)
+        for sum in sums {
+            writer.writeVarint(sum.count)
+            writer.writeVarint(signed: end.time.milliseconds &- sum.lifetime.start.milliseconds)
+            writer.writeVarint(sum.lifetime.packedEnd)
+            writer.writeVarint(sum.lifetime.sparedThrough)
+            writer.writeVarint((sum.author ?? Activity.nobody).rawValue)
+        }
     }
 
     init(packedIn reader: inout ByteReader, at end: ChatPosition) throws(DecodeFailure) {
-        count = try reader.readVarint(upTo: 1 << 62)
-        try reader.expect(count > 0, "older messages")
+        count = try reader.readVarint(upTo: 1 << 60)
         last = try reader.readPosition(after: .zero, upTo: end.head)
-        let start = end.time.milliseconds &- (try reader.readSignedVarint())
-        lifetime = Lifetime(
-            start: WallTime(milliseconds: start), packedEnd: try reader.readVarint(),
-            sparedThrough: try reader.readVarint())
-        let user = UserID(try reader.readVarint())
-        author = user == Activity.nobody ? nil : user
+        sums = []
+        for _ in 0..<(try reader.readVarint(upTo: UInt64(Self.sumsMaximum))) {
+            let count = try reader.readVarint(upTo: 1 << 60)
+            let start = end.time.milliseconds &- (try reader.readSignedVarint())
+            let lifetime = Lifetime(
+                start: WallTime(milliseconds: start), packedEnd: try reader.readVarint(),
+                sparedThrough: try reader.readVarint())
+            let user = UserID(try reader.readVarint())
+            sums.append(
+                Sum(count: count, lifetime: lifetime, author: user == Activity.nobody ? nil : user))
+        }
+        try reader.expect(count > 0 && sums.allSatisfy { $0.count > 0 }, "older messages")
+    }
+
+    static func skipPacked(in reader: inout ByteReader) throws(DecodeFailure) {
+        for _ in 1...2 { _ = try reader.readVarint() }
+        for _ in 0..<5 * (try reader.readVarintCount()) { _ = try reader.readVarint() }
     }
 }
 
+extension OlderMessages.Sum {
+    fileprivate init(_ message: RecentMessage) {
+        self.init(count: 1, lifetime: message.lifetime, author: message.author)
+    }
+}
+
+// Both first drop the sums that have expired, so that these do not count again.
 extension OlderMessages? {
-    /// Begins anew if all earlier messages have expired, so that they do not count again.
     mutating func add(_ message: RecentMessage, _ expiry: Expiry) {
-        if self == nil || expiry.hasEnded(self?.lifetime) {
-            self = OlderMessages(message)
-        } else {
-            self?.add(message)
-        }
+        if expiry.isUsed { self = self?.keeping { !expiry.hasEnded($0.lifetime) } }
+        guard self != nil else { return self = OlderMessages(message) }
+        self?.add(OlderMessages.Sum(message), upTo: message.seq)
+    }
+
+    /// - Parameter batch: of which nothing is read.
+    mutating func add(_ batch: OlderMessages, _ expiry: Expiry) {
+        if expiry.isUsed { self = self?.keeping { !expiry.hasEnded($0.lifetime) } }
+        guard self != nil else { return self = batch }
+        for sum in batch.sums { self?.add(sum, upTo: batch.last) }
     }
 }

@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// One page of a user's threads. It leaves out threads of which she can read no reply.
+/// One page of a user's threads. It leaves out threads of which she can read no reply, unless
+/// their older replies still count: she must be able to find and clear every count.
 struct ThreadsReading: EntryReading {
     struct Source: Sendable {
         let place: EntryPlace
@@ -31,10 +32,10 @@ struct ThreadsReading: EntryReading {
             let (history, seq) = (source.chat.history, source.place.seq)
             let lowest = max(source.chat.first, min(source.cleared, history.head).next)
             var present = PresentEntries(history, from: source.chat.first)
-            guard
-                let replies = try present.amendments.thread(of: seq, load)?.shown(
-                    in: history, from: lowest)
-            else { continue }
+            let shown = try present.amendments.thread(of: seq, load)?.shown(
+                in: history, from: lowest)
+            guard shown != nil || source.state.unread > 0 else { continue }
+            let replies = shown ?? Replies(count: 0, last: seq, users: [])
             var cursor = EntryCursor(history)
             let first = seq < lowest ? nil : try present.show(try cursor.entry(at: seq, load), load)
             bytes += first?.encodedBytesEstimate ?? 0
@@ -70,8 +71,9 @@ extension MessageMachine {
             for thread in concerns.member.threads where thread.mayHaveUnread || !query.isUnreadOnly
             {
                 let state = concerns.state(of: thread.first, followsByDefault: false)
-                guard state.unread > 0 || !query.isUnreadOnly,
-                    let time = thread.activity.time(without: concerns.hidden)
+                let heard = thread.activity.time(without: concerns.hidden)
+                guard state.unread > 0 || !query.isUnreadOnly && heard != nil,
+                    let time = heard ?? thread.activity.newestTime
                 else { continue }
                 let place = EntryPlace(time: time, chat: chat, seq: thread.first)
                 if query.before.map({ place < $0 }) ?? true { found.append((place, state)) }
