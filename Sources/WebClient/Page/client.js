@@ -30,6 +30,7 @@
  *     contacts                friends or blocked users changed
  *     presence                somebody came or went
  *     typing      chat        somebody began or stopped typing
+ *     threads     chat        what is unread or followed in this chat's threads may have changed
  *     receipts    chat        the positions of other members moved
  *     account     change      another log-in began, or changed the account: "login", "email", ...
  *     features                the answers of `client.supports` changed
@@ -56,6 +57,7 @@ import { StoredHistory } from "./client/history.js";
 import { answerID } from "./client/identifiers.js";
 import { Inbox } from "./client/inbox.js";
 import { LogIns } from "./client/log-ins.js";
+import { Marks } from "./client/marks.js";
 import { Messages } from "./client/messages.js";
 import { readOptions } from "./client/options.js";
 import { Outbox } from "./client/outbox.js";
@@ -71,6 +73,7 @@ import { Sealed } from "./client/sealed.js";
 import { openStore } from "./client/store.js";
 import { SharedConnection } from "./client/tabs.js";
 import { Thread } from "./client/thread.js";
+import { Threads } from "./client/threads.js";
 import { Timeline } from "./client/timeline.js";
 import { Typing } from "./client/typing.js";
 
@@ -147,12 +150,14 @@ class Client {
     const expiry = new Expiry({ events, link, store });
     const context = { user: account.user, events, store, link, server, features, expiry };
     this.#context = context;
+    context.marks = new Marks(context);
     this.#history = new StoredHistory(context);
     /** The id of the user. */
     this.user = account.user;
     this.people = new People(context);
     this.contacts = new Contacts(context, this.people);
     this.chats = new Chats(context, this.people, this.contacts);
+    this.threads = context.threads = new Threads(context, this.chats, this.people);
     this.properties = new Properties(context);
     this.groups = new Groups(context, this.chats, this.people);
     this.messages = new Messages(context);
@@ -162,7 +167,7 @@ class Client {
     this.drafts = new Drafts(context);
     this.presence = new Presence(context, this.chats, this.contacts);
     this.typing = new Typing(context);
-    this.receipts = new Receipts(context);
+    this.receipts = new Receipts(context, this.chats);
     this.front = new Front(context);
     this.push = new Push(context);
     this.inbox = new Inbox(context, this.chats);

@@ -9,6 +9,7 @@ import { openEmoji } from "./screens/emoji.js";
 import { FileView } from "./screens/file-view.js";
 import { openForwarding } from "./screens/forwarding.js";
 import { openFriends } from "./screens/friends.js";
+import { findMessages, findPeople } from "./screens/hits.js";
 import { openInvitation, shareInvite } from "./screens/invites.js";
 import { openMessageMenu, openReactionChoice } from "./screens/menus.js";
 import { openReactionRemoval } from "./screens/moderation.js";
@@ -21,15 +22,16 @@ import { openReport } from "./screens/reports.js";
 import { finishVisit, openSecurity } from "./screens/security.js";
 import { openSettings } from "./screens/settings.js";
 import { openShortcuts } from "./screens/shortcuts.js";
+import { openThreads } from "./screens/thread-list.js";
 import { ThreadView } from "./screens/thread-view.js";
 import { FileTray } from "./screens/tray.js";
 import { openUnsent } from "./screens/unsent.js";
 
-export { followProfiles, openNewGroup, shareInvite };
+export { findMessages, findPeople, followProfiles, openNewGroup, shareInvite };
 export { ChatDetails, openFriends, openInvitation, openNewChat, openReactionRemoval };
 export { installAlerts, offerNotifications, openReport, openSettings, openShortcuts };
 export { openMessageMenu, openReactionChoice, openUnsent, requestControls };
-export { FileTray, ThreadView, openEmoji, openForwarding, openRecorder };
+export { FileTray, ThreadView, openEmoji, openForwarding, openRecorder, openThreads };
 export { finishVisit, openConfirmation, openSecurity, resetForm, resetRequestForm, watchAccount };
 
 // After a failure, this file can load under two addresses.

@@ -1,12 +1,12 @@
 import { isChange, isUnreadableEdit } from "./changes.js";
 import { RookeryError } from "./errors.js";
-import { Marks } from "./marks.js";
-import { OwnThreads } from "./own-threads.js";
-import { activityTime, mentionsUser, newestMessageOf } from "./rows.js";
+import { activityTime, mentionsUser, newestMessageOf, previewOf, unreadOf } from "./rows.js";
 import { rowAfter, rowAfterFetch, rowAfterRead } from "./rows.js";
 import { coalesced } from "./timing.js";
 
 const SYNC_PAGE_ROWS = 200;
+/** The cluster's clock may be a little behind, and would then give the same row again. */
+const RECOUNT_PAUSE_MILLISECONDS = 1000;
 
 /** `client.chats`: the chat list, kept current by pushes and `sync`. */
 export class Chats {
@@ -16,8 +16,7 @@ export class Chats {
   #people;
   #reader;
   #marks;
-  #ownThreads;
-  /** When to count the mentions of a chat again, since some may have expired. */
+  /** Before format 4: when to count a chat's mentions again, since some may have expired. */
   #recountTimes = new Map();
   #rows = new Map();
   #sorted = null;
@@ -34,15 +33,19 @@ export class Chats {
     const { events } = (this.#context = context);
     this.#people = people;
     const hasBlocked = (user) => contacts.relation(user) === "blocked";
-    this.#reader = { user: context.user, hasBlocked };
-    this.#marks = new Marks(context);
-    this.#ownThreads = new OwnThreads(context);
+    const mayBlock = () => contacts.list("blocked").length > 0;
+    this.#reader = { user: context.user, hasBlocked, mayBlock };
+    this.#marks = context.marks;
     this.#syncSoon = coalesced(events, 50, () => this.#sync());
     this.#saveSoon = coalesced(events, 1000, () => this.#save());
     events.onSession(this.#syncSoon);
     for (const op of ["entry", "gap", "chat"]) events.onFrame(op, (frame) => this.#receive(frame));
     events.onFrame("friend", ({ user }) => this.#outdate((row) => row.requested_by === user));
-    events.on("blocks changed", () => this.#outdate((row) => row.mentions > 0));
+    events.on("blocks changed", () => {
+      // From format 4 on, `sync` returns all rows. Frames since then were judged by the old blocks.
+      this.#outdate((row) => (row.active ? row.isLive : row.mentions > 0));
+      this.#syncSoon();
+    });
     events.on("expiry", () => this.#expire());
     const save = () => events.background(this.#save());
     globalThis.addEventListener?.("pagehide", save, { signal: context.link.signal });
@@ -87,6 +90,13 @@ export class Chats {
     return message?.seq > (row.hidden_through ?? 0) ? message : undefined;
   }
 
+  /** The message for the list: the newest that concerns the user, or that she has written. */
+  preview(chat) {
+    const row = this.get(chat) ?? {};
+    const message = previewOf(row);
+    return message?.seq > (row.hidden_through ?? 0) ? message : undefined;
+  }
+
   hasRequestFrom(user) {
     return this.list().some((row) => row.requested_by === user);
   }
@@ -103,18 +113,22 @@ export class Chats {
   /** The unread messages of all chats that are neither muted nor archived. */
   get unreadTotal() {
     const counted = this.list().filter((row) => !row.archived && !this.isMuted(row.chat));
-    return counted.reduce((total, row) => total + row.unread, 0);
+    return counted.reduce((total, row) => total + unreadOf(row), 0);
   }
 
   /** Whether the user's settings ask for a notification of this message. */
   shouldNotify(entry) {
     if (!this.#mayNotify(entry)) return false;
-    return !entry.thread || mentionsUser(entry, this.#reader.user) || this.#ownThreads.has(entry);
+    if (!entry.thread || mentionsUser(entry, this.#reader.user)) return true;
+    return Boolean(this.#context.threads.get(entry.chat, entry.thread)?.following);
   }
 
-  /** Like `shouldNotify`, but asks the cluster whether she has written in an unknown thread. */
+  /** Like `shouldNotify`, but asks the cluster whether she follows an unknown thread. */
   async decideNotify(entry) {
-    if (this.#mayNotify(entry) && !this.shouldNotify(entry)) await this.#ownThreads.learn(entry);
+    const needsThread = entry.thread && !mentionsUser(entry, this.#reader.user);
+    if (needsThread && this.#mayNotify(entry)) {
+      await this.#context.threads.fetch(entry.chat, entry.thread);
+    }
     return this.shouldNotify(entry);
   }
 
@@ -126,13 +140,14 @@ export class Chats {
     return this.get(entry.chat)?.notify !== "mentions" || mentionsUser(entry, user);
   }
 
-  /** Records that the user has seen the chat up to `seq`, also offline. It accepts a group. */
+  /** Records that the user has seen the chat and its threads up to `seq`. It accepts a group. */
   markRead(chat, seq) {
-    const row = this.get(chat);
-    if (!row || seq <= row.read) return;
-    this.#marks.markRead(chat, seq);
-    this.#rows.set(chat, rowAfterRead(seq, row).row);
-    this.#changed();
+    this.#mark(chat, chat, seq);
+  }
+
+  /** Like `markRead`, but the replies in threads stay unread. */
+  markMainRead(chat, seq) {
+    this.#mark(chat, `${chat}/0`, seq, this.#context.threads.unreadIn(chat));
   }
 
   /** Resolves to the id of the direct chat with a user, and creates it if necessary. */
@@ -211,6 +226,16 @@ export class Chats {
     });
   }
 
+  #mark(chat, place, seq, replies) {
+    const known = this.get(chat);
+    if (!known || (seq <= known.read && (replies || !known.replies_unread))) return;
+    if (!this.#marks.markRead(place, seq)) return;
+    const { row } = rowAfterRead(seq, known, replies);
+    this.#rows.set(chat, row);
+    if (!replies) this.#context.events.emit("row counted", row);
+    this.#changed();
+  }
+
   async #create(body) {
     const { chat, sealed } = await this.#context.server.call("POST", "/v1/chats", body);
     if (body.sealed && !sealed) throw RookeryError.ignored("sealed", { chat });
@@ -235,24 +260,35 @@ export class Chats {
 
   /** Puts a row into the list without its expired content, and returns that. */
   #keep(given) {
-    const { expiry } = this.#context;
-    const { chat, mentions } = given;
-    const [last, last_message] = [expiry.present(given.last), expiry.present(given.last_message)];
-    const hasExpired = last !== given.last || last_message !== given.last_message;
-    const row = hasExpired ? { ...given, last, last_message } : given;
-    this.#rows.set(chat, row);
-    const planned = this.#recountTimes.get(chat) ?? Infinity;
-    this.#recountTimes.delete(chat);
-    if (mentions === 0) return row;
-    const isDue = hasExpired || planned <= expiry.time;
-    const time = Math.min(isDue ? Infinity : planned, expiry.recountTime(given));
-    this.#recountTimes.set(chat, time);
-    // An answer that is on its way may have the old count, so the timer is set in any case.
-    if (expiry.isDue(time) || isDue) {
-      this.#stale.add(chat);
-      if (this.#context.link.isOnline) this.#syncSoon();
+    const { expiry, link } = this.#context;
+    let row = given;
+    for (const name of ["last", "last_message", "preview"]) {
+      const entry = expiry.present(given[name]);
+      if (entry !== given[name]) row = { ...row, [name]: entry };
+    }
+    // An earlier message may take the place of an expired one.
+    if (row.active && previewOf(row) !== previewOf(given)) {
+      row.recount = Math.min(row.recount ?? Infinity, expiry.time + RECOUNT_PAUSE_MILLISECONDS);
+    }
+    this.#rows.set(row.chat, row);
+    if (row.active ? expiry.isDue(row.recount) : this.#areMentionsDue(given, row !== given)) {
+      this.#stale.add(row.chat);
+      if (link.isOnline) this.#syncSoon();
     }
     return row;
+  }
+
+  /** Before format 4, a row does not say when its mentions expire. */
+  #areMentionsDue(row, hasExpired) {
+    const { expiry } = this.#context;
+    const planned = this.#recountTimes.get(row.chat) ?? Infinity;
+    this.#recountTimes.delete(row.chat);
+    if (row.mentions === 0) return false;
+    const isDue = hasExpired || planned <= expiry.time;
+    const time = Math.min(isDue ? Infinity : planned, expiry.recountTime(row));
+    this.#recountTimes.set(row.chat, time);
+    // An answer that is on its way may have the old count, so the timer is set in any case.
+    return expiry.isDue(time) || isDue;
   }
 
   #receive(frame) {
@@ -299,7 +335,6 @@ export class Chats {
   #takePage(page) {
     if (page.reset) {
       this.#rows.clear();
-      this.#marks.read.clear();
       this.#cursor = undefined;
       this.isLoaded = false;
       this.#context.events.emit("reset");
@@ -318,12 +353,19 @@ export class Chats {
 
   #takeRow(fetched) {
     const complete = rowAfterFetch(fetched, this.get(fetched.chat), this.#context.user);
-    const { row } = rowAfterRead(this.#marks.read.get(fetched.chat) ?? 0, complete);
+    const { events, expiry, threads } = this.#context;
+    const { chat, recount } = fetched;
+    if (recount) complete.recount = Math.max(recount, expiry.time + RECOUNT_PAUSE_MILLISECONDS);
+    const pending = (place) => this.#marks.read.get(place) ?? 0;
+    const { row: marked } = rowAfterRead(pending(chat), complete);
+    const main = pending(`${chat}/0`);
+    const row = main ? rowAfterRead(main, marked, threads.unreadIn(chat)).row : marked;
     const isNew = row.head !== this.get(row.chat)?.head;
-    if (isNew && row.unread > 0) this.#marks.markDelivered(row.chat, row.head);
+    if (isNew && unreadOf(row) > 0) this.#marks.markDelivered(row.chat, row.head);
     this.#recountTimes.delete(row.chat);
     this.#keep(row);
     this.#stale.delete(row.chat);
+    events.emit("row counted", row);
   }
 
   /** Pushes can overtake an answer, so they are applied again on top of its rows. */
@@ -331,7 +373,9 @@ export class Chats {
     const frames = [];
     this.#recordings.add(frames);
     await fetchRows().finally(() => this.#recordings.delete(frames));
-    for (const frame of frames) this.#apply(frame);
+    // A live row has not been replaced, and has seen its frames.
+    const missed = frames.filter(({ chat }) => !this.get(chat)?.isLive);
+    for (const frame of missed) this.#apply(frame);
     this.#changed();
   }
 

@@ -64,10 +64,11 @@ export class Contacts {
       server.call("GET", "/v1/blocks"),
     ]);
     const isNewBlock = blocks.some((user) => this.relation(user) !== "blocked");
+    const hasChanged = isNewBlock || blocks.length !== this.list("blocked").length;
     this.#relations = new Map(friends.map(({ user, relation }) => [user, relation]));
     for (const user of blocks) this.#relations.set(user, "blocked");
     this.#people.add(people);
-    if (isNewBlock) events.emit("blocks changed");
+    if (hasChanged) events.emit("blocks changed");
     events.emit("contacts");
   }
 }

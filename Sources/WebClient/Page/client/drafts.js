@@ -16,6 +16,12 @@ export class Drafts {
     return this.#texts.get(chat) ?? "";
   }
 
+  /** The threads of a chat that have a draft. Their drafts are kept under "17/3041". */
+  threads(chat) {
+    const places = [...this.#texts.keys()].filter((place) => `${place}`.startsWith(`${chat}/`));
+    return places.map((place) => Number(place.split("/")[1]));
+  }
+
   set(chat, text) {
     const { store, events, link } = this.#context;
     const key = `draft/${chat}`;

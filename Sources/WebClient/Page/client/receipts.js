@@ -3,18 +3,31 @@ import { coalesced } from "./timing.js";
 /** `client.receipts`: how far other members have received and read chats. */
 export class Receipts {
   #context;
-  /** For each chat, the highest `{delivered, read}` of any other member. */
+  #chats;
+  /**
+   * The highest `{delivered, read}` of any other member: "17" has those of chat 17, "17/3041" those
+   * of one thread, and "17/all" the position that holds for all its threads.
+   */
   #positions = new Map();
   #requested = new Set();
-  /** The last chat comes first, because it is most likely still in view. */
+  /** The last place comes first, because it is most likely still in view. */
   #wanted = [];
   #fetchSoon;
 
-  constructor(context) {
+  constructor(context, chats) {
     const { events } = (this.#context = context);
+    this.#chats = chats;
     this.#fetchSoon = coalesced(events, 150, () => this.#fetchNext());
-    events.onFrame("receipt", (receipt) => this.#raise(receipt.chat, [receipt]));
-    events.onFrame("gap", ({ chat }) => this.#requested.delete(chat));
+    events.onFrame("receipt", (receipt) => {
+      const { chat, thread = "all", thread_read: read } = receipt;
+      if (read) this.#raise(`${chat}/${thread}`, [{ read }]);
+      this.#raise(chat, [receipt]);
+    });
+    events.onFrame("gap", ({ chat }) => {
+      for (const place of this.#requested) {
+        if (place.split("/")[0] === chat) this.#requested.delete(place);
+      }
+    });
     events.on("reset", () => this.#positions.clear());
     events.on("status", () => {
       this.#requested.clear();
@@ -23,41 +36,50 @@ export class Receipts {
   }
 
   /**
-   * "read" or "delivered" if that is true of any other member, else "sent". Fetches the chat's
-   * positions once in each session, and then emits `receipts`.
+   * "read" or "delivered" if that is true of any other member, else "sent". Fetches the positions
+   * in the message's chat or thread once in each session, and then emits `receipts`.
    */
-  state({ chat, seq }) {
-    const positions = this.#positions.get(chat);
-    if (positions?.read >= seq) return "read";
-    if (this.#context.link.isOnline && !this.#requested.has(chat)) {
-      this.#requested.add(chat);
-      this.#wanted.push(chat);
+  state({ chat, seq, thread }) {
+    const isReply = thread && this.#chats.get(chat)?.active;
+    const place = isReply ? `${chat}/${thread}` : `${chat}`;
+    const hasPassed = (name, ...places) =>
+      places.some((one) => this.#positions.get(one)?.[name] >= seq);
+    if (hasPassed("read", place, isReply && `${chat}/all`)) return "read";
+    if (this.#context.link.isOnline && !this.#requested.has(place)) {
+      this.#requested.add(place);
+      this.#wanted.push(place);
       this.#fetchSoon();
     }
-    return positions?.delivered >= seq ? "delivered" : "sent";
+    return hasPassed("delivered", place, chat) ? "delivered" : "sent";
   }
 
   /** @param {string} chat Resolves to `[{user, delivered, read}]` of its other members. */
-  async fetch(chat) {
-    return (await this.#context.server.call("GET", `/v1/chats/${chat}/receipts`)).receipts ?? [];
+  fetch(chat) {
+    return this.fetchThread(chat);
+  }
+
+  /** The same, with `read` in one thread. */
+  async fetchThread(chat, thread) {
+    const path = `/v1/chats/${chat}/receipts${thread ? `?thread=${thread}` : ""}`;
+    return (await this.#context.server.call("GET", path)).receipts ?? [];
   }
 
   async #fetchNext() {
-    const chat = this.#wanted.pop();
-    if (!chat) return;
+    const place = this.#wanted.pop();
+    if (!place) return;
     this.#fetchSoon();
     try {
-      this.#raise(chat, await this.fetch(chat));
+      this.#raise(place, await this.fetchThread(...place.split("/")));
     } catch (error) {
       // The user may have left the chat in the meantime.
       if (error.code !== "not_found") throw error;
     }
   }
 
-  #raise(chat, receipts) {
-    const all = [this.#positions.get(chat) ?? {}, ...receipts];
+  #raise(place, receipts) {
+    const all = [this.#positions.get(place) ?? {}, ...receipts];
     const highest = (name) => Math.max(...all.map((positions) => positions[name] ?? 0));
-    this.#positions.set(chat, { delivered: highest("delivered"), read: highest("read") });
-    this.#context.events.emit("receipts", chat);
+    this.#positions.set(place, { delivered: highest("delivered"), read: highest("read") });
+    this.#context.events.emit("receipts", place.split("/")[0]);
   }
 }

@@ -82,6 +82,11 @@ export class Thread {
     return all.filter(({ seq }) => seq > this.#hiddenThrough);
   }
 
+  /** The chat's `seq` up to which the window is current. Mark it if the last reply is in view. */
+  get head() {
+    return this.#through;
+  }
+
   get unsent() {
     const { outbox, user } = this.#context;
     const all = [...this.#accepted, ...outbox.list(this.chat)];
@@ -186,7 +191,9 @@ export class Thread {
   async #replace(position) {
     const { page, head } = await this.#fetch(position);
     await this.#fetchFirst();
-    const { count = 0, last = 0 } = this.first?.replies ?? {};
+    // Without the first message, only an empty page tells that no reply is missing.
+    const summary = this.first ? this.first.replies : { count: Infinity, last: head };
+    const { count = 0, last = 0 } = summary ?? {};
     [this.#replies, this.#through, this.isLoaded] = [page, head, true];
     this.hasOlder = page.length < count;
     this.hasNewer = Boolean(position.at ?? position.after) && this.#lastSeq < last;

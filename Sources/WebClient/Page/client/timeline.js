@@ -87,7 +87,7 @@ export class Timeline {
     return this.#lastSeq < this.#context.chats.get(this.chat)?.head;
   }
 
-  /** Whether this is a reply in a thread that the user can open. `peek(thread)` finds that out. */
+  /** Whether this is a reply whose first message the user can read. `peek(thread)` finds out. */
   isInThread({ thread }) {
     return thread >= this.#firstReadable && thread > this.#hiddenThrough;
   }

@@ -1,5 +1,6 @@
 import { messageActions } from "./actions.js";
 import { avatar, nameLine, userLook } from "./avatars.js";
+import { countBadges, threadCounts } from "./counts.js";
 import { element, fill, fillIfChanged, setAttributes, setClasses } from "./elements.js";
 import { fileViews, shapeFrame } from "./files.js";
 import { actionButton, button } from "./forms.js";
@@ -79,7 +80,7 @@ export class Bubble {
     this.#drawStamp(isBot ? t("{name} (bot)", { name }) : name);
     if (this.#quote) this.#drawQuote(quoted);
     if (this.#tools) this.#drawTools();
-    if (this.#context.openThread && (item.replies || this.#replies)) this.#drawReplies();
+    if (this.#context.openThread && item.seq) this.#drawReplies();
     if (reactions || this.#reactions) this.#drawReactions();
     const delay = [unsent?.error, unsent?.heldUntil, unsent?.seq, isUploading(unsent)];
     if (isOwn) fillIfChanged(this.#refusal, delay, () => unsent && this.#unsentControls(unsent));
@@ -189,19 +190,23 @@ export class Bubble {
   }
 
   #drawReplies() {
-    const { client, openThread } = this.#context;
+    const { client, timeline, openThread } = this.#context;
+    const { count = 0, users = [] } = this.#item.replies ?? {};
+    const hasDraft = client.drafts.get(`${timeline.chat}/${this.#item.seq}`).trim();
+    if (!this.#replies && count === 0 && !hasDraft) return;
     if (!this.#replies) {
       this.#replies = button([], () => openThread(this.#item.seq), "replies");
       this.#text.parentNode.after(this.#replies);
       this.#isTabStop = null;
     }
-    const { count = 0, users = [] } = this.#item.replies ?? {};
     const names = nameList(client, users);
-    this.#replies.hidden = count === 0;
-    fillIfChanged(this.#replies, [count, names], () => [
+    const counts = threadCounts(client, timeline.chat, this.#item.seq);
+    this.#replies.hidden = count === 0 && !hasDraft;
+    fillIfChanged(this.#replies, [count, names, counts], () => [
       icon("thread"),
-      element("b", t("{count} reply|{count} replies", { count })),
+      count > 0 && element("b", t("{count} reply|{count} replies", { count })),
       element("small.line", names),
+      countBadges(counts),
     ]);
   }
 

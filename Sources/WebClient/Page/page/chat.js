@@ -14,6 +14,7 @@ import { goTo } from "./routes.js";
 import { writingLimit } from "./rules.js";
 import { backToList } from "./steps.js";
 import { t } from "./texts.js";
+import { ThreadsButton } from "./threads-button.js";
 import { duration } from "./times.js";
 
 /** It stands in the place of a sealed chat's log and composer. The page has no keys. */
@@ -34,6 +35,7 @@ export class ChatView {
   #threadOpener = null;
   #request = element("div.request", { tabindex: -1 });
   #heading = element("div.heading", { tabindex: -1 });
+  #threads;
   #stopListening;
 
   constructor(client, chat, seq, { line, search }) {
@@ -44,7 +46,7 @@ export class ChatView {
     if (!client.chats.get(chat).sealed) {
       this.#log = new MessageLog(client, chat, seq, {
         ...composerActions(() => this.#composer),
-        openThread: (first, at) => withScreens((screens) => this.#openThread(screens, first, at)),
+        openThread: (first, at) => this.openThread(first, at),
       });
       this.#composer = new Composer(client, chat, this.#members, this.#log);
     }
@@ -57,10 +59,12 @@ export class ChatView {
     };
     const onclick = () => withScreens(toggleDetails);
     const opener = iconButton("more", label, { "aria-expanded": "false", onclick });
+    this.#threads = new ThreadsButton(client, chat);
     const header = element(
       "header",
       iconButton("back", t("Back to chats"), { class: "icon back", onclick: backToList }),
       this.#heading,
+      this.#threads.node,
       this.#log &&
         iconButton("search", t("Search in this chat"), { onclick: () => search.begin(chat) }),
       opener,
@@ -89,6 +93,11 @@ export class ChatView {
     if (!seq) this.focus();
   }
 
+  /** Shows a thread around the reply at `seq`, or from its first unread one. */
+  openThread(first, seq) {
+    if (this.#log) withScreens((screens) => this.#showThread(screens, first, seq));
+  }
+
   /** Goes back one step: out of the details or the thread, to the field, or to the list. */
   escape() {
     if (this.#details?.isOpen) this.#details.toggle();
@@ -105,12 +114,12 @@ export class ChatView {
     this.#composer?.close();
   }
 
-  #openThread({ ThreadView }, first, seq) {
+  #showThread({ ThreadView }, first, seq) {
     if (!this.#heading.isConnected) return;
     this.#threadOpener = document.activeElement;
     if (this.#details?.isOpen) this.#details.toggle();
     this.#closeThread();
-    const around = { members: this.#members, mainLog: this.#log, leave: () => this.#leaveThread() };
+    const around = { members: this.#members, leave: () => this.#leaveThread() };
     this.#thread = new ThreadView(this.#client, { chat: this.chat, first, seq }, around);
     this.nodes.at(-1).after(this.#thread.node);
     this.#thread.focus();
@@ -142,6 +151,7 @@ export class ChatView {
       const sign = expiry && element("small.lifetime", naming, icon("timer"), time);
       return [avatar(look), element("div.lines", nameLine("h2", look), second), sign];
     });
+    this.#threads.draw(row.replies_unread > 0 ? [row] : []);
     this.#members.follow(row);
     this.#composer?.setTitle(look.name);
     this.#composer?.setLimit(writingLimit(this.#client, this.chat, this.#members.ownSilence));

@@ -293,11 +293,14 @@ export class Composer {
     fill(this.#refusedEdit);
     if (this.#editedEntry) return this.#saveEdit(text);
     const files = [...recorded, ...(tray?.take() ?? [])];
+    // Before format 4, what she has seen of a thread would count for the whole chat.
+    const hasPosition = !this.#thread || this.#client.chats.get(this.#chat)?.active;
     const fields = {
       ...this.#mentions.fieldsFor(text),
       reply_to: this.#repliedEntry?.seq,
       thread: this.#thread,
-      seen: this.#log.lastVisibleSeq || undefined,
+      seen: (hasPosition && this.#log.lastVisibleSeq) || undefined,
+      threads: false,
     };
     const queued = this.#client.sendFiles(this.#chat, text, files, fields);
     this.#log.reveal();

@@ -1,4 +1,5 @@
 import { Bubble } from "./bubble.js";
+import { positionIn, threadCounts } from "./counts.js";
 import { arrange, element, fillIfChanged, setAttributes, walkByKey } from "./elements.js";
 import { describeReply, foldEntries, replyLine, shownKind } from "./folding.js";
 import { describeChange } from "./names.js";
@@ -19,7 +20,7 @@ export class EntryRows {
   });
   #context;
   #rows = [];
-  /** The chat's row as the user found it, which places the line above the new messages. */
+  /** The position as the user found it, which places the line above the new messages. */
   #opened;
   /** The last entry at the time of drawing. It may be of a kind that has no row. */
   #lastSeq = 0;
@@ -47,7 +48,7 @@ export class EntryRows {
 
   /** Moves the line above the messages that are unread now. */
   markUnread() {
-    this.#opened = this.#context.client.chats.get(this.#context.timeline.chat);
+    this.#opened = positionIn(this.#context.client, this.#context.timeline);
   }
 
   /** The position up to which a user has read the chat who sees these rows. */
@@ -73,14 +74,14 @@ export class EntryRows {
     // Screen readers announce messages that arrive, and not pages that load.
     const isLive = this.#rows.includes(rows[0]) && this.#context.timeline.isFollowing;
     setAttributes(this.node, { "aria-live": isLive ? "polite" : "off" });
-    const now = this.#context.client.chats.get(this.#opened.chat);
+    const { client, timeline } = this.#context;
+    const now = positionIn(client, timeline);
     // The count grows until the user begins to read.
-    if (this.#opened.unread > 0 && now?.read === this.#opened.read) this.#opened = now;
+    if (this.#opened.unread > 0 && now.read === this.#opened.read) this.#opened = now;
     const { read, unread } = this.#opened;
-    const { timeline } = this.#context;
     const isNew = ({ seq, kind, isOwn }) =>
       seq > read && (kind === "message" || kind === "reply") && !isOwn;
-    const firstNew = !timeline.thread && timeline.entries[0]?.seq <= read + 1 && items.find(isNew);
+    const firstNew = timeline.entries[0]?.seq <= read + 1 && items.find(isNew);
     for (const [index, item] of items.entries()) {
       const newCount = item === firstNew ? unread : 0;
       const quotedSeq = item.kind === "reply" ? item.thread : item.reply_to;
@@ -91,7 +92,9 @@ export class EntryRows {
       if (isLive && !item.isOwn && !node.isConnected) node.classList.add("arriving");
     }
     this.#rows = rows;
-    this.#lastSeq = this.#context.timeline.entries.at(-1)?.seq ?? 0;
+    // A reply that counts as unread may be gone, so the end of a thread stands for the chat's head.
+    const head = now.unread > 0 && !timeline.hasNewer && timeline.head;
+    this.#lastSeq = head || (timeline.entries.at(-1)?.seq ?? 0);
     const hadFocus = this.node.contains(document.activeElement);
     arrange(this.node, rows.map((row) => row.node));
     if (hadFocus && document.activeElement === document.body) {
@@ -131,7 +134,7 @@ export class EntryRows {
     // A refusal must not hide in a thread that is closed.
     const waiting = unsent.filter((one) => one.content.thread === timeline.thread || one.error);
     return [...shown, ...waiting.map(asEntry)].map((entry) => {
-      const [kind, isOwn] = [shownKind(timeline, entry), entry.from === client.user];
+      const [kind, isOwn] = [shownKind(client, timeline, entry), entry.from === client.user];
       if (items.get(entry)?.kind !== kind) items.set(entry, { ...entry, kind, isOwn });
       return items.get(entry);
     });
@@ -167,14 +170,15 @@ class EntryRow {
     const expiry = item.kind === "expired" && t("Messages have expired");
     const change = !this.bubble && (expiry || describeChange(client, item));
     const reply = item.kind === "reply" && describeReply(client, item, quoted);
+    const counts = reply && threadCounts(client, timeline.chat, item.thread);
     const count = previous?.seq === timeline.thread && previous?.replies?.count;
     const news = (count) => t("{count} new message|{count} new messages", { count });
-    fillIfChanged(this.#notes, [day, newCount, change, reply, count], () => [
+    fillIfChanged(this.#notes, [day, newCount, change, reply, counts, count], () => [
       count && element("p.note.divider", t("{count} reply|{count} replies", { count })),
       day && element("p.note", element("span.day", day)),
       newCount > 0 && element("p.note.new", news(newCount)),
       change && element("p.note", change),
-      reply && replyLine(reply, () => openThread(item.thread, item.seq)),
+      reply && replyLine(reply, counts, () => openThread(item.thread, item.seq)),
     ]);
     const isFirst = Boolean(day) || newCount > 0 || !isSameRun(previous, item);
     this.bubble?.draw(item, { isFirst, isLast: !isSameRun(item, next), quoted });

@@ -1,4 +1,5 @@
 // Chooses what the main column shows of threads and of expired messages.
+import { countBadges } from "./counts.js";
 import { element } from "./elements.js";
 import { button } from "./forms.js";
 import { icon } from "./icons.js";
@@ -13,14 +14,16 @@ function callsOn({ from, mentions, mention_all }, user) {
 }
 
 /**
- * "reply" and "expired" are lines in the place of bubbles.
+ * "reply" and "expired" are lines in the place of bubbles. Before format 4, a thread opens only for
+ * a user who can read its first message.
  *
- * @type {(timeline: any, entry: LogEntry) => string}
+ * @type {(client: any, timeline: any, entry: LogEntry) => string}
  */
-export function shownKind(timeline, entry) {
+export function shownKind(client, timeline, entry) {
   if (entry.kind !== "message" || timeline.thread || entry.unsent) return entry.kind;
   if (entry.expired && !entry.replies) return "expired";
-  return timeline.isInThread(entry) ? "reply" : "message";
+  const opensAll = entry.thread && client.chats.get(timeline.chat)?.active;
+  return opensAll || timeline.isInThread(entry) ? "reply" : "message";
 }
 
 /**
@@ -35,7 +38,7 @@ export function foldEntries({ client, timeline }, entries, isUnread) {
   /** @type {LogEntry[]} */
   const kept = [];
   /** @type {(entry: LogEntry | undefined, kind: string) => boolean} */
-  const is = (entry, kind) => entry !== undefined && shownKind(timeline, entry) === kind;
+  const is = (entry, kind) => entry !== undefined && shownKind(client, timeline, entry) === kind;
   const key = (/** @type {LogEntry} */ reply) => `${reply.thread} ${callsOn(reply, client.user)}`;
   const replies = entries.filter((entry) => entry.thread && !entry.deleted);
   const newest = new Map(replies.map((reply) => [key(reply), reply]));
@@ -61,8 +64,9 @@ export function describeReply(client, reply, first) {
   return [deed, first ? messageExcerpt(first) : t("An earlier message")];
 }
 
-/** @type {(words: string[], open: () => void) => HTMLElement} */
-export function replyLine([deed, excerpt], open) {
+/** @type {(words: string[], counts: object, open: () => void) => HTMLElement} */
+export function replyLine([deed, excerpt], counts, open) {
   const words = element("span", element("b.line", deed), element("bdi.line", excerpt));
-  return element("p.note", button([icon("thread"), words], open, "chip.thread-line"));
+  const content = [icon("thread"), words, countBadges(counts)];
+  return element("p.note", button(content, open, "chip.thread-line"));
 }

@@ -1,5 +1,5 @@
+import { looksUnread } from "./counts.js";
 import { withScreens } from "./loader.js";
-import { isMarkedUnread } from "./reminders.js";
 
 /** Handles the keys that work everywhere outside of dialogs. */
 export function installShortcuts(messenger) {
@@ -17,8 +17,7 @@ export function installShortcuts(messenger) {
 function actionOfKey(event, { view, sidebar: { search, list } }) {
   const direction = { ArrowUp: -1, ArrowDown: 1 }[event.key];
   if (event.altKey && direction) {
-    const isUnread = (row) => row.unread > 0 || isMarkedUnread(row.chat);
-    return () => list.step(direction, (row) => !event.shiftKey || isUnread(row));
+    return () => list.step(direction, (row) => !event.shiftKey || looksUnread(row));
   }
   if (event.key === "k" && (event.ctrlKey || event.metaKey)) return () => search.begin();
   if (event.key === "?" && !event.target.matches("input, textarea")) {

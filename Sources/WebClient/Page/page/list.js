@@ -1,7 +1,7 @@
+import { looksUnread } from "./counts.js";
 import { arrange, beforeNextFrame, element, fillIfChanged, listen } from "./elements.js";
 import { indexAfterKey, setAttributes, skeleton } from "./elements.js";
 import { drawPreview } from "./preview.js";
-import { isMarkedUnread } from "./reminders.js";
 import { goTo, linkTo } from "./routes.js";
 import { t } from "./texts.js";
 
@@ -9,7 +9,7 @@ const isAccepted = (row) => !row.request && !row.declined;
 
 export const FILTERS = {
   All: (row) => isAccepted(row) && !row.archived,
-  Unread: (row) => FILTERS.All(row) && (row.unread > 0 || isMarkedUnread(row.chat)),
+  Unread: (row) => FILTERS.All(row) && looksUnread(row),
   Groups: (row) => FILTERS.All(row) && row.kind === "group",
   Archived: (row) => isAccepted(row) && row.archived,
   Requests: (row) => row.request,

@@ -1,5 +1,6 @@
 import { wholeText } from "./actions.js";
 import { isInFront } from "./attention.js";
+import { positionIn, shownCounts } from "./counts.js";
 import { showFailure } from "./dialogs.js";
 import { beforeNextFrame, element, fillIfChanged, listen, skeleton } from "./elements.js";
 import { EntryRows } from "./entries.js";
@@ -70,36 +71,37 @@ export class MessageLog {
   #isPaging = false;
   #barePagesLeft = { loadOlder: BARE_PAGES_MAXIMUM, loadNewer: BARE_PAGES_MAXIMUM };
   #openThread;
-  #mainLog;
 
   /**
    * `actions` has `reply(entry)`, `edit(entry)` and `rewrite(text, files)`. The main log also has
-   * `openThread(first, seq)`, and that of a thread has the library's `thread` and the `mainLog`.
+   * `openThread(first, seq)`, and that of a thread has the library's `thread`.
    */
-  constructor(client, chat, seq, { thread, mainLog, ...actions }) {
+  constructor(client, chat, seq, { thread, ...actions }) {
     this.#openThread = actions.openThread;
-    this.#mainLog = mainLog;
     this.#client = client;
     this.#wantedSeq = seq;
     const row = client.chats.get(chat);
     this.#drawnHead = row.head;
     if (!seq && !thread) this.#wantedPlace = keptPlaces.get(chat) ?? unreadPlace(row);
+    if (!seq && thread) this.#wantedPlace = unreadPlace(positionIn(client, thread));
     this.#timeline = thread ?? client.open(chat, seq ?? anchorOf(this.#wantedPlace, row));
     this.#rows = new EntryRows({ client, timeline: this.#timeline, ...actions });
     if (!thread) this.pinned = new PinnedLine(client, this.#timeline);
     const content = element("div.content", this.#start, this.#rows.node, this.#end);
     this.#scroller = new Scroller(content, this.#rows.node, () => this.#viewMoved());
     const seenSeq = () => (this.#wantedPlace ? 0 : this.lastVisibleSeq);
-    this.#reading = watchReading(client, chat, seenSeq);
+    this.#reading = watchReading(client, this.#timeline, seenSeq);
     this.node = element("div.log", this.#scroller.node, this.#mention, this.#newest);
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
-    const names = ["chats", "people", "receipts", "status", "properties", "features"];
+    const names = ["chats", "people", "receipts", "status", "properties", "features", "threads"];
+    const redrawAll = () => {
+      this.#rows.invalidate();
+      this.#redraw();
+    };
     this.#subscriptions = [
-      listen(client, names, () => {
-        this.#rows.invalidate();
-        this.#redraw();
-      }),
+      listen(client, names, redrawAll),
+      client.on("draft", (place) => !thread && place !== chat && redrawAll()),
       client.on("status", () => {
         this.#isWatched = false;
         if (this.#timeline.hasNewer && !this.#wantedPlace) this.#drawnHead = 0;
@@ -110,20 +112,7 @@ export class MessageLog {
   }
 
   get lastVisibleSeq() {
-    const seq = this.#rows.lastSeqAmong(this.#scroller.visibleRows);
-    return this.#mainLog ? this.#mainLog.#readThrough(this.#timeline.thread, seq) : seq;
-  }
-
-  /** A chat has one read position. A thread moves it only up to an unread message outside it. */
-  #readThrough(first, seenSeq) {
-    const { chat, entries } = this.#timeline;
-    let position = this.#client.chats.get(chat)?.read ?? 0;
-    for (const { seq, kind, from, thread = seq } of entries) {
-      const isSeen = thread === first && seq <= seenSeq;
-      const isUnread = kind === "message" && from !== this.#client.user && !isSeen;
-      if (seq === position + 1 && !isUnread) position = seq;
-    }
-    return position;
+    return this.#rows.lastSeqAmong(this.#scroller.visibleRows);
   }
 
   /** The user's newest message, if it is in the window and can be edited. */
@@ -131,7 +120,7 @@ export class MessageLog {
     const { entries, unsent, hasNewer } = this.#timeline;
     if (hasNewer || unsent.length > 0) return undefined;
     const isOwn = ({ kind, from }) => kind === "message" && from === this.#client.user;
-    const hasBubble = (entry) => shownKind(this.#timeline, entry) === "message";
+    const hasBubble = (entry) => shownKind(this.#client, this.#timeline, entry) === "message";
     return entries.findLast((entry) => isOwn(entry) && !entry.deleted && hasBubble(entry));
   }
 
@@ -188,9 +177,10 @@ export class MessageLog {
   #showWanted() {
     const [timeline, seq] = [this.#timeline, this.#wantedSeq];
     const entry = timeline.entries.find((other) => other.seq === seq);
-    const kind = entry && shownKind(timeline, entry);
-    // Only the first message tells whether the user can read the thread.
-    if (kind === "reply" && !timeline.peek(entry.thread) && this.#client.isOnline) return;
+    const kind = entry && shownKind(this.#client, timeline, entry);
+    // Before format 4, only the first message tells whether the user can open the thread.
+    const mayBeClosed = this.#client.isOnline && !this.#client.chats.get(timeline.chat).active;
+    if (kind === "reply" && mayBeClosed && !timeline.peek(entry.thread)) return;
     const isFolded = kind === "reply" || kind === "expired";
     const row = isFolded ? this.#rows.findFrom(seq) : this.#rows.find(seq);
     if (!row && !isFolded) return;
@@ -258,7 +248,7 @@ export class MessageLog {
   #drawEnd() {
     const { chat, entries, unsent, isLoaded, hasOlder, hasNewer, error } = this.#timeline;
     const hasMessages = unsent.length > 0 || entries.some((entry) => entry.kind === "message");
-    const isEmpty = !hasMessages && !hasOlder && !hasNewer && !this.#mainLog;
+    const isEmpty = !hasMessages && !hasOlder && !hasNewer && !this.#timeline.thread;
     const rests = hasNewer && this.#barePagesLeft.loadNewer <= 0;
     const isStuck = error && (hasNewer || !isLoaded);
     const row = this.#client.chats.get(chat);
@@ -310,12 +300,12 @@ export class MessageLog {
     const isJumping = wantedSeq < timeline.entries[0]?.seq && timeline.hasOlder;
     if (!isAtEnd) timeline.isFollowing = false;
     else if (this.#isEndDrawn && !timeline.hasNewer && !isJumping) timeline.isFollowing = true;
-    const counts = timeline.thread ? {} : this.#client.chats.get(timeline.chat);
-    const { unread = 0, mentions = 0 } = counts;
-    const badge = () => unread > 0 && element("span.count", `${unread}`);
-    fillIfChanged(this.#newest, unread, () => [icon("down"), badge()]);
+    const { unread, mentions, unread_more } = positionIn(this.#client, timeline);
+    const { count } = shownCounts({ unread, unread_more });
+    fillIfChanged(this.#newest, count, () => [icon("down"), count && element("span.count", count)]);
     this.#newest.toggleAttribute("hidden", timeline.isFollowing);
-    this.#mention.toggleAttribute("hidden", timeline.isFollowing || mentions === 0);
+    const leadsToMention = !timeline.isFollowing && !timeline.thread && mentions > 0;
+    this.#mention.toggleAttribute("hidden", !leadsToMention);
     if (!this.#wantedPlace && !timeline.thread) this.#keepPlace();
     this.#reading.check();
     if (!this.#isPaging) this.#loadNearbyPage();
@@ -332,7 +322,7 @@ export class MessageLog {
     const known = new Set(timeline.entries.map(({ seq }) => seq));
     await timeline[load]();
     const added = timeline.entries.filter(({ seq, kind }) => kind === "message" && !known.has(seq));
-    if (added.some((entry) => shownKind(timeline, entry) === "message")) {
+    if (added.some((entry) => shownKind(this.#client, timeline, entry) === "message")) {
       left[load] = BARE_PAGES_MAXIMUM;
     } else if (added.length > 0) {
       left[load] -= 1;

@@ -63,14 +63,17 @@ export class Messenger {
   }
 
   #navigate() {
-    const { chat, seq, name, invite, reset, confirm } = currentRoute();
+    const { chat, seq, thread, name, invite, reset, confirm } = currentRoute();
     if (reset) return location.reload();
     const previous = this.view;
     closeDialogs();
     forgetLayers();
     this.#update();
     this.sidebar.list.select(chat);
-    if (previous && previous === this.view) previous.reveal(seq);
+    if (previous && previous === this.view) {
+      if (thread) previous.openThread(thread);
+      else previous.reveal(seq);
+    }
     if (previous && !chat) this.sidebar.list.focus(previous.chat);
     if (name || invite) withScreens((screens) => this.#followLink(screens, { name, invite }));
     if (confirm) {
@@ -91,7 +94,7 @@ export class Messenger {
   }
 
   #update() {
-    const { chat, seq } = currentRoute();
+    const { chat, seq, thread } = currentRoute();
     const row = this.#client.chats.get(chat);
     const { isLoaded, count } = this.#client.chats;
     setClasses(document.body, { "in-chat": chat, "without-chats": isLoaded && count === 0 });
@@ -101,6 +104,7 @@ export class Messenger {
       this.view = row ? new ChatView(this.#client, chat, seq, surroundings) : null;
       fill(this.#main, this.view?.nodes ?? this.#notice);
       this.view?.focus();
+      if (thread) this.view?.openThread(thread);
     }
     if (!row) this.#drawNotice(chat);
     this.#drawTitleShortly();

@@ -1,5 +1,6 @@
 // The content of one row of the chat list.
 import { avatar, chatLook, nameLine } from "./avatars.js";
+import { countBadge, countBadges, shownCounts } from "./counts.js";
 import { element, fillIfChanged, setClasses } from "./elements.js";
 import { deliveryIcon, icon } from "./icons.js";
 import { describeEntry, describeTyping, fullName, messageExcerpt } from "./names.js";
@@ -9,16 +10,16 @@ import { t } from "./texts.js";
 import { briefTime } from "./times.js";
 
 export function drawPreview(node, client, row, { isOpen }) {
-  const { unread, mentions, pinned } = row;
+  const { pinned } = row;
+  const counts = shownCounts(row);
   const look = chatLook(client, row);
   const time = row.last && briefTime(client.chats.time(row.chat));
   const muted = client.chats.isMuted(row.chat);
   const { text, style = "quiet", delivery } = latestActivity(client, row, { isOpen });
-  const badge = (label) => ({ role: "img", "aria-label": label, title: label });
-  const isMarked = unread === 0 && isMarkedUnread(row.chat);
-  setClasses(node, { unread: unread || isMarked, muted });
+  const isMarked = !counts.count && isMarkedUnread(row.chat);
+  setClasses(node, { unread: counts.count || isMarked, muted });
   const expiry = describeExpiry(row);
-  const marks = [delivery, unread, isMarked, mentions, pinned, muted, expiry, row.sealed];
+  const marks = [delivery, counts, isMarked, pinned, muted, expiry, row.sealed];
   fillIfChanged(node, [look, time, text, style, marks], () => [
     avatar(look),
     nameLine("b.name", look),
@@ -31,10 +32,8 @@ export function drawPreview(node, client, row, { isOpen }) {
       muted && icon("muted", t("muted")),
       pinned && icon("pinned", t("pinned")),
       delivery && deliveryIcon(delivery),
-      isMarked && element("span.count.reminder", badge(t("marked as unread"))),
-      mentions > 0 && element("span.count.mentions", badge(t("mentions you")), "@"),
-      unread > 0 &&
-        element("span.count.messages", badge(t("{count} unread", { count: unread })), `${unread}`),
+      isMarked && countBadge("reminder", t("marked as unread")),
+      countBadges(counts),
     ),
   ]);
 }
@@ -46,13 +45,17 @@ function latestActivity(client, row, { isOpen }) {
   if (row.sealed) return { text: t("Encrypted: needs an app") };
   const typing = describeTyping(client, row);
   if (typing) return { text: typing, style: "typing" };
-  const draft = !isOpen && client.drafts.get(row.chat).slice(0, 200).trim();
+  const places = [row.chat, ...client.drafts.threads(row.chat).map((seq) => `${row.chat}/${seq}`)];
+  const drafts = places.map((place) => client.drafts.get(place).slice(0, 200).trim());
+  const draft = !isOpen && drafts.find(Boolean);
   if (draft) return { text: t("Draft: {text}", { text: draft }), style: "danger" };
   const unsent = client.outbox.list(row.chat).at(-1);
   const unsentText = unsent && messageExcerpt(unsent.content);
   if (unsent?.error) return { text: t("Not sent: {text}", { text: unsentText }), style: "danger" };
   if (unsent) return { text: `${t("You")}: ${unsentText}`, delivery: "waiting" };
-  const last = client.chats.newestMessage(row.chat) ?? row.last;
+  // A row with `preview` has messages that do not concern the user, and perhaps changes of them.
+  const isForOthers = row.preview && (row.last?.kind === "message" || row.last?.target);
+  const last = client.chats.preview(row.chat) ?? (isForOthers ? undefined : row.last);
   // This may be the edit of a message that the user has cleared, or cannot read.
   const isHidden = last?.target <= row.hidden_through || (last?.kind === "edit" && !last.text);
   if (!last || last.seq <= row.hidden_through || isHidden) return { text: "" };

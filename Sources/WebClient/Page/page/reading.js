@@ -1,13 +1,14 @@
 import { isInFront } from "./attention.js";
+import { positionIn } from "./counts.js";
 
 const READING_MILLISECONDS = 500;
 
 /**
- * Marks a chat as read up to what stays in view for half a second, in a tab that is in front.
- * A request stays unread until it is accepted. Returns `check`, to call when the view changes,
- * and `stop`.
+ * Marks a chat's main column, or one thread, as read up to what stays in view for half a second, in
+ * a tab that is in front. A request stays unread until it is accepted. Returns `check`, to call
+ * when the view changes, and `stop`.
  */
-export function watchReading(client, chat, lastVisibleSeq) {
+export function watchReading(client, { chat, thread }, lastVisibleSeq) {
   let timer = null;
 
   function seenSeq() {
@@ -17,13 +18,15 @@ export function watchReading(client, chat, lastVisibleSeq) {
 
   function check() {
     const row = client.chats.get(chat);
-    if (timer !== null || !row || row.read >= row.head) return;
+    const { read } = positionIn(client, { chat, thread });
+    if (timer !== null || !row || read >= row.head) return;
     const seq = seenSeq();
-    if (seq <= row.read) return;
+    if (seq <= read) return;
     timer = setTimeout(() => {
       timer = null;
       const stillSeen = seenSeq();
-      client.chats.markRead(chat, Math.min(seq, stillSeen));
+      if (thread) client.threads.markRead(chat, thread, Math.min(seq, stillSeen));
+      else client.chats.markMainRead(chat, Math.min(seq, stillSeen));
       if (stillSeen > seq) check();
     }, READING_MILLISECONDS);
   }

@@ -1,20 +1,21 @@
-// Addresses: `#/17` is a chat, `#/17/3041` a message in it, `#/@anna` a user,
-// `#/join/kX3vPq8ZtB1m?group=Choir` an invite. `#reset=CODE&name=anna` sets a password, and
-// `#confirm=CODE` confirms an e-mail address.
+// Addresses: `#/17` is a chat, `#/17/3041` a message in it, `#/17/3041/thread` its thread,
+// `#/@anna` a user, `#/join/kX3vPq8ZtB1m?group=Choir` an invite. `#reset=CODE&name=anna` sets a
+// password, and `#confirm=CODE` confirms an e-mail address.
 import { pushAddress, replaceAddress } from "./steps.js";
 
 const LINKED_TITLE_LENGTH_MAXIMUM = 60;
 
 export function currentRoute() {
-  const pattern = /^#\/(?:(\d{1,20})(?:\/(\d{1,15}))?|@([\w.-]+)|join\/([\w-]{1,128}))$/;
+  const pattern = /^#\/(?:(\d{1,20})(?:\/(\d{1,15})(\/thread)?)?|@([\w.-]+)|join\/([\w-]{1,128}))$/;
   const [path, query] = location.hash.split("?");
-  const [, chat, seq, name, invite] = path.match(pattern) ?? [];
+  const [, chat, number, isThread, name, invite] = path.match(pattern) ?? [];
   const fields = new URLSearchParams(query ?? path.slice(1));
   const code = fields.get("reset");
   const reset = code && { code, name: fields.get("name") ?? "" };
   const title = linkedTitle(fields.get("group") ?? "");
+  const place = { [isThread ? "thread" : "seq"]: Number(number) || undefined };
   const confirm = fields.get("confirm");
-  return { chat, seq: Number(seq) || undefined, name, invite, title, reset, confirm };
+  return { chat, ...place, name, invite, title, reset, confirm };
 }
 
 /** Takes `#assertion=JWT` or a provider's answer out of the address, where others could read it. */

@@ -1,13 +1,13 @@
 import { card, chatLook } from "./avatars.js";
 import { element, fill, walkByKey } from "./elements.js";
-import { actionButton, loading, section } from "./forms.js";
+import { loading, section } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
-import { chatTitle, describeEntry, handleOf, partnerOf } from "./names.js";
-import { TYPING_PAUSE_MILLISECONDS, findPeople, includesText } from "./picker.js";
+import { loadScreens } from "./loader.js";
+import { chatTitle, handleOf, partnerOf } from "./names.js";
+import { TYPING_PAUSE_MILLISECONDS, includesText } from "./picker.js";
 import { goTo, linkTo } from "./routes.js";
 import { addLayer } from "./steps.js";
 import { t } from "./texts.js";
-import { briefTime } from "./times.js";
 
 const CHAT_RESULTS_MAXIMUM = 8;
 
@@ -109,34 +109,13 @@ export class Search {
       goTo(await client.chats.openDirect(user));
       this.end();
     };
+    const { findPeople } = await loadScreens();
     const hits = await findPeople(client, words, this.#rows.map(partnerOf), open);
     return hits.length > 0 ? [section(t("People"), hits)] : [];
   }
 
-  async #findMessages(words, cursor) {
-    const page = await this.#client.search(words, { chat: this.#chat, cursor });
-    const hits = page.entries.flatMap((entry) => this.#messageHit(entry, words));
-    if (page.done) return hits.length > 0 ? hits : [element("small", t("Nothing found."))];
-    const more = actionButton(t("Search older messages"), async () => {
-      const older = await this.#findMessages(words, page.cursor);
-      more.replaceWith(...older);
-      older[0].focus();
-    });
-    return [...hits, more];
-  }
-
-  #messageHit(entry, words) {
-    const row = this.#client.chats.get(entry.chat);
-    if (!row || row.declined || entry.seq <= row.hidden_through) return [];
-    const near = entry.text.toLowerCase().indexOf(words.toLowerCase().split(" ")[0]) - 12;
-    // The excerpt begins with a whole word, in scripts that have spaces.
-    const start = Math.max(entry.text.lastIndexOf(" ", near) + 1, near - 8);
-    const text = start > 0 ? `…${entry.text.slice(start)}` : entry.text;
-    const excerpt = describeEntry(this.#client, { ...entry, text });
-    const content = card(chatLook(this.#client, row), excerpt);
-    const time = element("time", briefTime(entry.time));
-    const hit = element("a.row", linkTo(entry.chat, entry.seq), content, time);
-    this.#expiries.push(this.#client.messages.onExpiry(entry, () => hit.remove()));
-    return hit;
+  async #findMessages(words) {
+    const search = { words, chat: this.#chat, expiries: this.#expiries };
+    return (await loadScreens()).findMessages(this.#client, search);
   }
 }

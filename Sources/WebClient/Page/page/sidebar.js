@@ -7,6 +7,7 @@ import { withScreens } from "./loader.js";
 import { Search } from "./search.js";
 import { unsentLine } from "./status.js";
 import { t } from "./texts.js";
+import { ThreadsButton } from "./threads-button.js";
 
 const FILTER_LABELS = {
   All: t("All"),
@@ -21,6 +22,7 @@ export class Sidebar {
   #client;
   #account;
   #friends;
+  #threads;
   #filters = new Map();
 
   constructor(client, line) {
@@ -33,13 +35,15 @@ export class Sidebar {
     this.#friends = iconButton("friends", t("Friends"), { onclick: openFriends });
     const openNewChat = () => withScreens((screens) => screens.openNewChat(client));
     const newChat = iconButton("pen", t("New chat"), { onclick: openNewChat });
+    this.#threads = new ThreadsButton(client);
+    const buttons = [this.#threads.node, this.#friends, newChat];
     for (const name of Object.keys(FILTERS)) {
       this.#filters.set(name, button(FILTER_LABELS[name], () => this.#choose(name), "chip"));
     }
     this.node = element(
       "nav.sidebar",
       { "aria-label": t("Chats") },
-      element("header", this.#account, element("h1", t("Chats")), this.#friends, newChat),
+      element("header", this.#account, element("h1", t("Chats")), buttons),
       this.search.box,
       line,
       unsentLine(client),
@@ -60,6 +64,7 @@ export class Sidebar {
   #draw() {
     const look = userLook(this.#client, this.#client.user);
     fillIfChanged(this.#account, look, () => avatar(look));
+    this.#threads.draw(this.#client.chats.list());
     const requests = this.#client.contacts.list("incoming").length;
     const badge = requests > 0 && element("span.count", `${requests}`);
     fillIfChanged(this.#friends, requests, () => [icon("friends"), badge]);

@@ -109,7 +109,11 @@ function isDealtWith(client, chat, seq) {
   if (!row || row.head < seq) return false;
   const newest = client.chats.newestMessage(chat);
   const isDeleted = newest?.seq === seq && newest.deleted;
-  return row.unread === 0 || row.read >= seq || row.hidden_through >= seq || Boolean(isDeleted);
+  if (row.hidden_through >= seq || isDeleted) return true;
+  // A reply can be unread although the main column is read beyond it.
+  const shown = client.chats.preview(chat);
+  const mayBeUnreadReply = row.replies_unread > 0 && (shown?.seq !== seq || shown.thread);
+  return !mayBeUnreadReply && (row.unread === 0 || row.read >= seq);
 }
 
 /**

@@ -1,8 +1,9 @@
 import { element, fill, walkByKey } from "../page/elements.js";
 import { field, problem } from "../page/forms.js";
-import { TYPING_PAUSE_MILLISECONDS, findPeople } from "../page/picker.js";
+import { TYPING_PAUSE_MILLISECONDS } from "../page/picker.js";
 import { explain } from "../page/refusals.js";
 import { t } from "../page/texts.js";
+import { findPeople } from "./hits.js";
 
 /**
  * A field that finds people and calls `choose(user)`. Enter chooses the first one.

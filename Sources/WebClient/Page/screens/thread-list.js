@@ -1,0 +1,88 @@
+// The list of the user's threads, from all chats or from one.
+import { card, chatLook } from "../page/avatars.js";
+import { countBadges, threadCounts } from "../page/counts.js";
+import { openDialog } from "../page/dialogs.js";
+import { beforeNextFrame, element, fill, fillIfChanged, listen } from "../page/elements.js";
+import { actionButton, loading, toggle } from "../page/forms.js";
+import { messageExcerpt } from "../page/names.js";
+import { linkTo } from "../page/routes.js";
+import { t } from "../page/texts.js";
+import { briefTime } from "../page/times.js";
+
+/** @typedef {import("../client.js").RookeryClient} Reader */
+/** @typedef {{chat: string, thread: number} & Record<string, any>} ListedThread */
+
+/**
+ * @param {Reader} client
+ * @param {string} [chat] Lists only the threads of this chat.
+ */
+export function openThreads(client, chat) {
+  const list = element("div");
+  /** @type {(() => void)[]} One for each row. */
+  let drawings = [];
+  /** @type {(() => void)[]} Each cancels the wait for the expiry of a first message. */
+  const expiries = [];
+
+  /** @param {ListedThread} listed */
+  function row(listed) {
+    const link = element("a.row", linkTo(listed.chat, `${listed.thread}/thread`));
+    const draw = () => drawThreadRow(client, link, listed);
+    const forget = () => {
+      listed.first = { expired: true };
+      draw();
+    };
+    expiries.push(client.messages.onExpiry(listed.first ?? {}, forget));
+    drawings.push(draw);
+    draw();
+    return link;
+  }
+
+  /** @type {(unread: boolean, cursor?: string) => Promise<HTMLElement[]>} */
+  async function rowsFrom(unread, cursor) {
+    const page = await client.threads.list({ chat, unread, cursor });
+    const rows = page.threads.filter((listed) => canShowThread(client, listed)).map(row);
+    // A page can be empty although more follow.
+    if (rows.length === 0 && !page.done) return rowsFrom(unread, page.cursor);
+    if (drawings.length === 0) return [element("p.empty", t("No such threads."))];
+    const more = actionButton(t("Show more"), async () => {
+      const later = await rowsFrom(unread, page.cursor);
+      more.parentNode.focus();
+      more.replaceWith(...later);
+    });
+    return page.done ? rows : [...rows, more];
+  }
+
+  /** @param {boolean} unread */
+  function show(unread) {
+    drawings = [];
+    fill(list, loading(() => rowsFrom(unread)));
+  }
+
+  const redraw = beforeNextFrame(() => drawings.forEach((draw) => draw()));
+  const stop = listen(client, ["threads", "people", "chats"], redraw);
+  show(false);
+  const dialog = openDialog(t("Threads"), toggle(t("Only unread ones"), false, show), list);
+  dialog.addEventListener("close", () => [stop, ...expiries].forEach((cancel) => cancel()));
+}
+
+/** @type {(client: Reader, listed: ListedThread) => boolean} */
+function canShowThread(client, { chat }) {
+  const row = client.chats.get(chat);
+  return Boolean(row) && !row.sealed && !row.declined;
+}
+
+/** @type {(client: Reader, link: HTMLElement, listed: ListedThread) => void} */
+function drawThreadRow(client, link, { chat, thread, first, replies, active }) {
+  const row = client.chats.get(chat);
+  link.hidden = !row;
+  if (!row) return;
+  const look = chatLook(client, row);
+  const count = t("{count} reply|{count} replies", { count: replies?.count ?? 0 });
+  const excerpt = first ? messageExcerpt(first) : t("An earlier message");
+  const counts = threadCounts(client, chat, thread);
+  fillIfChanged(link, [look, excerpt, counts], () => [
+    card(look, [count, " · ", element("bdi", excerpt)]),
+    countBadges(counts),
+    active && element("time", briefTime(active)),
+  ]);
+}
