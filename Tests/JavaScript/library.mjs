@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { createHmac, randomBytes, randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { afterEach, mock, test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import { connect } from "rookery-client";
 
 const { urls, key, secret } = JSON.parse(process.env.ROOKERY_CLUSTER);
@@ -430,6 +431,59 @@ check("a reply notifies only the authors of its thread and those whom it mention
   assert.equal(await (await open({ name, password })).chats.decideNotify(reply), true);
 });
 
+/** Resolves when `read()` gives this value, at an event of the client. */
+async function shows(client, event, read, wanted) {
+  const holds = () => isDeepStrictEqual(read(), wanted);
+  if (!holds()) await next(client, event, holds);
+}
+
+check("a thread has its own position, and a plain mark reads everything", async () => {
+  const { anna, ben, chat } = await pair();
+  const counts = () => [ben.chats.get(chat).unread, ben.chats.get(chat).replies_unread ?? 0];
+  const { seq: thread } = await anna.sendConfirmed(chat, "First");
+  const reply = async (text, fields) =>
+    ({ ...(await anna.sendConfirmed(chat, text, { thread, ...fields })), thread });
+  const foreign = await reply("For others");
+  await shows(ben, "chats", () => ben.chats.get(chat).head, foreign.seq);
+  assert.deepEqual([counts(), ben.chats.preview(chat).text], [[1, 0], "First"]);
+  const mention = await reply("For Ben", { mentions: [ben.user] });
+  await shows(ben, "chats", counts, [2, 0]);
+  assert.equal(ben.chats.preview(chat).text, "For Ben");
+
+  ben.chats.markMainRead(chat, mention.seq);
+  await shows(anna, "receipts", () => anna.receipts.state({ chat, seq: thread }), "read");
+  assert.deepEqual([counts(), ben.chats.unreadTotal], [[0, 1], 1]);
+  assert.notEqual(anna.receipts.state(mention), "read");
+  const [listed] = (await ben.threads.list({ unread: true })).threads;
+  assert.deepEqual([listed.first.text, listed.mentions, listed.following], ["First", 1, true]);
+  ben.threads.markRead(chat, thread, mention.seq);
+  await shows(anna, "receipts", () => anna.receipts.state(mention), "read");
+  await shows(ben, "chats", counts, [0, 0]);
+
+  const { seq } = await reply("Followed");
+  await shows(ben, "chats", counts, [1, 0]);
+  await ben.call("PUT", `/v1/chats/${chat}/marks`, { read: seq, threads: false });
+  await shows(ben, "chats", counts, [0, 1]);
+  ben.chats.markRead(chat, seq);
+  await shows(anna, "receipts", () => anna.receipts.state({ chat, seq, thread }), "read");
+  assert.deepEqual([counts(), ben.threads.unreadIn(chat)], [[0, 0], []]);
+  await ben.threads.setFollowing(chat, thread, false);
+  assert.equal(await ben.chats.decideNotify({ ...foreign, from: anna.user }), false);
+});
+
+check("a row loses what expires, and gets back what a block has hidden", async () => {
+  const { anna, ben, chat } = await pair();
+  const row = () => [ben.chats.get(chat).unread, ben.chats.preview(chat)?.text];
+  await anna.sendConfirmed(chat, "Stays");
+  await anna.chats.setExpiry(chat, 1);
+  const { seq } = await anna.sendConfirmed(chat, "Brief");
+  await shows(ben, "chats", () => [ben.chats.get(chat).head, ...row()], [seq, 1, "Stays"]);
+  await ben.contacts.block(anna.user);
+  await shows(ben, "chats", row, [0, undefined]);
+  await ben.contacts.unblock(anna.user);
+  await shows(ben, "chats", row, [1, "Stays"]);
+});
+
 check("a sealed chat carries commits, welcomes, long messages and edits", async () => {
   const { anna, ben } = await pair();
   const bytes = (count) => new Uint8Array(randomBytes(count));
@@ -446,6 +500,7 @@ check("a sealed chat carries commits, welcomes, long messages and edits", async 
   const sent = await anna.sealed.sendConfirmed(chat, long);
   await ben.chats.refresh(chat);
   assert.equal(ben.chats.newestMessage(chat).more, true);
+  assert.equal(ben.chats.get(chat).unread, 1);
   assert.deepEqual(await ben.sealed.read(ben.chats.newestMessage(chat)), long);
   for (const content of [short, long]) {
     const edit = await anna.sealed.edit(sent, content);

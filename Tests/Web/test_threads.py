@@ -24,8 +24,12 @@ class Threads(Check):
     def reply(self, text, **fields):
         return self.mara.send(self.group, text, thread=self.first, **fields)
 
-    def expect_unread(self, count):
-        wait_for(lambda: self.anna.row(self.group).get("unread", 0), count)
+    def expect_unread(self, count, replies=0):
+        def counts():
+            row = self.anna.row(self.group)
+            return row.get("unread", 0), row.get("replies_unread", 0)
+
+        wait_for(counts, (count, replies))
 
     def test_a_thread_works_by_keyboard_and_offline(self):
         self.mara.send(self.group, "Bring your scores")
@@ -78,15 +82,15 @@ class Threads(Check):
         self.reply("Can you come?", mentions=[self.anna.id])
         self.reply("At eight")
         tab.expect_text("Mara replied in a thread")
-        self.expect_unread(0)
+        self.expect_unread(0, replies=2)
         self.examine(tab, "thread-lines-phone")
-        tab.button("Mara mentioned you in a thread Where do we sing?").tap()
+        tab.page.get_by_role("button", name="Mara mentioned you in a thread Where do").tap()
         expect(self.thread.locator(".highlighted")).to_contain_text("Can you come?")
         expect(self.main).to_be_hidden()
         self.reply("Seen in the thread")
         self.mara.send(self.group, "Not seen")
         self.reply("Later")
-        self.expect_unread(2)
+        self.expect_unread(1)
         self.mara.send_numbered(self.group, 30)
         expect(self.main).to_contain_text("Message 30")
         self.examine(tab, "thread-phone")
@@ -108,13 +112,53 @@ class Threads(Check):
         expect(self.thread.get_by_text("The last one")).to_be_in_viewport()
         expect_texts(self.main, ["Where do we sing?"])
 
-    def test_a_reply_to_an_unreadable_message_stays_in_the_main_column(self):
+    def test_a_reply_is_read_only_in_its_thread_and_a_draft_there_is_marked(self):
+        mara = self.log_in(self.mara, self.group)
+        tab = self.enter(self.group)
+        self.reply("For others")
+        self.reply("Can you come?", mentions=[self.anna.id])
+        self.expect_unread(0, replies=1)
+        for place in (tab.row(self.group), self.main.locator(".replies")):
+            expect(place.locator(".count")).to_have_text(["@", "1"])
+        expect(tab.page).to_have_title("(1) Choir - Rookery")
+        mara.page.locator(".replies").click()
+        ticks = mara.page.locator(".thread .delivery").last
+        expect(ticks).to_have_accessible_name("delivered")
+
+        self.main.get_by_role("button", name="Threads, 1 unread").click()
+        expect(tab.dialog.get_by_role("link")).to_contain_text("2 replies · Where do we sing?")
+        self.examine(tab, "threads")
+        tab.dialog.get_by_role("link").click()
+        expect(self.thread).to_contain_text("1 new message")
+        expect(ticks).to_have_accessible_name("read")
+        expect(tab.page.locator(".count")).to_have_count(0)
+
+        tab.button("Unfollow").click()
+        expect(tab.button("Follow")).to_be_visible()
+        self.thread.get_by_role("textbox").fill("Perhaps")
+        expect(self.main.locator(".replies")).to_contain_text("Draft")
+        tab.open(self.chat)
+        expect(tab.row(self.group)).to_contain_text("Draft: Perhaps")
+        self.reply("Not for her")
+        self.mara.send(self.group, "For all")
+        self.expect_unread(1)
+        expect(tab.row(self.group).locator(".count")).to_have_text(["1"])
+
+    def test_a_newcomer_opens_the_thread_of_a_message_that_she_cannot_read(self):
         group = {"kind": "group", "title": "Altos", "members": [], "history": "joined"}
         self.group = self.mara.call("POST", "/v1/chats", group)["chat"]
         self.first = self.mara.send(self.group, "Before her time")
+        self.reply("Also before")
         self.mara.call("PUT", f"/v1/chats/{self.group}/members/{self.anna.id}", role="member")
         self.anna.accept(self.group)
-        seq = self.reply("Still open")
-        self.enter(None).go(f"{self.group}/{seq}")
-        expect_texts(self.main.locator(".highlighted"), ["Still open"])
-        expect(self.thread).to_have_count(0)
+        self.reply("Still open", mentions=[self.anna.id])
+        tab = self.enter(None)
+        tab.button("Threads").click()
+        tab.dialog.get_by_role("link", name="An earlier message").click()
+        expect_texts(self.thread, ["Still open"])
+        self.expect_unread(0)
+        self.thread.get_by_role("textbox").fill("I can")
+        tab.press("Enter")
+        wait_for(lambda: self.mara.messages(self.group)[-1]["text"], "I can")
+        expect_texts(self.thread, ["Still open", "I can"])
+        expect_texts(self.main, [])

@@ -7,8 +7,13 @@ from browser.check import Check
 from browser.waiting import wait_for
 
 SHOWN_COUNTS = """() => Object.fromEntries([...document.querySelectorAll(".chats a")].map(
-    (row) => [row.hash.slice(2), Number(row.querySelector(".count.messages")?.textContent ?? 0)]
+    (row) => [row.hash.slice(2), row.querySelector(".count.messages")?.textContent ?? "0"]
 ))"""
+
+
+def shown_count(row):
+    count = row["unread"] + row.get("replies_unread", 0)
+    return "99+" if count > 99 or row.get("unread_more") else str(count)
 
 
 class Unread(Check):
@@ -17,8 +22,13 @@ class Unread(Check):
         self.random = random.Random(seed)
         chats = [self.chat] + [self.mara.group(f"Group {n}", self.anna) for n in range(4)]
         devices = [self.log_in(self.anna), self.log_in(self.anna)]
+        # By chat: the first message of the newest thread, and the messages that may be deleted.
+        self.threads, self.sent = {}, {chat: [] for chat in chats}
         weights = {
-            self.receive: 55,
+            self.receive: 37,
+            self.receive_reply: 12,
+            self.read_thread_elsewhere: 3,
+            self.lose_message: 3,
             self.read_some_elsewhere: 15,
             self.write_elsewhere: 12,
             self.read_while_receiving: 10,
@@ -31,7 +41,7 @@ class Unread(Check):
             [step] = self.random.choices(list(weights), weights.values())
             step(self.random.choice(chats), self.random.choice(devices))
             rows = self.anna.call("GET", "/v1/chats")["chats"]
-            counts = {row["chat"]: row["unread"] for row in rows}
+            counts = {row["chat"]: shown_count(row) for row in rows}
             try:
                 wait_for(lambda: [tab.page.evaluate(SHOWN_COUNTS) for tab in devices], [counts] * 2)
             except AssertionError as error:
@@ -42,10 +52,27 @@ class Unread(Check):
         return self.random.randint(row["read"], row["head"])
 
     def receive(self, chat, tab):
-        self.mara.send(chat, "News")
+        self.sent[chat].append(self.mara.send(chat, "News"))
+
+    def receive_reply(self, chat, tab):
+        if chat not in self.threads or self.random.random() < 0.2:
+            self.threads[chat] = self.mara.send(chat, "Topic")
+        mentions = self.random.choice([None, None, [self.anna.id]])
+        reply = self.mara.send(chat, "Detail", thread=self.threads[chat], mentions=mentions)
+        self.sent[chat].append(reply)
+
+    def read_thread_elsewhere(self, chat, tab):
+        if chat in self.threads:
+            mark = {"read": self.anna.row(chat)["head"], "thread": self.threads[chat]}
+            self.anna.call("PUT", f"/v1/chats/{chat}/marks", mark)
+
+    def lose_message(self, chat, tab):
+        if self.sent[chat]:
+            self.mara.change(chat, "delete", self.sent[chat].pop())
 
     def read_some_elsewhere(self, chat, tab):
-        self.anna.call("PUT", f"/v1/chats/{chat}/marks", read=self.some_position(chat))
+        mark = {"read": self.some_position(chat), "threads": self.random.choice([None, False])}
+        self.anna.call("PUT", f"/v1/chats/{chat}/marks", mark)
 
     def write_elsewhere(self, chat, tab):
         self.anna.send(chat, "Reply", seen=self.random.choice([None, self.some_position(chat)]))

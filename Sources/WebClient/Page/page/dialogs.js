@@ -31,10 +31,6 @@ export function confirmAction(label, consequence, action) {
   const dialog = openDialog(t("{action}?", { action: label }), element("p", consequence), buttons);
 }
 
-export function dangerButton(label, consequence, action) {
-  return button(label, () => confirmAction(label, consequence, action), "plain.danger");
-}
-
 /** Copies a text. Where the browser does not allow that, it shows the text for copying by hand. */
 export async function copyText(text) {
   try {

@@ -36,12 +36,6 @@ export function otpField(attributes = {}) {
   return field(t("Code"), { name: "otp", required: true, hint, ...typing, ...attributes });
 }
 
-/** A labelled list to choose from. Each choice is `[value, text]`. */
-export function choiceField(label, attributes, choices, chosen) {
-  const option = ([value, text]) => element("option", { value, selected: value === chosen }, text);
-  return field(label, attributes, "select", choices.map(option));
-}
-
 /**
  * A form that calls `submit(values, button)` and shows the text that it returns. `fieldOf` maps
  * error codes to field names, and `words` maps them to explanations. If the cluster asks for a
@@ -111,16 +105,6 @@ export async function attempt(control, action, words) {
 
 export function actionButton(label, action, style, words) {
   return button(label, ({ currentTarget }) => attempt(currentTarget, action, words), style);
-}
-
-/** A switch that goes back if `change(isOn)` fails. */
-export function toggle(label, checked, change) {
-  const input = element("input", { type: "checkbox", role: "switch", checked });
-  input.onclick = (event) => input.ariaBusy && event.preventDefault();
-  input.onchange = async () => {
-    if (!(await attempt(input, () => change(input.checked)))) input.checked = !input.checked;
-  };
-  return element("label.row", element("span.lines", label), input);
 }
 
 /** Shows the nodes that `load` resolves to, or its failure with a button to try again. */

@@ -1,10 +1,10 @@
 // What a user answers to somebody who has begun a chat with her, or added her to a group.
-import { dangerButton } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { actionButton } from "../page/forms.js";
 import { fullName, handleOf } from "../page/names.js";
 import { goTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
+import { dangerButton } from "./controls.js";
 
 /**
  * Who asks, and the buttons that answer.

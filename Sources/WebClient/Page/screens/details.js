@@ -1,7 +1,6 @@
 import { avatar, botMark, chatLook } from "../page/avatars.js";
-import { dangerButton } from "../page/dialogs.js";
 import { element, fill, fillIfChanged } from "../page/elements.js";
-import { actionButton, button, section, toggle } from "../page/forms.js";
+import { actionButton, button, section } from "../page/forms.js";
 import { iconButton } from "../page/icons.js";
 import { describeExpiry, handleOf, partnerOf } from "../page/names.js";
 import { setMarkedUnread } from "../page/reminders.js";
@@ -10,6 +9,7 @@ import { describeRules, isAdminOf } from "../page/rules.js";
 import { addLayer, backToList } from "../page/steps.js";
 import { t } from "../page/texts.js";
 import { blockButton } from "./consent.js";
+import { dangerButton, toggle } from "./controls.js";
 import { openGroupEditor } from "./editor.js";
 import { relationButtons } from "./friends.js";
 import { openInvites } from "./invites.js";

@@ -1,11 +1,11 @@
 // The providers that are linked to the account, and its password as one more way to log in.
-import { dangerButton } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
 import { actionButton } from "../page/forms.js";
 import { isolated } from "../page/names.js";
 import { explain } from "../page/refusals.js";
 import { t } from "../page/texts.js";
 import { calendarDate } from "../page/times.js";
+import { dangerButton } from "./controls.js";
 import { withProof, withProofFirst } from "./proof.js";
 import { visitProvider } from "./providers.js";
 

@@ -1,12 +1,13 @@
 import { avatar, pictureLook, toneOf } from "../page/avatars.js";
 import { copyText, openDialog } from "../page/dialogs.js";
 import { element, fill } from "../page/elements.js";
-import { actionButton, button, choiceField, form, loading, problem } from "../page/forms.js";
+import { actionButton, button, form, loading, problem } from "../page/forms.js";
 import { isolated } from "../page/names.js";
 import { explain } from "../page/refusals.js";
 import { addressOfInvite, fullAddress, goTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { dateAndTime, duration } from "../page/times.js";
+import { choiceField } from "./controls.js";
 
 const INVITE_SECONDS = [3600, 86_400, 604_800];
 const SHARED_INVITE_MILLISECONDS = 7 * 86_400_000;

@@ -1,11 +1,12 @@
 import { userCard, userLook } from "../page/avatars.js";
-import { closeDialogs, dangerButton, openDialog } from "../page/dialogs.js";
+import { closeDialogs, openDialog } from "../page/dialogs.js";
 import { element, fillIfChanged } from "../page/elements.js";
-import { actionButton, button, choiceField, form, problem, section } from "../page/forms.js";
+import { actionButton, button, form, problem, section } from "../page/forms.js";
 import { fullName } from "../page/names.js";
 import { explain } from "../page/refusals.js";
 import { t } from "../page/texts.js";
 import { dateAndTime, duration } from "../page/times.js";
+import { choiceField, dangerButton } from "./controls.js";
 import { peoplePicker } from "./finder.js";
 import { messageButton } from "./friends.js";
 import { reportButton } from "./reports.js";

@@ -1,10 +1,11 @@
 // Where a user turns notifications and the sound on or off.
 import { element } from "../page/elements.js";
-import { button, problem, toggle } from "../page/forms.js";
+import { button, problem } from "../page/forms.js";
 import { canNotify, removeNotifications } from "../page/notifications.js";
 import { preference, setPreference } from "../page/preferences.js";
 import { t } from "../page/texts.js";
 import { introduceReader } from "./alerts.js";
+import { toggle } from "./controls.js";
 import { chime, wantsSound } from "./sound.js";
 import { updateSubscription, wantsNotifications } from "./subscription.js";
 

@@ -1,11 +1,12 @@
 // The settings that say who reaches and sees the user, and what the server keeps of hers.
-import { confirmAction, dangerButton, openDialog } from "../page/dialogs.js";
+import { confirmAction, openDialog } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
-import { actionButton, attempt, choiceField, field, form } from "../page/forms.js";
-import { loading, toggle } from "../page/forms.js";
+import { actionButton, attempt, field, form } from "../page/forms.js";
+import { loading } from "../page/forms.js";
 import { fileSize, isolated } from "../page/names.js";
 import { t } from "../page/texts.js";
 import { calendarDate } from "../page/times.js";
+import { choiceField, dangerButton, toggle } from "./controls.js";
 import { withProof } from "./proof.js";
 
 const REACH_CHOICES = [

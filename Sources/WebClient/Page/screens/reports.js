@@ -1,8 +1,9 @@
 import { openDialog, showToast } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
-import { button, choiceField, field, form } from "../page/forms.js";
+import { button, field, form } from "../page/forms.js";
 import { fullName } from "../page/names.js";
 import { t } from "../page/texts.js";
+import { choiceField } from "./controls.js";
 
 const REPORT_REASONS = [
   ["spam", t("Spam")],

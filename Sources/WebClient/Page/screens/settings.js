@@ -1,13 +1,14 @@
 import { userLook } from "../page/avatars.js";
 import { confirmAction, openDialog } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
-import { actionButton, button, field, form, loading, section, toggle } from "../page/forms.js";
+import { actionButton, button, field, form, loading, section } from "../page/forms.js";
 import { emailField } from "../page/login.js";
 import { handleOf } from "../page/names.js";
 import { applyAppearance, preference, setPreference } from "../page/preferences.js";
 import { PASSWORD_RULE } from "../page/refusals.js";
 import { LANGUAGES, pageLanguage, t } from "../page/texts.js";
 import { changeOwnAccount } from "./account-notice.js";
+import { toggle } from "./controls.js";
 import { deviceList } from "./devices.js";
 import { alertControls } from "./offer.js";
 import { pictureChoice } from "./portraits.js";

@@ -3,11 +3,12 @@ import { card, chatLook } from "../page/avatars.js";
 import { countBadges, threadCounts } from "../page/counts.js";
 import { openDialog } from "../page/dialogs.js";
 import { beforeNextFrame, element, fill, fillIfChanged, listen } from "../page/elements.js";
-import { actionButton, loading, toggle } from "../page/forms.js";
+import { actionButton, loading } from "../page/forms.js";
 import { messageExcerpt } from "../page/names.js";
 import { linkTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { briefTime } from "../page/times.js";
+import { toggle } from "./controls.js";
 
 /** @typedef {import("../client.js").RookeryClient} Reader */
 /** @typedef {{chat: string, thread: number} & Record<string, any>} ListedThread */
