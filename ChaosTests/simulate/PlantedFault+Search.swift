@@ -225,7 +225,7 @@ extension PlantedFault {
         case .blockedGetsSignals: (.plan("privacy"), "typing and signals stop at a block")
         case .blockedSeesStatus: (.plan("privacy"), "a blocked user sees no status")
         case .blockedMentionCounts:
-            (.plan("privacy"), "a blocked user mentions nobody who blocked him")
+            (.plan("unread"), "a blocked user mentions nobody who blocked him")
         case .blockedSenderRings: (.plan("privacy"), "a blocked user causes no notification")
         case .inviteOutlivesStanding:
             (.plan("privacy"), "an invite ends with its creator's standing")
@@ -244,6 +244,8 @@ extension PlantedFault {
         case .waitingPushKeepsText: (.plan("privacy"), "a late push has the present state")
         case .reportKeepsFirstText:
             (.plan("privacy"), "a report keeps the text that its author saw")
+        case .everyReportRecovers:
+            (.plan("privacy"), "only the report of a request has texts that are gone")
         case .exportShowsStoredText: (.plan("privacy"), "an export has the present state")
         case .refusedCallClaimsFile: (.plan("privacy"), "a refused call claims no file")
         case .deletedPictureShown: (.plan("privacy"), "a deleted account shows no picture")

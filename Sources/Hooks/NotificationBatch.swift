@@ -18,6 +18,8 @@ struct NotificationBatch: Sendable {
         var mayBeMentioned = true
         /// Whether the member gets a new total in place of a message.
         var isSilent = false
+        /// Whether that is because she has read a thread, so that `after` may not have moved.
+        var hasReadThread = false
     }
 
     enum Step: Sendable {
@@ -44,6 +46,7 @@ struct NotificationBatch: Sendable {
     private let group: ReplicaGroupID
     private let target: NotificationTarget
     private var phase = Phase.devices
+    private var beganAt: WallTime?
     private var notices: [Notice] = []
     private var senders: [Profile] = []
     /// What to ask next, in this order, if leaders of earlier formats refuse the last query.
@@ -59,6 +62,7 @@ struct NotificationBatch: Sendable {
     var chosen: [Member] { notices.map(\.member) }
 
     mutating func begin(at time: WallTime) -> Step {
+        beganAt = time
         let users = Set(members.map(\.user)).sorted()
         fallbacks = [.ask(.lookUp(.pushRecipients(among: users, at: time)))]
         return .ask(.lookUp(.filteringRecipients(among: users, at: time)))
@@ -98,10 +102,12 @@ struct NotificationBatch: Sendable {
             let isMentionsOnly = own.recipient.mentionsOnly.contains(member.chat)
             let devices = own.recipient.devices.filter(target.serves)
             guard !devices.isEmpty, !isMentionsOnly || member.mayBeMentioned else { return nil }
-            let wanted = WantedNotice(
+            var wanted = WantedNotice(
                 chat: member.chat, user: member.user,
                 after: max(member.after, own.cleared.through(in: member.chat)),
                 isMentionsOnly: isMentionsOnly, blocked: own.blocked)
+            if own.requests.ringing.contains(member.chat) { wanted.request = .ringsOnce }
+            if own.requests.silent.contains(member.chat) { wanted.request = .silent }
             let counted = CountedChats(user: member.user, except: own.recipient.uncounted)
             return Notice(
                 member: member, wanted: wanted, devices: devices,
@@ -151,7 +157,9 @@ struct NotificationBatch: Sendable {
             let name = sender.map { $0.displayName.isEmpty ? $0.name : $0.displayName } ?? ""
             return notice.devices.map { device in
                 let receiver = HookEvent.Receiver(
-                    user: member.user, device: device, isSilent: member.isSilent)
+                    user: member.user, device: device, isSilent: member.isSilent,
+                    isRequest: notice.message?.isRequest == true,
+                    madeAt: member.hasReadThread ? beganAt : nil)
                 return notice.message.map {
                     target.event($0, in: member.chat, from: name, for: receiver, total: total)
                 } ?? target.event(read: member.after, in: member.chat, for: receiver, total: total)

@@ -408,6 +408,9 @@ public struct MessageMachine: ReplicatedMachine {
             change.version = max(change.version, version + 1)
         }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
+        if rules.isFourthFormat {
+            chats.open[partition].chats[slot].noteMembership(endedBy: change)
+        }
         let reply = chats.open[partition].chats[slot].change(change, at: applied, into: &effects)
         noteGrowth(from: before, partition, slot)
         if isPlanted(.leaverForgotten) {

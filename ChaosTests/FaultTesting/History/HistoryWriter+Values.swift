@@ -228,6 +228,7 @@ extension HistoryWriter {
                 "arrival", of: arrival.chat,
                 ["client": Ordinal(arrival.client), "seq": arrival.through, "at_ns": arrival.at])
         }
+        for (chat, since) in history.accepts { observe("accept", of: chat, ["since_ns": since]) }
         for (chat, since) in history.mutes { observe("mute", of: chat, ["since_ns": since]) }
         for (chat, entries) in history.hook.imported {
             for seq in entries { observe("imported", of: chat, ["seq": seq]) }

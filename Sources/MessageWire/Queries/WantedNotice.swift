@@ -2,12 +2,21 @@ public import Base
 
 /// Asks for the message that a member's devices should show: her newest unread one after `after`.
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
+    /// How a chat rings that is a request to the member.
+    public enum Request: UInt8, Hashable, Sendable, ByteCodable {
+        /// Only if no message lies between the member's join and `after`.
+        case ringsOnce = 0
+        case silent = 1
+    }
+
     public var chat: ChatID
     public var user: UserID
     public var after: SequenceNumber
     public var isMentionsOnly: Bool
     /// Ascending.
     public var blocked: [UserID]
+    /// Since format 4.
+    public var request: Request?
 
     public init(
         chat: ChatID, user: UserID, after: SequenceNumber, isMentionsOnly: Bool, blocked: [UserID]
@@ -20,11 +29,15 @@ public struct WantedNotice: Hashable, Sendable, ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (chat, user, after, isMentionsOnly, blocked) = try reader.readFields()
+        (chat, user, after) = try reader.readFields()
+        request = try reader.readAddition()
+        (isMentionsOnly, blocked) = try reader.readFields()
     }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(chat, user, after, isMentionsOnly, blocked)
+        writer.write(chat, user, after)
+        writer.write(addition: request)
+        writer.write(isMentionsOnly, blocked)
     }
 }
 
@@ -33,10 +46,14 @@ public struct NoticeMessage: Hashable, Sendable, ByteCodable {
     public var entry: ChatEntry
     /// Empty for a direct chat.
     public var chatTitle: String
+    /// Whether the chat is a request that the member has not answered. Only in format 4.
+    /// `MessageAnswer` encodes it, so that other answers keep their bytes.
+    public var isRequest = false
 
-    public init(_ entry: ChatEntry, chatTitle: String) {
+    public init(_ entry: ChatEntry, chatTitle: String, isRequest: Bool = false) {
         self.entry = entry
         self.chatTitle = chatTitle
+        self.isRequest = isRequest
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {

@@ -45,7 +45,8 @@ extension MessageMachine {
                         wanted: unread,
                         concerns: chats.concerns(of: state.summary(for: member), without: hidden),
                         isDirect: state.kind == .direct,
-                        title: state.title, history: chats.history(of: state))
+                        title: state.title, history: chats.history(of: state),
+                        request: UnansweredRequest(notice, in: state, to: member))
                 }
             })
     }

@@ -36,8 +36,23 @@ extension ChatState {
             let leaving = recent?.endBatch(at: entries.end).filter(rules.isPresent),
             let newest = leaving.last?.seq
         else { return }
+        // Most members of a large group have read all of the main column or none, and wrote nothing.
+        let (main, replies) = (
+            leaving.filter { $0.thread == nil }, leaving.filter { $0.thread != nil }
+        )
+        var whole: OlderMessages?
+        for message in main { whole.add(message, rules.expiry) }
+        // Only used for look-ups.
+        let authors = Set(main.lazy.map(\.author))
         for member in members.indices where members[member].unreadAfter < newest {
-            members[member].addOlder(leaving, rules.expiry)
+            if let whole, members[member].read < main[0].seq,
+                !authors.contains(members[member].user)
+            {
+                members[member].main.older.add(whole, rules.expiry)
+            } else {
+                members[member].addOlder(main, rules.expiry)
+            }
+            if !members[member].threads.isEmpty { members[member].addOlder(replies, rules.expiry) }
         }
     }
 
@@ -52,15 +67,35 @@ extension ChatState {
 
     /// Call it before the message's mentions end.
     mutating func noteDeletion(of message: RecentMessage, under rules: MessageRules) {
-        guard let border = recent?.completeAfter.seq else { return }
         if !isPlanted(.deletedMessageIsUnread) { recent?.remove(message.seq) }
         if isPlanted(.deletionSparesOlder) { return }
+        removeOlder(message, under: rules) { _ in true }
+    }
+
+    /// An edit leaves only these users mentioned in a reply. Call it before the other mentions end.
+    mutating func noteEndOfMentions(
+        in reply: RecentMessage, except users: [UserID], under rules: MessageRules
+    ) {
+        guard let first = reply.thread else { return }
+        removeOlder(reply, under: rules) { member in
+            !users.contains(member.user)
+                && member.thread(first).map { member.threads[$0].follows(reply.seq) } == false
+        }
+    }
+
+    /// Takes an unread message out of the older messages of some members.
+    private mutating func removeOlder(
+        _ message: RecentMessage, under rules: MessageRules, of isChosen: (MemberState) -> Bool
+    ) {
         // An expired or erased message may never have been added to the sums.
-        guard message.seq <= border, rules.isPresent(message) else { return }
-        for member in members.indices where members[member].hasUnread(message) {
+        guard message.seq <= recent?.completeAfter.seq ?? .zero, rules.isPresent(message) else {
+            return
+        }
+        for member in members.indices
+        where members[member].hasUnread(message) && isChosen(members[member]) {
             members[member].updatePosition(of: message) { position in
                 guard let older = position.older, message.seq <= older.last else { return }
-                position.older = older.limited(to: older.count - 1)
+                position.older = older.without(message)
             }
         }
     }

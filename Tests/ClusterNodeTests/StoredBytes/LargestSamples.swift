@@ -151,6 +151,12 @@ enum LargestSamples {
     private static let chats = [ChatID](repeating: chat, count: 10_000 + RequestBound.chats.maximum)
     private static let cleared = chats.map { ClearedChat(chat: $0, through: seq) }
     private static let blocked = [UserID](repeating: user, count: 1_000)
+    private static let requested = FormatValues.with(
+        FilteringRecipient(
+            PushRecipient(
+                user: user, devices: devices, muted: chats, mentionsOnly: chats, uncounted: chats),
+            blocked: blocked, cleared: cleared)
+    ) { $0.requests.ringing = Array(chats.prefix(RequestBound.chats.maximum)) }
     private static let blocks = [UserBlock](
         repeating: UserBlock(by: user, user: user), count: 25_600)
     private static let devices = [PushDevice](
@@ -216,6 +222,8 @@ enum LargestSamples {
                         user: user, devices: devices, muted: chats, mentionsOnly: chats,
                         uncounted: chats), blocked: blocked, cleared: cleared),
                 count: PushRecipient.usersMaximum)),
+        .filteringRecipients(
+            [FilteringRecipient](repeating: requested, count: PushRecipient.usersMaximum)),
         .lastRevocations(through: LogIndex(.max), TokenEpoch(.max), []),
         .app(.audit(audited)),
         .account(account), .ownAccount(account, PrivacyChoices()),
@@ -369,14 +377,28 @@ enum LargestSamples {
         .mark(
             [Mark](
                 repeating: Mark(chat: chat, user: user, delivered: seq, read: seq), count: 4_096)),
+        .mark(
+            [Mark](
+                repeating: Mark(
+                    chat: chat, user: user, delivered: seq, read: seq, in: .replies(to: seq)),
+                count: 4_096)),
+        post(
+            after: entry.clientID,
+            extras: FormatValues.with(extras) { $0.limitsSeenToColumn = true }),
+        .follow(Following(chat: chat, user: user, thread: seq, isOn: true)),
         .moveHook(reader: bytes(80), past: spans),
     ]
 
-    private static let shown = ShownChats(CountedChats(user: user, except: chats), cleared: cleared)
+    private static let shown = ShownChats(
+        CountedChats(user: user, except: chats), cleared: cleared, blocked: blocked)
+    private static let threadState = ThreadState(read: seq, isFollowing: true)
 
     static let messageQueries: [MessageQuery] = [
         .shownList(shown, since: LogIndex(.max), before: place, limit: .max),
         .shownRow(chat: chat, user: user, cleared: seq),
+        .shownRow(chat: chat, user: user, cleared: seq, blocked: blocked),
+        .threads(ThreadQuery(shown, chat: chat, before: found.place, limit: .max)),
+        .threadPositions(chat: chat, user: user, thread: seq),
         .shownTotals([ShownChats](repeating: shown, count: PushRecipient.usersMaximum)),
         .filtered(
             chat: chat, user: user, anchor: .at(seq), limit: .max,
@@ -388,6 +410,7 @@ enum LargestSamples {
                     chat: chat, user: user, after: seq, isMentionsOnly: true, blocked: blocked),
                 count: PushRecipient.usersMaximum)),
         .authored(AuthoredEntries(of: user, after: AuthoredPlace(chat: chat, seq: seq))),
+        .reported(WantedReport(chat: chat, user: user, seq: seq, isRequest: true)),
         .survey(.missing(among: digests.map(\.chat))),
         .page(chat: chat, user: user, anchor: .at(seq), limit: .max),
         .heads(user: user, chats: [ChatID](repeating: chat, count: 32), since: LogIndex(.max)),
@@ -409,10 +432,22 @@ enum LargestSamples {
         .attachment(.unused(claims)),
     ]
 
+    private static let thread = FoundThread(
+        at: found.place, first: entry, replies: Replies(count: .max, last: seq, users: [user]),
+        state: threadState)
+
     static let messageAnswers: [MessageAnswer] = [
+        .threads(FoundThreads([thread, thread, thread], reached: found.place)),
         .welcomes(
             Array(repeating: ReceivedWelcome(seq: seq, epoch: .max, bytes: sealed), count: 3)),
         .notices([entry, entry].map { NoticeMessage($0, chatTitle: title) }),
+        .notices([entry, entry].map { NoticeMessage($0, chatTitle: title, isRequest: true) }),
+        .reported(
+            FormatValues.with(ReportedEntry(entry)) {
+                $0.earlierTexts = Array(
+                    repeating: bytes(4 * ReportedEntry.earlierScalarsMaximum),
+                    count: ReportedEntry.earlierTextsMaximum)
+            }),
         .authored(
             AuthoredPage(
                 entries: [found, found, found], next: AuthoredPlace(chat: chat, seq: seq))),
@@ -459,6 +494,15 @@ enum LargestSamples {
         .marked(
             Mark(chat: chat, user: user, delivered: seq, read: seq), others: recipients,
             membersCount: .max),
+        .threadChanged(
+            ThreadUpdate(
+                chat: chat, thread: seq, isAfterReading: false,
+                members: members.map {
+                    ThreadUpdate.Member(
+                        user: $0.user, read: seq,
+                        left: FormatValues.with(UnreadCounts()) { $0.hasMore = true },
+                        state: threadState)
+                })),
     ]
 
     // MARK: The coordination tree
