@@ -41,7 +41,10 @@ extension HistoryReader {
                 CountsAreExact.Told(
                     user: try value.field("user"), chat: try line.chat,
                     read: try value.field("read"), heads: try value.range("lowest_head", "head"),
-                    unread: try value.field("unread"), mentions: try value.field("mentions")))
+                    unread: try value.field("unread"), mentions: try value.field("mentions"),
+                    hasMore: try value.field("more") as Bool? ?? false,
+                    times: value["asked_ns"] == nil
+                        ? nil : try value.range("asked_ns", "answered_ns")))
         case "hook":
             history.hook.accepted.append(
                 HookRecord.Event(
@@ -89,6 +92,8 @@ extension HistoryReader {
                     at: try value.field("at_ns")))
         case "accept": history.accepts[try line.chat] = try value.field("since_ns") as WorldTime
         case "mute": history.mutes[try line.chat] = try value.field("since_ns") as WorldTime
+        case "imported":
+            history.hook.imported[try line.chat, default: []].append(try value.field("seq"))
         case "session":
             history.connectedSince[try value.client] = try value.field("since_ns") as WorldTime
         case "end": try end(value)
@@ -125,6 +130,9 @@ extension HistoryReader {
         }
         history.isReadToEnd = try value.field("read_to_end")
         history.hasEarlierNodes = try value.field("earlier_nodes") as Bool? ?? false
+        history.mayHaveRetention = try value.field("retention") as Bool? ?? false
+        history.recentMessagesCount =
+            try value.field("recent_messages") as Int? ?? history.recentMessagesCount
         history.faultsOver = try value.field("faults_over_ns")
         history.pushDelayMaximum = try value.field("push_delay_ns")
         history.hook.since = try value.field("hook_ns")

@@ -182,6 +182,8 @@ extension HistoryWriter {
             [
                 "user": told.user, "read": told.read, "lowest_head": told.heads.lowerBound,
                 "head": told.heads.upperBound, "unread": told.unread, "mentions": told.mentions,
+                "more": told.hasMore ? true : nil as Bool?, "asked_ns": told.times?.lowerBound,
+                "answered_ns": told.times?.upperBound,
             ])
     }
 
@@ -228,6 +230,9 @@ extension HistoryWriter {
         }
         for (chat, since) in history.accepts { observe("accept", of: chat, ["since_ns": since]) }
         for (chat, since) in history.mutes { observe("mute", of: chat, ["since_ns": since]) }
+        for (chat, entries) in history.hook.imported {
+            for seq in entries { observe("imported", of: chat, ["seq": seq]) }
+        }
         for (client, since) in history.connectedSince {
             observe("session", ["client": Ordinal(client), "since_ns": since])
         }
@@ -239,6 +244,9 @@ extension HistoryWriter {
                 "away": history.away?.user, "away_ns": history.away?.since,
                 "probes": history.probesCount,
                 "earlier_nodes": history.hasEarlierNodes ? true : nil as Bool?,
+                "retention": history.mayHaveRetention ? true : nil as Bool?,
+                "recent_messages": history.recentMessagesCount == History().recentMessagesCount
+                    ? nil : history.recentMessagesCount as Int?,
             ])
     }
 
