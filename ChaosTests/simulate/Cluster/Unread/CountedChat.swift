@@ -144,7 +144,7 @@ struct CountedChat {
         guard let first = message.column, message.canBeUnread else { return }
         for reader in readers where reader == draft.author || message.concerns[reader] != .no {
             let isCertain = reader == draft.author || message.concerns[reader] == .yes
-            makeRoom(for: first, of: reader)
+            makeRoom(for: first, of: reader, after: draft.author)
             if isCertain { members[reader]?.threads[first]?.isOpen = true }
         }
     }
@@ -237,11 +237,15 @@ struct CountedChat {
     }
 
     /// A member has few positions in a chat. Any read thread may lose its own, and with it her
-    /// choice. An unread one loses it only to newer unread ones, and then no longer counts.
+    /// choice. An unread one loses it only to newer unread ones, or to another reply of one of its
+    /// authors, and then no longer counts.
     ///
+    /// - Parameter author: of the reply that needs the room.
     /// - Returns: whether there may have been no room.
     @discardableResult
-    private mutating func makeRoom(for first: SequenceNumber, of reader: Int) -> Bool {
+    private mutating func makeRoom(
+        for first: SequenceNumber, of reader: Int, after author: Int? = nil
+    ) -> Bool {
         members[reader]?.threads[first, default: Thread()].lastUse = head
         guard let member = members[reader], member.threads[first]?.isOpen == false,
             member.threads.count > Readers.threadPositionsMaximum
@@ -257,8 +261,10 @@ struct CountedChat {
             let unread = replies.lazy.map { [messages] in messages[$0] }
                 .last { $0.concerns[reader] == .yes && !$0.isDeleted }
             if let unread {
+                let isOfAuthor = replies.contains { messages[$0].draft.author == author }
                 let newer = waiting.count { other in
-                    let isNewer = !other.replies.isEmpty && other.lastUse >= unread.seq
+                    let isNewer =
+                        !other.replies.isEmpty && (isOfAuthor || other.lastUse >= unread.seq)
                     return other.thread != thread && (other.thread == first || isNewer)
                 }
                 guard newer >= Readers.threadPositionsMaximum else { continue }

@@ -100,8 +100,9 @@ extension Readers {
             tally.mentions.contains(row.mentions + row.repliesMentions),
             "\(tally.mentions) mention her")
         try require(
-            !row.hasMoreUnread || tally.hasOlder && view.blocks.contains { $0 != .no },
-            "no block hides a count")
+            !row.hasMoreUnread || tally.hasOlder && view.blocks.contains { $0 != .no }
+                || member.threads.values.contains(where: \.mayBeDropped),
+            "no block and no dropped thread hides a count")
         let previews = known.previews(in: view)
         try require(
             previews.contains(row.previewed),
