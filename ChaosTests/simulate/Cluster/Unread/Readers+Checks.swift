@@ -92,7 +92,11 @@ extension Readers {
             let count = later.count { $0.draft.author != view.reader }
             return try require(row.unread == count, "others have written \(count)")
         }
-        let tally = known.tally(in: view, hasMore: row.hasMoreUnread)
+        let hasBlocks = view.blocks.contains { $0 != .no }
+        let mayLackThread =
+            member.threads.values.contains { $0.mayBeDropped }
+            || !known.unsettled[view.reader].isEmpty
+        let tally = known.tally(in: view, hasMore: row.hasMoreUnread && hasBlocks)
         try require(tally.unread.contains(row.unread + row.repliesUnread), "\(tally.unread) wait")
         try require(tally.afterRead.contains(row.unread), "\(tally.afterRead) follow `read`")
         try require(row.read < row.head || row.unread + row.mentions == 0, "`read` is the head")
@@ -100,8 +104,7 @@ extension Readers {
             tally.mentions.contains(row.mentions + row.repliesMentions),
             "\(tally.mentions) mention her")
         try require(
-            !row.hasMoreUnread || tally.hasOlder && view.blocks.contains { $0 != .no }
-                || member.threads.values.contains(where: \.mayBeDropped),
+            !row.hasMoreUnread || tally.hasOlder && hasBlocks || mayLackThread,
             "no block and no dropped thread hides a count")
         let previews = known.previews(in: view)
         try require(
