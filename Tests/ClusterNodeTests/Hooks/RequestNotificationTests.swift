@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ChatTypes
+import HTTPWire
 import Hooks
 import Testing
 
