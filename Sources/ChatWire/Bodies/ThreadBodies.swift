@@ -26,6 +26,7 @@ public struct ThreadRow: Hashable, Sendable {
     public var thread: SequenceNumber
     /// That message, shortened if it is long. Nil if the user may not read it or has cleared it.
     public var first: EntryFrame?
+    /// Its `count` is 0 if the replies are gone, but some still count as unread.
     public var replies: Replies
     public var state: ThreadState
     /// The list is ordered by it.

@@ -27,6 +27,12 @@ export function openThreads(client, chat) {
   /** @param {ListedThread} listed */
   function row(listed) {
     const link = element("a.row", linkTo(listed.chat, `${listed.thread}/thread`));
+    // Its count is too high, and its column may have no row that the user could read to clear it.
+    if (listed.replies.count === 0) {
+      const { head, request } = client.chats.get(listed.chat);
+      const clear = () => client.threads.markRead(listed.chat, listed.thread, head);
+      if (!request) link.addEventListener("click", clear);
+    }
     const draw = () => drawThreadRow(client, link, listed);
     const forget = () => {
       listed.first = { expired: true };
@@ -78,7 +84,7 @@ function drawThreadRow(client, link, { chat, thread, first, replies, active }) {
   link.hidden = !row;
   if (!row) return;
   const look = chatLook(client, row);
-  const count = t("{count} reply|{count} replies", { count: replies?.count ?? 0 });
+  const count = t("{count} reply|{count} replies", { count: replies.count });
   const excerpt = first ? messageExcerpt(first) : t("An earlier message");
   const counts = threadCounts(client, chat, thread);
   fillIfChanged(link, [look, excerpt, counts], () => [
