@@ -69,7 +69,7 @@ public struct RestorePlan: Sendable {
         of group: BackupManifest.Group, state: Bytes
     ) throws(BackupFailure) -> SnapshotFile {
         var image = try group.image(in: state)
-        // A restored cluster is a new one, so it begins with the newest rules.
+        // A restored group needs timelines. Its leader proposes the newest rules later.
         image.rules.version = max(image.rules.version, MachineRules.secondVersion)
         if image.rules.revision >= rules.revision { rules = image.rules }
         image.rules.timelines.markRestored(at: group.index)

@@ -15,6 +15,7 @@ public struct OutgoingMessage: Hashable, Sendable {
     /// In a sealed chat, up to 96 KiB of ciphertext in place of `text`, `type` and `data`.
     public var sealed: Bytes?
     /// Marks the message's own column as read up to here: its thread, or else the main column.
+    /// During an upgrade, a node of release 0.5 marks the whole chat.
     public var seen: SequenceNumber?
 
     public init(

@@ -250,7 +250,7 @@ public struct MessageMachine: ReplicatedMachine {
             chats.erasures.schedule.horizons.allSatisfy({ $0.sentThrough < now }),
             let slot = chats.openSlot(of: post.chat, in: partition)
         else { return nil }
-        if post.seen != nil { followExpiry() }
+        if post.seen != nil || !rules.isFourthFormat { followExpiry() }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         let outcome = chats.open[partition].chats[slot].post(
             post, at: applied, under: rules, into: &effects)

@@ -10,7 +10,7 @@ struct MessageRules: Sendable {
     var isFourthFormat = false
     /// The users whose messages are erased.
     var erased = SortedMap<UserID, UInt64>()
-    /// At log time. Plain messages without `seen` do not need it, and leave it as it was.
+    /// At log time. Since format 4, plain messages without `seen` leave it as it was.
     var expiry = Expiry()
 
     /// Always false in normal builds.

@@ -1,4 +1,3 @@
-import ChatClient
 import Glibc
 
 /// Control characters in other people's texts must not reach the terminal.
@@ -6,18 +5,6 @@ func show(_ text: String, on file: Int32 = STDOUT_FILENO) {
     let scalars = text.unicodeScalars.map { $0.properties.generalCategory == .control ? " " : $0 }
     let line = String(String.UnicodeScalarView(scalars)) + "\n"
     if write(file, line, line.utf8.count) < 0 { exit(1) }
-}
-
-func showState(of chat: ConversationHead) {
-    let count = chat.unread + chat.repliesUnread
-    if count > 0 { show("* \(count)\(chat.hasMoreUnread ? " or more" : "") unread") }
-    showExpiry(in: chat.groupSettings)
-}
-
-func showExpiry(in settings: GroupSettings?) {
-    guard let seconds = settings?.expireSeconds else { return }
-    let fate = seconds == 0 ? "no longer expire" : "expire after \(seconds) s, but stay on screen"
-    show("* new messages \(fate)")
 }
 
 func fail(_ reason: Any) -> Never {

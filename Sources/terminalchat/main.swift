@@ -2,10 +2,13 @@
 import ChatClient
 import Glibc
 
-/// Returns how far to mark the chat as read. The sender of a request gets no receipt.
-func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async throws
-    -> SequenceNumber?
-{
+func showExpiry(in settings: GroupSettings?) {
+    guard let seconds = settings?.expireSeconds else { return }
+    let fate = seconds == 0 ? "no longer expire" : "expire after \(seconds) s, but stay on screen"
+    show("* new messages \(fate)")
+}
+
+func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async throws {
     // Subscribe first, so that no message falls between the history and the events.
     let events = await client.events()
     let history = try await client.history(of: chat, limit: 20)
@@ -14,16 +17,14 @@ func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async thr
         return "\(message.from == client.user ? "you" : partner)\(place): \(message.text)"
     }
     for message in history { show(line(message)) }
-    var shown = history.last?.seq
-    showState(of: try await client.chat(chat))
+    showExpiry(in: try await client.chat(chat).groupSettings)
     let isRequest = try await client.requests().contains { $0.chat == chat }
     if isRequest { show("* \(partner) asks to chat with you; your first line accepts") }
     show("* chatting with \(partner); Ctrl-D ends")
     for try await event in events {
         switch event {
-        case .message(let message) where message.chat == chat && message.seq > shown ?? .zero:
-            show(line(message))
-            shown = message.seq
+        case .message(let message) where message.chat == chat:
+            if message.seq > history.last?.seq ?? .zero { show(line(message)) }
         case .entry(let entry) where entry.chat == chat:
             if entry.isExpired, entry.kind == .message { show("* a message has expired") }
             showExpiry(in: entry.settings)
@@ -31,7 +32,6 @@ func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async thr
         default: break
         }
     }
-    return isRequest ? nil : shown
 }
 
 let arguments = CommandLine.arguments
@@ -44,16 +44,14 @@ do {
     guard let partner = try await client.findUser(name) else { fail("there is no user \(name)") }
     let chat = try await client.openChat(with: partner.user)
     // `readLine` blocks the main actor.
-    let reader = Task.detached { () -> SequenceNumber? in
-        do { return try await follow(chat, of: client, partner: name) } catch {
-            if Task.isCancelled { return nil } else { fail(error) }
+    let reader = Task.detached {
+        do { try await follow(chat, of: client, partner: name) } catch {
+            if !Task.isCancelled { fail(error) }
         }
     }
     while let text = readLine() {
         if !text.isEmpty { try await client.send(text, to: chat) }
     }
     reader.cancel()
-    // The screen has had the replies too, so this mark reads all threads.
-    if let shown = await reader.value { try await client.markRead(chat, through: shown) }
     try await client.logOut()
 } catch { fail(error) }

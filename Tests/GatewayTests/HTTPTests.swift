@@ -370,9 +370,9 @@ import Testing
             read: SequenceNumber(3), unread: 2, last: entry(9, from: user, "x"),
             membersVersion: 5)
         rig.answer(.page(.heads(index: .zero, [head])))
-        let own: MembershipQuery =
+        let wanted: MembershipQuery =
             format == .fourth ? .chatList(of: user) : .settings(of: user, ChatID(4))
-        #expect(rig.asked.map(\.question) == [.lookUp(own)])
+        #expect(rig.asked.map(\.question) == [.lookUp(wanted)])
         var settings = ChatSettings()
         settings.isPinned = true
         rig.answer(.found(.settings(settings)))

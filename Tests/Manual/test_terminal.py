@@ -40,10 +40,6 @@ class TerminalChat(unittest.TestCase):
         for terminal in anna, self.open(cluster, "anna", "ben"):
             terminal.read_until("* new messages expire after 3600 s")
             terminal.read_until("ben (in a thread): Now")
-        self.assertIn("* 2 unread", terminal.lines)
-        terminal.communicate()
-        row = self.users[0].call("GET", chat)
-        self.assertEqual((row["unread"], row.get("replies_unread")), (0, None))
 
     @needs("openssl")
     def test_messages_arrive_once_and_in_order_while_the_only_given_node_dies(self):

@@ -234,6 +234,31 @@ struct ThreadPositionTests {
         #expect(try group.listed(for: 1, blocking: [2]).counts == UnreadCounts(messages: 1))
     }
 
+    @Test func `after a flood, another sender keeps several unread threads`() throws {
+        var group = try begun(positionsMaximum: 12)
+        try group.write(14, by: 1)
+        for first: UInt64 in 2...13 { try group.write(by: 2, in: first) }
+        for first: UInt64 in 14...16 { try group.write(by: 3, in: first) }
+        #expect(try group.unread(for: 1, blocking: [2]) == 3)
+    }
+
+    @Test func `a choice drops no unread thread without one`() throws {
+        var group = try begun(positionsMaximum: 2)
+        try group.write(2, by: 1)
+        for first: UInt64 in 2...3 { try group.write(by: 2, in: first) }
+        try group.setFollowing(true, of: 4, by: 1)
+        #expect(try group.unread(for: 1) == 2)
+    }
+
+    @Test func `an edit that repeats a mention undoes no unfollow`() throws {
+        var group = try begun()
+        let reply = try group.write(by: 2, in: 2, naming: [3])
+        try group.setFollowing(false, of: 2, by: 3)
+        try group.edit(reply, by: 2, naming: [3])
+        try group.write(by: 2, in: 2)
+        #expect(try group.unread(for: 3) == 0)
+    }
+
     @Test func `marks of messages without replies displace each other`() throws {
         var group = try begun(positionsMaximum: 2)
         try group.write(4, by: 1)

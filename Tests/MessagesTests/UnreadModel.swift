@@ -60,7 +60,9 @@ struct UnreadModel {
         for (user, member) in members
         where message.mentions(user) && user != message.author && message.seq > member.joined {
             members[user]?.touched.insert(thread)
-            if message.named != nil { members[user]?.follow(thread, from: head) }
+            let staysAway =
+                member.unfollowed.contains(thread) && message.seq <= member.position(in: thread)
+            if message.named != nil, !staysAway { members[user]?.follow(thread, from: head) }
         }
     }
 

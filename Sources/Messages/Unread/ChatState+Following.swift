@@ -45,8 +45,13 @@ extension ChatState {
         guard let first = reply.thread, reply.seq > members[member].joined else { return }
         let wasUnread = members[member].hasUnread(reply)
         let index = members[member].openThread(
-            first, limit: rules.limits.threadPositionsMaximum, for: reply.author)
-        if isByName { members[member].threads[index].follow(after: beforeHead, choice: true) }
+            first, limit: rules.limits.threadPositionsMaximum, for: reply.author, isChosen: isByName
+        )
+        // An edit that repeats an earlier mention must not undo an unfollow.
+        let known = members[member].threads[index]
+        if isByName, known.choice != false || reply.seq > known.position.read {
+            members[member].threads[index].follow(after: beforeHead, choice: true)
+        }
         members[member].threads[index].position.noteMention(at: reply.seq)
         members[member].threads[index].note(reply, isOwn: false)
         guard reply.seq < head, !wasUnread, members[member].hasUnread(reply) else { return }
@@ -64,7 +69,8 @@ extension ChatState {
         let (first, lowest) = (following.thread, lowestReadable(by: member))
         let thread = try thread(
             of: first, from: lowest, knowing: (findings.target, findings.amendments), under: rules)
-        let slot = members[member].openThread(first, limit: rules.limits.threadPositionsMaximum)
+        let slot = members[member].openThread(
+            first, limit: rules.limits.threadPositionsMaximum, isChosen: true)
         members[member].changedAt = index
         var moved: Mark?
         if following.isOn {

@@ -150,8 +150,10 @@ struct Concerns: Sendable {
     {
         // The blocked and erased authors among her recent messages.
         var unheard: [UserID] = []
-        for message in recent.messages(after: max(position.read, hidden.cleared))
-        where message.thread == first {
+        let last = first.flatMap(member.thread).map { member.threads[$0].last }
+        for message in recent.messages(after: max(position.read, hidden.cleared)) {
+            if let last, message.seq > last { break }
+            guard message.thread == first else { continue }
             if isUnread(message) {
                 let end = expiry.end(of: message.lifetime)
                 tally.add(1, isAfterRead: message.seq > member.read, until: end)

@@ -51,13 +51,16 @@ extension MemberState {
     /// Finds or adds a thread, and returns its index. She keeps `limit` threads with a choice and as
     /// many others, so that busy threads undo no choice. A new one replaces those of least worth.
     ///
-    /// - Parameter author: of the reply that needs the thread. If an unread thread must go, one of
-    ///   his own goes first. So a sender whom she has blocked displaces at most one of the others.
-    mutating func openThread(_ first: SequenceNumber, limit: Int, for author: UserID? = nil) -> Int
-    {
+    /// - Parameter author: of the reply that needs the thread. If an unread thread must go and he
+    ///   has a quarter of them, one of his own goes. So a blocked sender displaces no more than that.
+    /// - Parameter isChosen: whether the caller will give the thread a choice.
+    mutating func openThread(
+        _ first: SequenceNumber, limit: Int, for author: UserID? = nil, isChosen: Bool = false
+    ) -> Int {
         if let index = thread(first) { return index }
         var new = MemberThread(of: first, read: threadsRead)
-        for (hasChoice, maximum) in [(true, limit), (false, limit - 1)] {
+        for hasChoice in [true, false] {
+            let maximum = hasChoice == isChosen ? limit - 1 : limit
             while let index = threadToDrop(hasChoice: hasChoice, keeping: maximum, for: author) {
                 if threads.remove(at: index).mayHaveUnread { new.hasDisplacedUnread = true }
             }
@@ -78,7 +81,8 @@ extension MemberState {
         let all = threads.indices.filter { (threads[$0].choice != nil) == hasChoice }
         guard all.count > maximum, let index = least(all) else { return nil }
         guard let author, threads[index].mayHaveUnread else { return index }
-        return least(all.filter { threads[$0].activity.isOnly(by: author, or: user) }) ?? index
+        let own = all.filter { threads[$0].activity.isOnly(by: author, or: user) }
+        return own.count > maximum / 4 ? least(own) : index
     }
 
     /// Changes her position in the column of a message, if she has one there.
