@@ -88,7 +88,7 @@ let modules: [Module] = [
         uses: ["ChatTypes", "Settings", "Base"], hasTests: false),
     Module(
         name: "MessageWire", layer: .mechanisms, kind: .pure,
-        uses: ["ChatTypes", "Settings", "Base"], hasTests: false),
+        uses: ["ChatTypes", "Base"], hasTests: false),
     Module(
         name: "SystemIO", layer: .mechanisms, kind: .io, uses: ["CSystem", "Base"],
         servesClients: true),

@@ -75,8 +75,8 @@ struct MemberState: Sendable {
     }
 
     /// Adds an own message before format 4. If there are too many, returns where `read` must move:
-    /// to the oldest of them, and past those that follow it directly. Otherwise each further message
-    /// of a monologue would move `read` and cause another update.
+    /// to the oldest of them, and past those that follow it directly. Otherwise each further
+    /// message of a monologue would move `read` and cause another update.
     mutating func noteOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
         own.append(OwnMessage(seq: seq, ord: ord))
         guard own.count > Self.ownMessagesMaximum else { return nil }

@@ -62,6 +62,9 @@ struct ReferenceTests {
         let session = try #require(JSONValue.parse(welcome.body)["session"]?.string)
         _ = try prepared.post(2, "The ferry", to: ChatID(17), by: anna, at: 0)
         let id = try #require(JSONValue.parse(prepared.draft(99, ""))["client_id"]?.string)
+        let replying = try #require(JSONValue.parse(prepared.draft(97, ""))["client_id"]?.string)
+        let reply = #"{"client_id":"\#(replying)","text":"At nine","thread":2}"#
+        try call("POST /v1/chats/17/messages \(reply)", by: anna, in: &prepared)
         let file = try prepared.upload("map", by: anna)
         try call(#"PATCH /v1/chats/17 {"avatar":"\#(file)"}"#, by: anna, in: &prepared)
         let terms = #"{"uses":20,"expires":1798000000000}"#
@@ -88,6 +91,7 @@ struct ReferenceTests {
                 .replacing("01a284eb-52a0-7d11-8c0e-7f1b2d3c4e5f", with: id)
                 .replacing("01a284ec-6170-7e05-9708-4293aebfc0d1", with: reacting)
                 .replacing(#""seq":3049"#, with: #""seq":2"#)
+                .replacing("threads/3042", with: "threads/2")
                 .replacing("after=3048", with: "after=1").replacing(
                     "9357181344700275454", with: session)
             let caller = example.contains("?external=") || example.contains("/import") ? key : anna

@@ -53,10 +53,12 @@ private let sample = #"""
     "ord":1,"read":2,"unread":0,"members_version":0}],"cursor":"","done":true} @20
     "type":"info","op":"own-data","value":{"user":"u1","heard":{"k":4},"stored":{"k":4}} @20
     "type":"info","op":"arrival","key":"17","value":{"client":1,"seq":2,"at_ns":4000000000} @20
+    "type":"info","op":"accept","key":"17","value":{"since_ns":4} @20
     "type":"info","op":"mute","key":"18","value":{"since_ns":6} @20
     "type":"info","op":"session","value":{"client":1,"since_ns":8} @20
     "type":"info","op":"end","value":{"read_to_end":true,"faults_over_ns":2,"push_delay_ns":7,\#
-    "hook_ns":1,"away":"u2","away_ns":3,"probes":5,"earlier_nodes":true} @20
+    "hook_ns":1,"away":"u2","away_ns":3,"probes":5,"earlier_nodes":true,"retention":true,\#
+    "recent_messages":4} @20
     """#
     .split(separator: "\n").enumerated().map { index, line -> String in
         let parts = line.split(separator: " @")

@@ -36,7 +36,7 @@ extension ChatState {
             let leaving = recent?.endBatch(at: entries.end).filter(rules.isPresent),
             let newest = leaving.last?.seq
         else { return }
-        // Most members of a large group have read all of the main column or none, and wrote nothing.
+        // In a large group most members have read all of a batch or none, and wrote none of it.
         let (main, replies) = (
             leaving.filter { $0.thread == nil }, leaving.filter { $0.thread != nil }
         )

@@ -48,11 +48,11 @@ extension MemberState {
         return true
     }
 
-    /// Finds or adds a thread, and returns its index. She keeps `limit` threads with a choice and as
-    /// many others, so that busy threads undo no choice. A new one replaces those of least worth.
+    /// Finds or adds a thread, and returns its index. She keeps `limit` threads with a choice and
+    /// as many others, so that busy threads undo no choice. A new one replaces one of least worth.
     ///
     /// - Parameter author: of the reply that needs the thread. If an unread thread must go and he
-    ///   has a quarter of them, one of his own goes. So a blocked sender displaces no more than that.
+    ///   has a quarter of them, one of his own goes. So a blocked sender displaces no more.
     /// - Parameter isChosen: whether the caller will give the thread a choice.
     mutating func openThread(
         _ first: SequenceNumber, limit: Int, for author: UserID? = nil, isChosen: Bool = false

@@ -54,7 +54,7 @@ struct FormatThirdTests {
                 + Self.partitionCommands.map(MembershipCommand.partition)
                 + FormatValues.keyPackageCommands)
         try recording.add(
-            cases: "accountQuery", except: [121],
+            cases: "accountQuery", except: [121, 122],
             FormatValues.consentQueries + [.partition(.timeline)])
         try recording.add(
             cases: "accountReply", except: [100, 101],
@@ -72,7 +72,7 @@ struct FormatThirdTests {
                 .audienceChanged(of: FormatValues.anna, [FormatValues.ben]),
             ])
         try recording.add(
-            cases: "accountAnswer", except: [106, 121, 140],
+            cases: "accountAnswer", except: [106, 121, 122, 140],
             accountAnswers + FormatValues.consentAnswers
         )
         try recording.add(cases: "appQuery", [AppQuery.accounts(before: UserID(63), limit: 64)])

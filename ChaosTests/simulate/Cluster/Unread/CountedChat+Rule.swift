@@ -41,7 +41,7 @@ extension CountedChat {
             ? .yes : .maybe
     }
 
-    /// Whether she can read the message and wants to, whoever it was meant for.
+    /// Whether she can read the message and wants to, even if it was meant for others.
     private func isPresent(_ message: Message, to member: Member, in view: View) -> Certainty {
         guard !message.isDeleted, message.seq > max(member.joined, member.cleared) else {
             return .no
