@@ -42,12 +42,9 @@ extension ChatState {
         )
         var whole: OlderMessages?
         for message in main { whole.add(message, rules.expiry) }
-        // Only used for look-ups.
-        let authors = Set(main.lazy.map(\.author))
         for member in members.indices where members[member].unreadAfter < newest {
-            if let whole, members[member].read < main[0].seq,
-                !authors.contains(members[member].user)
-            {
+            let (user, read) = (members[member].user, members[member].read)
+            if let whole, read < main[0].seq, !main.contains(where: { $0.author == user }) {
                 members[member].main.older.add(whole, rules.expiry)
             } else {
                 members[member].addOlder(main, rules.expiry)
