@@ -203,9 +203,9 @@ struct HistoryFileTests {
             (#""message":"m0""#, #""message":"m7""#, "30: no earlier line sends \"m7\""),
             (#""entry":[2,"#, #""entry":[8,"#, "10: no earlier \"entry\" line"),
             (#""u2","m2"]"#, #""u2","m1"]"#, "11: an earlier operation has the number 1"),
-            (#""u2","m2"]"#, #""u2","m9"]"#, "37: the numbers"),
+            (#""u2","m2"]"#, #""u2","m9"]"#, "38: the numbers"),
             (#""padding":900"#, #""padding":9000000000"#, "5: \"padding\" must be at most"),
-            (#""op":"mute""#, #""op":"mood""#, "35: there is no observation"),
+            (#""op":"mute""#, #""op":"mood""#, "36: there is no observation"),
         ])
     func mistakes(old: String, new: String, message: String) {
         let failure = #expect(throws: HistoryFailure.self) {
@@ -217,7 +217,7 @@ struct HistoryFileTests {
     @Test("is refused if it is empty, has a huge line, or goes on after its end")
     func sizes() {
         let huge = String(repeating: " ", count: HistoryReader.lineBytesMaximum) + sample
-        for (text, line) in [("", 1), (huge, 1), (sample + sample, 38)] {
+        for (text, line) in [("", 1), (huge, 1), (sample + sample, 39)] {
             #expect(#expect(throws: HistoryFailure.self) { try read(text) }?.line == line)
         }
     }

@@ -40,7 +40,8 @@ private struct Sample {
             count(unread.0, mentions.0, at: 5), count(unread.1, mentions.1, at: 6),
             amendment(4, "one"), amendment(5, "two"),
             #""type":"info","op":"end","value":{"read_to_end":false,"push_delay_ns":7,"probes":0,"#
-                + #""earlier_nodes":\#(hasEarlierNodes),"recent_messages":\#(recentMessagesCount)}"#,
+                + #""earlier_nodes":\#(hasEarlierNodes),"#
+                + #""recent_messages":\#(recentMessagesCount)}"#,
         ]
         return start + (isBlocked ? block : []) + send(0) + send(1) + log.flatMap(\.self) + end
     }

@@ -45,7 +45,8 @@ class OpenAPI(unittest.TestCase):
         for name in coded.keys() & schemas.keys():
             described = self.description.members(schemas[name], depth=1)
             self.assertEqual(coded[name] - described, REFUSED.get(name, set()), name)
-        senders = [*declarations("Hooks"), *declarations("Gateway/Notices")]
+        reports = [one for one in declarations("Gateway/Apps") if one[0] == "ReportedEntry"]
+        senders = [*declarations("Hooks"), *declarations("Gateway/Notices"), *reports]
         hooks = "".join(source for _, source in senders)
         self.assertEqual(
             set(MEMBER.findall(hooks)).union(*coded.values(), {"events"}),

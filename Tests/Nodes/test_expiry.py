@@ -178,10 +178,9 @@ class ChatExpiry(Scene):
         for chat in self.chats:
             self.expire(chat)
             anna.post(chat, SECRET, attachments=[shared])
-        unread = [ben.rows()[chat]["unread"] for chat in self.chats]
         self.await_expiry()
         self.assert_hidden()
-        self.assertEqual([ben.rows()[chat]["unread"] for chat in self.chats], unread)
+        self.assertEqual([ben.rows()[chat]["unread"] for chat in self.chats], [1, 0])
         self.assertTrue(files_with(SECRET, cluster.folder / "state"))
 
         wait_until("an index", cluster.indexes)

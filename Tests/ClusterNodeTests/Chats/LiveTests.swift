@@ -154,7 +154,8 @@ final class LiveTests {
         let (delivered, read) = (SequenceNumber(4), SequenceNumber(3))
         phones[1].say(.mark(MarkFrame(chat: chat, delivered: delivered, read: read)), in: &cluster)
         let shown = person == cleo ? read : nil
-        let receipt = Receipt(chat: chat, user: ben.user, delivered: delivered, read: shown)
+        var receipt = Receipt(chat: chat, user: ben.user, delivered: delivered, read: shown)
+        receipt.threadRead = shown
         #expect(try news(0) == [.receipt(receipt)])
         #expect(try news(1).isEmpty && news(2).isEmpty)
         let route = APIRoute("GET", Bytes("/v1/chats/\(chat.digits)/receipts"))

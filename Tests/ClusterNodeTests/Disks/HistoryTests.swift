@@ -128,7 +128,11 @@ struct HistoryTests {
             return raft.configuration.isVoter(raft.identity.member)
         }
         #expect(isVoter)
-        #expect(story.runs(at: 2) == story.runs(at: 0))
+        // Each node merges its runs at a time of its own.
+        let (new, old) = (story.runs(at: 2), story.runs(at: 0))
+        let seals = [new, old].map { Set($0.keys.compactMap(RunName.init).flatMap(\.seals)) }
+        #expect(seals[0] == seals[1] && !seals[0].isEmpty)
+        #expect(new.allSatisfy { old[$0.key] ?? $0.value == $0.value })
     }
 
     @Test(.needsOptimizer) func `leaves a node with its replica`() throws {

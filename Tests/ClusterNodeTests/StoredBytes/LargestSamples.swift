@@ -433,7 +433,8 @@ enum LargestSamples {
     ]
 
     private static let thread = FoundThread(
-        at: found.place, first: entry, replies: Replies(count: .max, last: seq, users: [user]),
+        at: found.place, first: entry,
+        replies: Replies(count: UInt64(Replies.countMaximum), last: seq, users: [user]),
         state: threadState)
 
     static let messageAnswers: [MessageAnswer] = [
