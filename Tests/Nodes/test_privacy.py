@@ -99,7 +99,7 @@ class Privacy(Check):
         anna.call("PUT", f"/v1/blocks/{ben.id}")
         annas, bens, cleos = Device(anna), Device(ben), Device(cleo)
         seq = ben.post(group, "look", mentions=[anna.id])
-        self.assert_has(anna.rows()[group], unread=1, mentions=None)
+        self.assert_has(anna.rows()[group], unread=0, mentions=None)
         annas.send(op="typing", chat=group, on=True)
         bens.send(op="signal", chat=group, name="call/offer")
         anna.call("PUT", f"/v1/chats/{group}/marks", {"read": seq})
