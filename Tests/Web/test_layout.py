@@ -143,7 +143,7 @@ class Layout(Check):
         expect(tab.button("To the newest message")).to_be_visible()
         place = tab.messages.first.bounding_box()
         self.mara.send_numbered(self.chat, 200)
-        expect(tab.button("To the newest message")).to_have_text("200")
+        expect(tab.button("To the newest message")).to_have_text("99+")
         self.assertEqual(tab.messages.first.bounding_box(), place)
         tab.write("Here I am")
         tab.expect_newest("Here I am")
