@@ -306,6 +306,8 @@ public struct Simulation: Sendable {
                 "WorkCompletes",
                 "\(plan.healSeconds) s without faults were not enough \(what): "
                     + workload.unfinished + stage.unfinished + coordination.unfinished
+                    + (workload.hasCaughtUp ? "" : " a session has not caught up;")
+                    + (cluster.network.hasStall(at: cluster.now) ? " a connection is stalled;" : "")
                     + cluster.unfinished))
     }
 
