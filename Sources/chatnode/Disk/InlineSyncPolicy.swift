@@ -2,23 +2,37 @@ public import Base
 
 /// Whether the disk is fast enough for the node's thread to write and sync the log itself.
 ///
-/// One slow batch gives the log a thread of its own, until enough batches in a row were fast.
+/// One slow batch gives the log a thread of its own, until enough batches in a row were fast. So
+/// does a disk on which most batches take longer than `usualBatchMaximum`, as network disks do. The
+/// times of the log's thread cannot show that, because they include both hand-overs. So the node's
+/// thread still writes one batch now and then, and only its batches count.
 public struct InlineSyncPolicy: Sendable {
     /// When each batch that the log's thread still has was handed to it, oldest first.
     private var startTimes: [Instant] = []
     /// Fast batches that are missing until this thread writes again.
     private var fastBatchesNeeded = 0
+    /// A bit for each of this thread's last 16 batches: whether it was longer than usual.
+    private var longBatches: UInt16 = 0
+    private var batchesSinceInline = 0
     /// How long all batches took.
     private(set) var times = Histogram()
 
     /// A batch that takes longer is slow. Most take 0.1 ms.
     public static let fastBatchMaximum: Duration = .milliseconds(4)
     public static let fastBatchesRequired = 64
+    /// With a longer median, waiting for the disk costs more than passing batches to a thread.
+    public static let usualBatchMaximum: Duration = .microseconds(600)
+    /// On such a disk, this many batches go to the log's thread between two inline ones.
+    public static let batchesBetweenProbes = 32
 
     public init() {}
 
     /// False while the log's thread has batches: batches become durable in their order.
-    public var allowsInlineSync: Bool { fastBatchesNeeded == 0 && startTimes.isEmpty }
+    public var allowsInlineSync: Bool {
+        let isMedianLong = longBatches.nonzeroBitCount * 2 > longBatches.bitWidth
+        return fastBatchesNeeded == 0 && startTimes.isEmpty
+            && (!isMedianLong || batchesSinceInline >= Self.batchesBetweenProbes)
+    }
 
     /// The log's thread got a batch.
     public mutating func workerStarted(at now: Instant) { startTimes.append(now) }
@@ -26,11 +40,18 @@ public struct InlineSyncPolicy: Sendable {
     /// The log's thread completed its oldest batch.
     public mutating func workerCompleted(at now: Instant) {
         guard !startTimes.isEmpty else { return }
-        completed(in: now - startTimes.removeFirst())
+        batchesSinceInline += 1
+        record(now - startTimes.removeFirst())
     }
 
-    /// A batch was written and synced.
+    /// The node's thread wrote and synced a batch.
     public mutating func completed(in time: Duration) {
+        longBatches = longBatches << 1 | (time > Self.usualBatchMaximum ? 1 : 0)
+        batchesSinceInline = 0
+        record(time)
+    }
+
+    private mutating func record(_ time: Duration) {
         times.record(microseconds: UInt64(clamping: time.nanoseconds / 1_000))
         fastBatchesNeeded =
             time > Self.fastBatchMaximum
