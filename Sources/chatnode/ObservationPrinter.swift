@@ -34,8 +34,11 @@ struct ObservationPrinter {
         write(at: now)
     }
 
-    /// When the number of repeats or of dropped lines is due.
-    var nextDeadline: Instant? { Instant.earliest(repeats.nextDeadline, gap?.retryAt) }
+    /// When the number of repeats or of dropped lines is due. Mutating, so that a turn does not
+    /// copy the printer.
+    var nextDeadline: Instant? {
+        mutating get { Instant.earliest(repeats.nextDeadline, gap?.retryAt) }
+    }
 
     mutating func timeDidAdvance(to now: Moment) {
         repeats.timeDidAdvance(to: now.monotonic, into: &lines)

@@ -62,6 +62,7 @@ final class NodeShell {
     /// By the names of their issuers.
     var issuers = SortedMap<String, IssuerWorker>()
     private let lock: LockFile
+    private let timerSlack: Duration
 
     var connections = HashTable<ConnectionID, ShellConnection>()
     var counts = ConnectionCounts()
@@ -81,6 +82,7 @@ final class NodeShell {
     /// For all connections that flood an overloaded node.
     var floodBudget = TimeBudget(burst: .milliseconds(20))
     var refusals = RefusalPace()
+    private var pace = TurnPace()
     var lastAccepted: UInt64 = 1
     /// There was no free descriptor: nothing is accepted before then.
     var acceptsAgainAt: Instant?
@@ -103,6 +105,7 @@ final class NodeShell {
         self.settings = settings
         self.configuration = configuration
         self.certificates = certificates
+        timerSlack = min(.milliseconds(2), plan.settings.replica.raft.heartbeatInterval / 25)
         vitals.secrets = plan.secrets.fingerprints
         descriptors = settings.descriptors
         printer = ObservationPrinter(node: plan.node, format: settings.log)
@@ -195,13 +198,24 @@ final class NodeShell {
         var ready: [EventPoll.Ready] = []
         while !isFinished {
             beginLookUps()
-            try poll.wait(timeout: waitingTime, into: &ready)
+            try wait(into: &ready)
             let turnStart = SystemClock.instant()
             try runTurn(ready)
             vitals.longestTurn = max(vitals.longestTurn, SystemClock.instant() - turnStart)
         }
         flushAll()
         printer.print(ShellObservation.stopped)
+    }
+
+    /// Waits until a turn has something to do. During a pause only the node's own work goes on,
+    /// such as what follows a sync.
+    private func wait(into ready: inout [EventPoll.Ready]) throws(SystemCallFailure) {
+        if let end = pace.pauseEnd, waiting.isEmpty, SystemClock.instant() < end {
+            guard waitingTime != .zero else { return ready.removeAll(keepingCapacity: true) }
+            SystemClock.sleep(until: end)
+        }
+        try poll.wait(timeout: waitingTime, into: &ready)
+        pace.notePoll(at: SystemClock.instant())
     }
 
     private func openEverything() throws(SystemCallFailure) {
@@ -248,7 +262,10 @@ final class NodeShell {
             Instant.earliest(deadline, acceptsAgainAt, printer.nextDeadline),
             closing.earliestNanoseconds.map(Instant.init(nanoseconds:)),
             resting.earliestNanoseconds.map(Instant.init(nanoseconds:)))
-        return earliest.map { max(.zero, $0 - SystemClock.instant()) }
+        guard let remaining = earliest.map({ $0 - SystemClock.instant() }) else { return nil }
+        // Waking up costs more than most turns. A timer that may be a little late often shares the
+        // turn of the next event instead.
+        return remaining > .zero ? remaining + timerSlack : .zero
     }
 
     /// Workers and peers come first: heartbeats must not wait behind many clients.
@@ -359,6 +376,7 @@ final class NodeShell {
     /// paused in between, an old time could otherwise let the node answer a new request with an old
     /// lease.
     func handle(_ event: NodeEvent) {
+        if case .clientReceived(let connection, _) = event { pace.noteRead(from: connection) }
         node.handle(event, at: SystemClock.now(), into: &directives)
     }
 }

@@ -1,0 +1,45 @@
+public import Base
+
+/// How often a node that many clients talk to looks at its sockets.
+///
+/// A turn costs as much as a dozen messages, so such a node does less work if it lets them gather
+/// for a moment. That would only slow a few connections that send as soon as they are answered.
+/// The node therefore pauses only while most of its reads are from different connections.
+public struct TurnPace {
+    public static let interval: Duration = .milliseconds(2)
+    /// The reads of one window decide whether the node pauses during the next one.
+    public static let window: Duration = .milliseconds(100)
+    /// With fewer connections in a window, a pause would gather too little.
+    public static let connectionsMinimum = 150
+
+    /// A bit for each connection that was read in this window. Some connections share a bit.
+    private var seen = [UInt64](repeating: 0, count: 256)
+    private var connectionsCount = 0
+    private var readsCount = 0
+    private var windowEnd = Instant(nanoseconds: .min)
+    private var isPausing = false
+    /// The node does not look at its sockets before this time.
+    public private(set) var pauseEnd: Instant?
+
+    public init() {}
+
+    public mutating func noteRead(from connection: ConnectionID) {
+        // Ids of accepted connections are odd.
+        let number = connection.rawValue / 2
+        let (word, bit) = (Int(number / 64 % UInt64(seen.count)), UInt64(1) << (number % 64))
+        if seen[word] & bit == 0 { connectionsCount += 1 }
+        seen[word] |= bit
+        readsCount += 1
+    }
+
+    /// The node has looked at its sockets.
+    public mutating func notePoll(at now: Instant) {
+        if windowEnd <= now {
+            isPausing =
+                connectionsCount >= Self.connectionsMinimum && connectionsCount * 2 > readsCount
+            if readsCount > 0 { for word in seen.indices { seen[word] = 0 } }
+            (connectionsCount, readsCount, windowEnd) = (0, 0, now + Self.window)
+        }
+        pauseEnd = isPausing ? now + Self.interval : nil
+    }
+}
