@@ -64,12 +64,13 @@ struct ChatState: Sendable {
             + MemoryLayout<RecentMessage>.stride * (recent?.messages.count ?? 0)
     }
 
-    func memberIndex(of user: UserID) -> Int? {
+    // Inlined, because a call would copy the chat for each message.
+    @inline(__always) func memberIndex(of user: UserID) -> Int? {
         let index = memberLowerBound(of: user)
         return index < members.count && members[index].user == user ? index : nil
     }
 
-    func memberLowerBound(of user: UserID) -> Int {
+    @inline(__always) func memberLowerBound(of user: UserID) -> Int {
         members.indices.lowerBound { members[$0].user < user }
     }
 

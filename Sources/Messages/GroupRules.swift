@@ -58,6 +58,7 @@ extension ChatState {
     ///
     /// - Parameter isMessage: false for amendments and signals, which only a block or a silence
     ///   stops.
+    @inline(__always)
     func refusalToWrite(by member: Int, at time: WallTime, isMessage: Bool) -> MessageRefusal? {
         guard members[member].mayWrite else { return .notAllowed }
         guard !groupRules.isEmpty else { return nil }
