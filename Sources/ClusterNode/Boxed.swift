@@ -1,3 +1,5 @@
+import Base
+
 /// Keeps a component that few turns change on the heap, so that the node stays small.
 ///
 /// Unlike `OnHeap`, it always has a value, and changes that in place. It is no property wrapper,
@@ -11,5 +13,10 @@ struct Boxed<Value: Sendable>: Sendable {
     var value: Value {
         _read { yield values[0] }
         _modify { yield &values[0] }
+    }
+
+    /// Shows `body` the value without copying it.
+    @inline(__always) func read<Result>(_ body: (borrowing Value) -> Result) -> Result {
+        values.read(at: 0, body)
     }
 }

@@ -89,7 +89,7 @@ extension NodeInstance {
     /// Call it about once a second.
     mutating func removeLeftovers(at moment: Moment) {
         guard isReady, !isFenced, stopping == nil, tables.format >= .rules else { return }
-        let wanted = sweeps.timeDidAdvance(
+        let wanted = sweeps.value.timeDidAdvance(
             to: agreed(moment), reached: peers.reachedTime(at: moment), replicas, tables.partitions,
             plan.settings.history)
         carryOut(wanted, at: moment)

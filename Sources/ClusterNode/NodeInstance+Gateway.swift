@@ -85,6 +85,10 @@ extension NodeInstance {
             case .close(let connection): directives.append(.closeClient(connection))
             case .tell(let node, let message):
                 peers.sendBulk(.connectedUsers, message.encoded(), of: ReplicaGroupID(0), to: node)
+            case .tellSoon(let node, let message):
+                peers.sendBulk(
+                    .connectedUsers, message.encoded(), of: ReplicaGroupID(0), to: node,
+                    isDeferrable: true)
             case .ask(let request, let wanted): ask(wanted, for: request, at: moment)
             case .work(let request, let work):
                 startWork(WorkRequest(work), for: .gateway(request), into: &directives)
@@ -105,7 +109,8 @@ extension NodeInstance {
         {
             return
         }
-        submit(wanted, for: .gateway(request), at: moment)
+        let isDeferrable = gateway.read { $0.isDeferrable(request) }
+        submit(wanted, for: isDeferrable ? .deferrable(request) : .gateway(request), at: moment)
     }
 
     mutating func answer(_ request: RequestID, with response: ClusterResponse, at moment: Moment) {

@@ -17,8 +17,9 @@ extension NodeInstance {
             switch directive {
             case .send(let one, let step):
                 router.submit(
-                    one.payload, to: one.place, as: one.kind, one.repetition, for: .step(step),
-                    at: moment.monotonic)
+                    one.payload, to: one.place, as: one.kind, one.repetition,
+                    isDeferrable: accountRequests.purpose(of: step)?.isDeferrable == true,
+                    for: .step(step), at: moment.monotonic)
             case .answer(let response, let purpose): finish(purpose, with: response, at: moment)
             }
         }

@@ -8,26 +8,15 @@ import Replication
 ///
 /// A turn sends at most one frame to each peer and channel, unless the frame would grow too large.
 package struct PeerLinks: Sendable {
-    private struct Route: Hashable, Comparable, Sendable {
-        var node: NodeID
-        var channel: PeerChannel
-
-        static func < (left: Route, right: Route) -> Bool {
-            (left.node, left.channel.rawValue) < (right.node, right.channel.rawValue)
-        }
-    }
-
     private let own: NodeID
     /// All nodes of the cluster.
     private(set) var nodes: [NodeID]
-    private let frameBytesMaximum: Int
     private var instance: PeeringInstance
     private var clocks = PeerClocks()
-    /// Emptied at the end of each turn; the arrays keep their capacity.
-    private var outgoing: SortedMap<Route, [PeerSection]> = SortedMap()
+    private var outgoing: OutgoingFrames
     /// For the bodies of requests and results.
     private var arena = ByteArena(blockBytes: 16 << 10)
-    private var dropped = DroppedMessageCounters()
+    private var dropped = Boxed(DroppedMessageCounters())
     private var directives = DirectiveQueue<PeeringDirective>()
 
     package init(
@@ -36,7 +25,8 @@ package struct PeerLinks: Sendable {
         self.instance = instance
         self.own = own
         self.nodes = nodes
-        self.frameBytesMaximum = min(frameBytesMaximum, PeerSection.encodedBytesMaximum)
+        outgoing = OutgoingFrames(
+            frameBytesMaximum: frameBytesMaximum, deferralMaximum: RoutedRequest.deferralMaximum)
     }
 
     package var hasDirectives: Bool { !directives.isEmpty }
@@ -85,7 +75,7 @@ package struct PeerLinks: Sendable {
     mutating func setNodes(_ nodes: [NodeID], at now: Instant) {
         guard nodes != self.nodes else { return }
         self.nodes = nodes
-        for route in outgoing.keys where !nodes.contains(route.node) { outgoing[route] = nil }
+        outgoing.keepOnly(nodes)
         instance.setPeers(nodes, at: now, into: &directives.waiting)
     }
 
@@ -130,7 +120,7 @@ package struct PeerLinks: Sendable {
     // MARK: Events
 
     /// The nodes whose sockets have more than `bytes` to send.
-    package func nodesWithBacklog(above bytes: Int) -> [NodeID] {
+    @inline(never) package func nodesWithBacklog(above bytes: Int) -> [NodeID] {
         nodes.filter { instance.backlogBytes(to: $0, .bulk) > bytes }
     }
 
@@ -160,7 +150,9 @@ package struct PeerLinks: Sendable {
         instance.failedTLS(connection, reason: reason, at: moment, into: &directives.waiting)
     }
 
-    package var nextDeadline: Instant? { instance.nextDeadline }
+    package var nextDeadline: Instant? {
+        Instant.earliest(instance.nextDeadline, outgoing.nextDeadline)
+    }
 
     package mutating func timeDidAdvance(to moment: Moment) {
         instance.timeDidAdvance(to: moment, into: &directives.waiting)
@@ -173,9 +165,9 @@ package struct PeerLinks: Sendable {
 
     // MARK: Messages
 
-    /// Adds a section to the frame that leaves at the end of the turn. Without a connection the
-    /// section is lost, and so is one that no frame can hold. Whoever makes sections limits them;
-    /// if one is forgotten, a request fails instead of the node.
+    /// Adds a section to the next frame. Without a connection the section is lost, and so is one
+    /// that no frame can hold. Whoever makes sections limits them; if one is forgotten, a request
+    /// fails instead of the node.
     package mutating func send(
         _ section: PeerSection, to node: NodeID, over channel: PeerChannel
     ) {
@@ -183,62 +175,42 @@ package struct PeerLinks: Sendable {
         guard section.encodedBytes <= PeerSection.encodedBytesMaximum else {
             return drop(.tooLarge)
         }
-        outgoing[Route(node: node, channel: channel), default: []].append(section)
+        outgoing.add(section, to: node, over: channel)
     }
 
     mutating func send(_ request: RoutedRequest, to node: NodeID) {
-        sendBulk(.request, arena.make(request.encode), of: request.group, to: node)
+        var request = request
+        // Programs of earlier formats cannot read the flag.
+        if request.isDeferrable, !speaks(.fourth, with: node) { request.isDeferrable = false }
+        sendBulk(
+            .request, arena.make(request.encode), of: request.group, to: node,
+            isDeferrable: request.isDeferrable)
     }
 
     mutating func send(_ result: RequestResult, to requester: Requester, of group: ReplicaGroupID) {
         let body = arena.make { result.encode(for: requester.request, into: &$0) }
-        sendBulk(.reply, body, of: group, to: requester.node)
+        sendBulk(.reply, body, of: group, to: requester.node, isDeferrable: requester.isDeferrable)
     }
 
     mutating func sendBulk(
-        _ kind: PeerSection.Kind, _ body: Bytes, of group: ReplicaGroupID, to node: NodeID
+        _ kind: PeerSection.Kind, _ body: Bytes, of group: ReplicaGroupID, to node: NodeID,
+        isDeferrable: Bool = false
     ) {
-        send(PeerSection(kind: kind, group: group, body: body), to: node, over: .bulk)
+        let section = PeerSection(kind: kind, group: group, body: body, isDeferrable: isDeferrable)
+        send(section, to: node, over: .bulk)
     }
 
     /// The bulk connection broke: its messages are lost.
     mutating func discardBulk(to node: NodeID) {
-        outgoing.removeValue(forKey: Route(node: node, channel: .bulk))
+        outgoing.discard(to: node, over: .bulk)
     }
 
-    /// Sends what was collected in this turn.
+    /// Sends the frames that are due.
     ///
     /// - Parameter durableFrame: how far the log is durable.
     package mutating func flush(durableFrame: UInt64, at moment: Moment) {
         instance.durableFrame = durableFrame
-        for route in outgoing.keys {
-            var sections: [PeerSection] = []
-            outgoing.update(route) { if !$0.isEmpty { swap(&sections, &$0) } }
-            guard !sections.isEmpty else { continue }
-            sendFrames(sections, over: route, at: moment)
-            sections.removeAll(keepingCapacity: true)
-            outgoing.update(route) { swap(&sections, &$0) }
-        }
-    }
-
-    private mutating func sendFrames(
-        _ sections: [PeerSection], over route: Route, at moment: Moment
-    ) {
-        var start = 0
-        while start < sections.count {
-            var end = start
-            var bytes = 0
-            repeat {
-                bytes += sections[end].encodedBytes
-                end += 1
-            } while end < sections.count && bytes + sections[end].encodedBytes <= frameBytesMaximum
-            let isWhole = start == 0 && end == sections.count
-            let isSent = instance.send(
-                isWhole ? sections : Array(sections[start..<end]), to: route.node,
-                over: route.channel, at: moment, into: &directives.waiting)
-            guard isSent else { return }
-            start = end
-        }
+        outgoing.flush(through: &instance, at: moment, into: &directives.waiting)
     }
 
     func peer(over connection: ConnectionID) -> NodeID? { instance.peer(over: connection) }
@@ -282,17 +254,20 @@ package struct PeerLinks: Sendable {
 
     mutating func drop(_ reason: DropReason) {
         switch reason {
-        case .unknownGroup: dropped.unknownGroup += 1
-        case .otherReplica: dropped.otherReplica += 1
-        case .malformed: dropped.malformed += 1
-        case .tooLarge: dropped.tooLarge += 1
-        case .diskFull: dropped.diskFull += 1
+        case .unknownGroup: dropped.value.unknownGroup += 1
+        case .otherReplica: dropped.value.otherReplica += 1
+        case .malformed: dropped.value.malformed += 1
+        case .tooLarge: dropped.value.tooLarge += 1
+        case .diskFull: dropped.value.diskFull += 1
         }
     }
 
     /// Messages of peers, and of connections without authentication, that were dropped, by reason.
     var droppedCounts: [DroppedCount] {
-        PeerDrop.allCases.map { DroppedCount(reason: $0.rawValue, count: instance.dropped[$0]) } + [
+        let dropped = dropped.value
+        return PeerDrop.allCases.map {
+            DroppedCount(reason: $0.rawValue, count: instance.dropped[$0])
+        } + [
             DroppedCount(reason: "unknown_group", count: dropped.unknownGroup),
             DroppedCount(reason: "other_copy", count: dropped.otherReplica),
             DroppedCount(reason: "malformed_section", count: dropped.malformed),

@@ -7,6 +7,8 @@ import Replication
 /// Who waits for the response to a request of this node. Each caller has its own case.
 enum RequestPurpose: Sendable {
     case gateway(RequestID)
+    /// A question of the gateway about typing or receipts.
+    case deferrable(RequestID)
     /// A message that a client sends. Its answer must not name those who have blocked the sender.
     case post(RequestID, sender: UserID)
     case hook(RequestID)
@@ -47,4 +49,17 @@ enum RequestPurpose: Sendable {
     case reconciliation(ReplicaGroupID)
     /// Nobody waits. If the command fails, a later one makes up for it.
     case unawaited
+    /// The same for users who have answered a chat.
+    case acceptances
+
+    /// See `RoutedRequest.isDeferrable`.
+    var isDeferrable: Bool {
+        switch self {
+        case .deferrable, .marks, .acceptances: true
+        case .gateway, .post, .hook, .subrequest, .step, .notes, .blocks, .list, .heads,
+            .applyChange, .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead,
+            .backup, .barrier, .sweep, .reconciliation, .unawaited:
+            false
+        }
+    }
 }

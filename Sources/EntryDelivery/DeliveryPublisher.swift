@@ -168,7 +168,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             gather(positions, for: users, applied, machine, into: &events)
             isEmpty = events.count == 0
             subscriber.cursor = events.through
-            batch = .elsewhere(events.take())
+            batch = .elsewhere(events.take(), isDeferrable: events.isDeferrable && !cut.isDue)
         }
         guard !isEmpty || cut.isDue else { return nil }
         subscriber.sentThrough = subscriber.cursor

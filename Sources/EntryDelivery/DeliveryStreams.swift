@@ -126,6 +126,11 @@ public struct DeliveryStreams: Sendable {
         publishers.update(group) { $0.restart(at: applied) }
     }
 
+    /// Whether `endTurn` has something to look at. Most turns spare themselves its arguments.
+    public mutating func mayStream(at now: Instant) -> Bool {
+        !stirred.isEmpty || publisherDeadlines.earliest.map { $0 <= now } == true
+    }
+
     /// Sends the subscribers of each group that this node leads what is new.
     ///
     /// - Parameter nodesWithBacklog: the peers for which more than so many bytes wait. A turn
@@ -170,7 +175,8 @@ public struct DeliveryStreams: Sendable {
         for (node, batch) in batches ?? [] {
             switch batch {
             case .here(let batch): receive(batch, of: group, from: node, at: turn.now)
-            case .elsewhere(let body): send(body, of: group, to: node)
+            case .elsewhere(let body, let isDeferrable):
+                send(body, of: group, to: node, isDeferrable: isDeferrable)
             }
             if let end { tell(end, to: node, at: turn.now) }
         }
@@ -189,15 +195,20 @@ public struct DeliveryStreams: Sendable {
         for (node, batch) in batches ?? [] {
             switch batch {
             case .here(let batch): receive(batch, of: group, from: node, at: turn.now)
-            case .elsewhere(let body): send(body, of: group, to: node)
+            case .elsewhere(let body, let isDeferrable):
+                send(body, of: group, to: node, isDeferrable: isDeferrable)
             }
             if let end { tell(end, to: node, at: turn.now) }
         }
         publisherDeadlines.set(accounts.update(group) { $0.nextDeadline } ?? nil, of: group)
     }
 
-    private mutating func send(_ body: Bytes, of group: ReplicaGroupID, to node: NodeID) {
-        directives.append(.send(PeerSection(kind: .delivery, group: group, body: body), to: node))
+    private mutating func send(
+        _ body: Bytes, of group: ReplicaGroupID, to node: NodeID, isDeferrable: Bool
+    ) {
+        let section = PeerSection(
+            kind: .delivery, group: group, body: body, isDeferrable: isDeferrable)
+        directives.append(.send(section, to: node))
     }
 
     private mutating func tell(_ end: GroupEnd, to node: NodeID, at now: Instant) {

@@ -15,7 +15,7 @@ enum StreamedBatch<Event: StreamedEvent>: Sendable {
     /// To this node itself.
     case here(DeliveryBatch<Event>)
     /// To a peer, as bytes.
-    case elsewhere(Bytes)
+    case elsewhere(Bytes, isDeferrable: Bool)
 }
 
 /// Collects the events of one batch.
@@ -60,6 +60,8 @@ struct EncodedEvents<Machine: StreamedMachine>: EventCollecting {
     private let head: DeliveryBatchHead
     private(set) var count = 0
     private(set) var through = LogIndex.zero
+    /// Whether all events may wait for the next frame.
+    private(set) var isDeferrable = true
     var bytes: Int { writer.count }
 
     init(stream: UInt32, from: LogIndex?, expecting count: Int) {
@@ -71,7 +73,9 @@ struct EncodedEvents<Machine: StreamedMachine>: EventCollecting {
         _ change: Machine.Effect, from machine: borrowing Machine,
         where isHere: (UserID) -> Bool
     ) {
-        count += machine.encodeEvents(of: change, where: isHere, into: &writer)
+        let added = machine.encodeEvents(of: change, where: isHere, into: &writer)
+        if added > 0, !Machine.isDeferrable(change) { isDeferrable = false }
+        count += added
     }
 
     mutating func end(through index: LogIndex) { through = index }

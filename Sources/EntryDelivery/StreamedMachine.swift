@@ -10,6 +10,9 @@ package protocol StreamedMachine: ReplicatedMachine {
     /// Effects up to this log index have no events any more.
     var forgottenThrough: LogIndex { get }
 
+    /// Whether the events of `effect` may wait for the next frame to their node.
+    static func isDeferrable(_ effect: Effect) -> Bool
+
     /// Adds the events for those users for whom `isHere` holds.
     func addEvents(of effect: Effect, where isHere: (UserID) -> Bool, to events: inout [Event])
 
@@ -33,9 +36,15 @@ extension MembershipEvent: StreamedEvent {
         try self.init(from: &reader)
     }
 }
-extension MessageMachine: StreamedMachine {}
+extension MessageMachine: StreamedMachine {
+    package static func isDeferrable(_ effect: AppliedChange) -> Bool {
+        if case .appended = effect { false } else { true }
+    }
+}
 extension MembershipMachine: StreamedMachine {
     package var forgottenThrough: LogIndex { .zero }
+
+    package static func isDeferrable(_ effect: MembershipEffect) -> Bool { false }
 
     package func addEvents(
         of effect: MembershipEffect, where isHere: (UserID) -> Bool,

@@ -10,6 +10,8 @@ public enum GatewayDirective: Hashable, Sendable {
     case close(ConnectionID)
     /// Send a message to another node's gateway. It may be lost with the link.
     case tell(NodeID, ConnectedUsersMessage)
+    /// The same for a message that may wait for the next frame to that node.
+    case tellSoon(NodeID, ConnectedUsersMessage)
     /// Answer with one call of `answered`. Commands for one chat must reach its log in array order.
     case ask(RequestID, ClusterRequest)
     /// Do this on another thread, and answer with one call of `workDone`.

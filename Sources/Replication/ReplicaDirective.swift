@@ -63,10 +63,13 @@ public enum AwaitedRecords: Hashable, Sendable {
 /// Identifies a waiting request: its number on the node that made it.
 public struct Requester: Hashable, Sendable {
     public var node: NodeID
+    /// See `RoutedRequest.isDeferrable`.
+    public var isDeferrable: Bool
     public var request: RequestID
 
-    public init(node: NodeID, request: RequestID) {
+    public init(node: NodeID, request: RequestID, isDeferrable: Bool = false) {
         self.node = node
+        self.isDeferrable = isDeferrable
         self.request = request
     }
 }

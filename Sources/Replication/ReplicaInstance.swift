@@ -45,6 +45,10 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var stamped: WallTime
     var queuedCommands: [QueuedRequest] = []
     var queuedQueries: [QueuedRequest] = []
+    /// Until then deferrable commands wait for another one, whose append and sync they share.
+    private var deferralEnd = Instant(nanoseconds: .min)
+    /// Whether `queuedCommands` wait in this way.
+    private var isDeferring = false
     /// Empty between turns.
     private var payloads: [Bytes] = []
     /// For replies and small messages, which leave in the same turn.
@@ -89,13 +93,15 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
 
     public var nextDeadline: Instant? {
         guard !isStopped else { return nil }
-        guard let deadline = snapshots.nextDeadline else { return raft.nextDeadline }
-        return raft.nextDeadline.map { min($0, deadline) } ?? deadline
+        return Instant.earliest(
+            raft.nextDeadline, snapshots.nextDeadline, isDeferring ? deferralEnd : nil)
     }
     /// Whether something was asked or proposed that waits for the end of the turn.
     public var hasQueued: Bool {
         // Mutating, so that the replica is not copied for each turn.
-        mutating get { !queuedCommands.isEmpty || !queuedQueries.isEmpty || held.hasNews }
+        mutating get {
+            !queuedCommands.isEmpty && !isDeferring || !queuedQueries.isEmpty || held.hasNews
+        }
     }
     public var isLeader: Bool { raft.role == .leader && !isStopped }
     public var leader: NodeID? { isStopped ? nil : raft.leader }
@@ -114,7 +120,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public var pulse: ReplicaPulse {
         mutating get {
             // A call of `raft.nextDeadline` would copy all of `self` first.
-            let deadline = Instant.earliest(Self.deadline(of: &raft), snapshots.nextDeadline)
+            let deadline = Instant.earliest(
+                Self.deadline(of: &raft), snapshots.nextDeadline, isDeferring ? deferralEnd : nil)
             return ReplicaPulse(
                 isLeader: isLeader, leader: leader, isBackedUp: isBackedUp, hasQueued: hasQueued,
                 endIndex: loggedRules?.end?.index, nextDeadline: isStopped ? nil : deadline)
@@ -139,6 +146,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public mutating func propose(
         _ command: Bytes, for requester: Requester, needsReply: Bool = true
     ) {
+        if !requester.isDeferrable { isDeferring = false }
         queuedCommands.append(
             QueuedRequest(requester: requester, payload: command, needsReply: needsReply))
     }
@@ -163,7 +171,10 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         if awaitsFirstRules || awaitsSeal {
             rejectExcess(into: &directives)
         } else if !queuedCommands.isEmpty || held.hasNews {
-            proposeQueued(clock: clock, at: now, into: &directives)
+            isDeferring =
+                now < deferralEnd && raft.role == .leader && !held.hasNews
+                && queuedCommands.allSatisfy(\.requester.isDeferrable)
+            if !isDeferring { proposeQueued(clock: clock, at: now, into: &directives) }
         }
         if !queuedQueries.isEmpty { askQueued(at: now, into: &directives) }
     }
@@ -195,6 +206,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         switch raft.propose(payloads, at: now, into: &raftDirectives) {
         case .accepted(let firstIndex, let term):
             stamped = time
+            deferralEnd = now + RoutedRequest.deferralMaximum
             for (offset, request) in queued.enumerated() {
                 pending.append(
                     PendingProposals.Pending(
@@ -259,6 +271,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     mutating func timeDidAdvance(
         to now: Instant, into directives: inout [ReplicaDirective]
     ) {
+        if deferralEnd <= now { isDeferring = false }
         giveUpLateTransfers(at: now)
         if let index = snapshots.stalled?.arrival.position.index, index <= raft.commitIndex {
             dropStalledArrival(into: &directives)

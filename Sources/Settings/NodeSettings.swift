@@ -22,7 +22,7 @@ public struct NodeSettings: Sendable {
     public var limits = MachineLimits()
     /// The names of the limits that the configuration file contains.
     public var limitsInFile: [String] = []
-    /// The interval at which the node proposes the read and received positions of all its users.
+    /// The longest time for which the node collects the read and received positions of its users.
     public var markInterval: Duration = .milliseconds(200)
     /// Bytes of the sections in one frame between nodes. Further ones are sent in the next frame.
     public var frameBytesMaximum = 1 << 20

@@ -262,7 +262,7 @@ struct ChatRequestsTests {
         #expect(groups == Self.halves)
     }
 
-    @Test("marks of one reader are merged and proposed together after the interval")
+    @Test("marks of one reader are merged and proposed together")
     func marks() throws {
         var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
         for seq in [3, 5, 4] as [UInt64] {
@@ -271,7 +271,7 @@ struct ChatRequestsTests {
             requests.add(mark, to: Self.groups[0], at: Self.start)
         }
         let deadline = try #require(requests.nextDeadline)
-        #expect(deadline == Self.start + .milliseconds(100))
+        #expect(deadline == Self.start)
         requests.timeDidAdvance(to: deadline)
         guard case .propose(let marks, _)? = requests.takeDirectives().first else {
             Issue.record("no proposal")
@@ -279,6 +279,21 @@ struct ChatRequestsTests {
         }
         #expect(marks.map(\.read) == [SequenceNumber(5)])
         #expect(requests.nextDeadline == nil)
+    }
+
+    @Test(
+        "the more marks were proposed, the longer the next ones are collected",
+        arguments: [(UInt64(1), 20), (200, 50), (1_000, 100)])
+    func markIntervals(count: UInt64, milliseconds: Int) {
+        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
+        func add(_ user: UInt64) {
+            let mark = Mark(chat: ChatID(1), user: UserID(user), read: SequenceNumber(1))
+            requests.add(mark, to: Self.groups[0], at: Self.start)
+        }
+        for user in 1...count { add(user) }
+        requests.timeDidAdvance(to: Self.start)
+        add(1)
+        #expect(requests.nextDeadline == Self.start + .milliseconds(milliseconds))
     }
 
     @Test("a user's position stands under the first membership group, whichever has the account")

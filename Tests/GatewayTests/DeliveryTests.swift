@@ -20,6 +20,28 @@ import Testing
             removed: nil)
     }
 
+    @Test func `entries that follow each other in a large chat share a write`() throws {
+        var rig = Rig()
+        let members = (0..<40).map { Rig.user($0) }
+        let sockets = try members.map { try rig.session($0) }
+        rig.pass(.milliseconds(25))
+        func pushes(_ member: Int) throws -> [UInt64] {
+            try rig.frames(on: sockets[member]).compactMap(\.push)
+        }
+        rig.deliver(appended(1, "at once", to: members))
+        for seq in UInt64(2)...4 { rig.deliver(appended(seq, "collected", to: members)) }
+        #expect(try pushes(0) == [1])
+        // An answer leaves at once, and takes the entries along.
+        rig.text(#"{"op":"ping"}"#, on: sockets[0])
+        #expect(try pushes(0) == [2, 3, 4])
+        rig.deliver(appended(1, "in a small chat", chat: 5, to: [members[0]]))
+        #expect(try pushes(0) == [5])
+        rig.pass(.milliseconds(24))
+        #expect(try pushes(1) == [1])
+        rig.pass(.milliseconds(1))
+        #expect(try pushes(1) == [2, 3, 4])
+    }
+
     @Test func `an entry reaches all sessions of its readers and no others`() throws {
         var rig = Rig()
         let phone = try rig.session(ada, device: 5)

@@ -120,7 +120,7 @@ struct Rig {
             switch directive {
             case .send(let connection, let bytes): sent[connection, default: []].append(bytes)
             case .close(let connection): closed.insert(connection)
-            case .tell(let peer, let message):
+            case .tell(let peer, let message), .tellSoon(let peer, let message):
                 told.append((peer, message))
                 if case .changed(let change, _, _) = message, attentive.contains(peer) {
                     acknowledge(change, by: peer.rawValue)

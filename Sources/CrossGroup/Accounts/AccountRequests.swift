@@ -89,6 +89,9 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         advance(&call, as: RequestID(lastCall), with: [], isFirst: true, at: now)
     }
 
+    /// The purpose of the call to which `step` belongs; nil if that call has ended.
+    public mutating func purpose(of step: AccountStepID) -> Purpose? { running[step.call]?.purpose }
+
     /// The answer to a command that is too long for the log. Only a text or a list beyond its limit
     /// makes a command that long.
     private static var tooLong: ClusterResponse { .membership(.refused(.limitReached)) }

@@ -74,7 +74,7 @@ public struct ChatRequests: Sendable {
 
     public init(markInterval: Duration, accountsGroup: ReplicaGroupID?) {
         self.accountsGroup = accountsGroup
-        marks = MarkCollector(interval: markInterval)
+        marks = MarkCollector(intervalMaximum: markInterval)
     }
 
     public var hasDirectives: Bool { !directives.isEmpty }

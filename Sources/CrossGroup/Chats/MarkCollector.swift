@@ -3,6 +3,9 @@ import MessageWire
 
 /// The marks of all users of this node, by group. It keeps the highest positions until they are
 /// proposed together.
+///
+/// A few marks are proposed soon, because receipts follow from them. The more there are, the longer
+/// the next ones are collected, so that more of them merge.
 struct MarkCollector: Sendable {
     private struct Reader: Hashable, Comparable {
         var chat: ChatID
@@ -17,15 +20,22 @@ struct MarkCollector: Sendable {
 
     private var marks: SortedMap<ReplicaGroupID, SortedMap<Reader, Mark>> = SortedMap()
     private(set) var nextDeadline: Instant?
-    private let interval: Duration
+    private let intervalMaximum: Duration
+    /// No marks are proposed before this time.
+    private var pauseEnd = Instant(nanoseconds: .min)
 
-    init(interval: Duration) { self.interval = interval }
+    private static let intervalMinimum: Duration = .milliseconds(20)
+    /// What each proposed mark adds to the next interval. So the interval grows as long as a node
+    /// gets more than 4,000 marks a second.
+    private static let intervalPerMark: Duration = .microseconds(250)
+
+    init(intervalMaximum: Duration) { self.intervalMaximum = intervalMaximum }
 
     mutating func add(_ mark: Mark, to group: ReplicaGroupID, at now: Instant) {
         let reader = Reader(chat: mark.chat, user: mark.user, thread: mark.thread ?? .zero)
         let merged = marks[group]?[reader].map(mark.merged) ?? mark
         marks[group, default: SortedMap()][reader] = merged
-        if nextDeadline == nil { nextDeadline = now + interval }
+        if nextDeadline == nil { nextDeadline = max(now, pauseEnd) }
     }
 
     /// Marks in one command, which must not grow with the number of readers.
@@ -41,6 +51,8 @@ struct MarkCollector: Sendable {
                 return (group: group, marks: Array(marks[start..<end]))
             }
         }
+        let wanted = Self.intervalPerMark * taken.reduce(0) { $0 + $1.marks.count }
+        pauseEnd = now + min(max(Self.intervalMinimum, wanted), intervalMaximum)
         marks = SortedMap()
         nextDeadline = nil
         return taken

@@ -5,12 +5,26 @@ import Settings
 /// each frame reads it many times. The protocol's state is in an `HTTPSession` or a
 /// `SocketSession`.
 struct ClientConnection: Sendable {
+    enum OutputKind: Sendable { case entry, other }
+
+    private enum OutputState: Sendable {
+        /// The output is empty, or has only entries of this turn.
+        case deferrable
+        /// The output has only entries, and waits in `DeferredOutput`.
+        case deferred
+        /// The output leaves at the end of this turn.
+        case urgent
+    }
+
     var backlog = SocketBacklog()
     var rate: RateLimit
     /// What is sent at the end of the turn.
     private var output = ByteWriter()
     /// The capacity to reserve for the next turn's output.
     private var usualOutput = 0
+    /// Entries that come before this time may wait, because the socket was just written.
+    private var deferralEnd = Instant(nanoseconds: .min)
+    private var outputState = OutputState.deferrable
     /// Whether `welcome` was sent over this WebSocket.
     var isOpen = false
     /// Of a WebSocket after `hello`.
@@ -28,18 +42,33 @@ struct ClientConnection: Sendable {
 
     // MARK: Output
 
-    /// Adds what `body` writes to the output. Returns whether the output was empty before.
-    mutating func write(at now: Instant, _ body: (inout ByteWriter) -> Void) -> Bool {
+    /// Adds what `body` writes to the output. Returns whether the end of the turn has to look at
+    /// this connection, and did not have to before.
+    mutating func write(
+        _ kind: OutputKind, at now: Instant, _ body: (inout ByteWriter) -> Void
+    ) -> Bool {
         let before = output.count
         if before == 0, usualOutput > 0 { output = ByteWriter(reserving: usualOutput) }
         body(&output)
         backlog.send(output.count - before, at: now)
-        return before == 0
+        guard kind == .other || output.count > Self.usualMaximum else { return before == 0 }
+        defer { outputState = .urgent }
+        return before == 0 || outputState == .deferred
+    }
+
+    /// Keeps the output for later if it can wait, and returns whether it does.
+    mutating func deferOutput(at now: Instant) -> Bool {
+        guard outputState == .deferrable, !output.isEmpty, now < deferralEnd, backlog.reported == 0
+        else { return false }
+        outputState = .deferred
+        return true
     }
 
     /// Takes the output; nil if it is empty.
-    mutating func takeOutput() -> Bytes? {
+    mutating func takeOutput(at now: Instant) -> Bytes? {
+        outputState = .deferrable
         guard !output.isEmpty else { return nil }
+        deferralEnd = now + DeferredOutput.delayMaximum
         // Small receipts and large pushes often take turns, so the size falls slowly.
         let wanted = max(output.count * 3 / 2 + Self.spareBytes, usualOutput * 3 / 4)
         usualOutput = min(wanted, Self.usualMaximum)

@@ -72,11 +72,16 @@ extension GatewayInstance {
     }
 
     /// Tells each other node about those of `users` who have a socket there.
-    mutating func tellNodes(of users: [UserID], _ message: ([UserID]) -> ConnectedUsersMessage) {
+    mutating func tellNodes(
+        of users: [UserID], isDeferrable: Bool = false,
+        _ message: ([UserID]) -> ConnectedUsersMessage
+    ) {
         for peer in connected.linkedNodes {
             let there = connected.users(on: peer)
             let some = users.filter { there[$0] == true }
-            if !some.isEmpty { tell(peer, message(some)) }
+            guard !some.isEmpty else { continue }
+            let told = message(some)
+            directives.append(isDeferrable ? .tellSoon(peer, told) : .tell(peer, told))
         }
     }
 

@@ -72,15 +72,34 @@ extension GatewayInstance {
     }
 
     /// Adds what `body` writes to the output that is sent at the end of the turn.
-    mutating func write(to connection: ConnectionID, _ body: (inout ByteWriter) -> Void) {
+    mutating func write(
+        _ kind: ClientConnection.OutputKind = .other, to connection: ConnectionID,
+        _ body: (inout ByteWriter) -> Void
+    ) {
         let now = now.monotonic
-        let isFirst = connections.update(connection) { $0.write(at: now, body) }
-        if isFirst == true { written.append(connection) }
+        let isNew = connections.update(connection) { $0.write(kind, at: now, body) }
+        if isNew == true { written.append(connection) }
+    }
+
+    /// Sends the output of this turn, except for entries that can share a later write.
+    mutating func flushWritten() {
+        let (now, isBusy) = (now.monotonic, written.count >= DeferredOutput.socketsMinimum)
+        for connection in written {
+            if isBusy, !PollTable.owns(connection),
+                connections.update(connection, { $0.deferOutput(at: now) }) == true
+            {
+                deferredOutput.add(connection, at: now)
+            } else {
+                flushOutput(of: connection)
+            }
+        }
+        written.removeAll(keepingCapacity: true)
     }
 
     /// Sends the output that has been written so far.
     mutating func flushOutput(of connection: ConnectionID) {
-        guard let bytes = connections.update(connection, { $0.takeOutput() }) ?? nil else {
+        let now = now.monotonic
+        guard let bytes = connections.update(connection, { $0.takeOutput(at: now) }) ?? nil else {
             return
         }
         emit(bytes, to: connection)
@@ -169,6 +188,7 @@ extension GatewayInstance {
     }
 
     mutating func handleDeadlines() {
+        for connection in deferredOutput.takeDue(at: now.monotonic) { flushOutput(of: connection) }
         while let connection = deadlines.popDue(atNanoseconds: now.monotonic.nanoseconds) {
             connections[connection]?.scheduled = nil
             handleDeadline(of: connection)

@@ -72,6 +72,6 @@ extension GatewayInstance {
 
     private mutating func send(_ signal: PendingSignal, to users: [UserID]) {
         sendIfPossible(signal.text, to: users, except: signal.connection)
-        tellNodes(of: users) { .frame(signal.text, to: $0) }
+        tellNodes(of: users, isDeferrable: signal.isTyping) { .frame(signal.text, to: $0) }
     }
 }

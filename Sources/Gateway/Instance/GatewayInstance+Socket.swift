@@ -118,7 +118,7 @@ extension GatewayInstance {
     mutating func sendEntry(push: UInt64, tail: Bytes, to connection: ConnectionID) {
         let count = EntryFrame.prefixCount(push: push) + tail.count
         let isCopied = tail.count <= Self.copiedBytesMaximum
-        write(to: connection) { output in
+        write(.entry, to: connection) { output in
             WebSocketEncoder.writeHeader(opcode: .text, payloadCount: count, into: &output)
             EntryFrame.write(push: push, copying: isCopied ? tail : Bytes(), into: &output)
         }

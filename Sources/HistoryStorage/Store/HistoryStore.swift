@@ -175,7 +175,8 @@ public struct HistoryStore: Sendable {
         }
     }
 
-    public var hasDirectives: Bool { !directives.isEmpty }
+    /// Mutating, so that the store is not copied each time that a turn asks.
+    public var hasDirectives: Bool { mutating get { !directives.isEmpty } }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
     public mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 

@@ -62,11 +62,14 @@ public struct PeerSection: Hashable, Sendable {
     public var kind: Kind
     public var group: ReplicaGroupID
     public var body: Bytes
+    /// Whether the sender may keep the section for the next frame. The receiver is not told.
+    public var isDeferrable: Bool
 
-    public init(kind: Kind, group: ReplicaGroupID, body: Bytes) {
+    public init(kind: Kind, group: ReplicaGroupID, body: Bytes, isDeferrable: Bool = false) {
         self.kind = kind
         self.group = group
         self.body = body
+        self.isDeferrable = isDeferrable
     }
 
     /// What a frame with a single section can hold.

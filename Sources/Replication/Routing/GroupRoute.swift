@@ -25,6 +25,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         var kind: RoutedRequest.Kind
         var payload: Bytes
         var repetition: Repetition
+        let isDeferrable: Bool
         /// Nil for a request to the group as a whole, which no successor can answer.
         var partition: PartitionID?
         let submittedAt: Instant
@@ -107,7 +108,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
                 .send(
                     RoutedRequest(
                         request: request, group: group, stream: stream, kind: waiting.kind,
-                        payload: waiting.payload),
+                        payload: waiting.payload, isDeferrable: waiting.isDeferrable),
                     to: next))
             return .sent(stream: stream)
         }

@@ -123,19 +123,22 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// If the group ends, the result is `ended`.
     public mutating func submit(
         _ payload: Bytes, to group: ReplicaGroupID, as kind: RoutedRequest.Kind,
-        _ repetition: Repetition, for purpose: Purpose, at now: Instant
+        _ repetition: Repetition, isDeferrable: Bool = false, for purpose: Purpose, at now: Instant
     ) {
-        submit(payload, to: (group, nil), as: kind, repetition, for: purpose, at: now)
+        submit(
+            payload, to: (group, nil), as: kind, repetition, isDeferrable: isDeferrable,
+            for: purpose, at: now)
     }
 
     /// The same for a request about one partition. If the group ends, it goes on to a successor.
     public mutating func submit(
         _ payload: Bytes, to place: (group: ReplicaGroupID, partition: PartitionID?),
-        as kind: RoutedRequest.Kind, _ repetition: Repetition, for purpose: Purpose, at now: Instant
+        as kind: RoutedRequest.Kind, _ repetition: Repetition, isDeferrable: Bool = false,
+        for purpose: Purpose, at now: Instant
     ) {
         let request = GroupRoute<Purpose>.Waiting(
             purpose: purpose, kind: kind, payload: payload, repetition: repetition,
-            partition: place.partition, submittedAt: now,
+            isDeferrable: isDeferrable, partition: place.partition, submittedAt: now,
             deadline: now + environment.settings.requestTimeout, state: .queued)
         enqueue(request, for: place.group, at: now)
     }

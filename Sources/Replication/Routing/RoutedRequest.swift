@@ -12,6 +12,11 @@ public struct RoutedRequest: Hashable, Sendable {
         case query = 2
     }
 
+    /// The longest time for which one step of a deferrable request is put off.
+    public static let deferralMaximum: Duration = .milliseconds(25)
+    /// Stands in the byte of the kind.
+    private static let deferrableBit: UInt8 = 0x80
+
     public var request: RequestID
     public var group: ReplicaGroupID
     /// The receiver accepts the requests of a stream in order. After the first that it refuses, it
@@ -19,15 +24,20 @@ public struct RoutedRequest: Hashable, Sendable {
     public var stream: UInt64
     public var kind: Kind
     public var payload: Bytes
+    /// No client waits for the result. On a busy node the request and its result therefore travel
+    /// with the next frame, and a command joins the next append. Since format 4.
+    public var isDeferrable: Bool
 
     public init(
-        request: RequestID, group: ReplicaGroupID, stream: UInt64, kind: Kind, payload: Bytes
+        request: RequestID, group: ReplicaGroupID, stream: UInt64, kind: Kind, payload: Bytes,
+        isDeferrable: Bool = false
     ) {
         self.request = request
         self.group = group
         self.stream = stream
         self.kind = kind
         self.payload = payload
+        self.isDeferrable = isDeferrable
     }
 
     /// Everything but the group, which the frame's section names.
@@ -41,7 +51,7 @@ public struct RoutedRequest: Hashable, Sendable {
         writer.write(atMost: 21 + payload.count) { pen in
             pen.writeLittleEndian(request.rawValue)
             pen.writeLittleEndian(stream)
-            pen.write(kind.rawValue)
+            pen.write(kind.rawValue | (isDeferrable ? Self.deferrableBit : 0))
             pen.writeCounted(payload)
         }
     }
@@ -52,7 +62,8 @@ public struct RoutedRequest: Hashable, Sendable {
         request = RequestID(try reader.read())
         stream = try reader.read()
         let rawKind = try reader.read(UInt8.self)
-        guard let kind = Kind(rawValue: rawKind) else {
+        isDeferrable = rawKind & Self.deferrableBit != 0
+        guard let kind = Kind(rawValue: rawKind & ~Self.deferrableBit) else {
             throw .invalid(what: "request kind \(rawKind)", offset: reader.offset - 1)
         }
         self.kind = kind

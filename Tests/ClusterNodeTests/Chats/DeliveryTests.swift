@@ -198,7 +198,7 @@ struct DeliveryTests {
                 chat: scene.chat, delivered: SequenceNumber(seq + 1), read: SequenceNumber(seq))
             phone.say(.mark(mark), in: &scene.cluster)
             second.say(.mark(mark), in: &scene.cluster)
-            scene.cluster.pass(.milliseconds(30))
+            scene.cluster.pass(.milliseconds(5))
         }
         scene.cluster.pass(.milliseconds(500))
         var proposed: [[Mark]] = []
@@ -209,8 +209,9 @@ struct DeliveryTests {
             else { continue }
             proposed.append(marks)
         }
-        #expect(proposed.count == 1)
-        let marks = proposed.first ?? []
+        // The first marks leave at once.
+        #expect(proposed.count == 2)
+        let marks = proposed.last ?? []
         #expect(marks.map(\.read) == [SequenceNumber(5), SequenceNumber(5)])
         #expect(marks.map(\.delivered) == [SequenceNumber(6), SequenceNumber(6)])
         #expect(

@@ -15,6 +15,7 @@ extension Cluster {
     private mutating func perform(_ directive: NodeDirective, of node: Int) {
         switch directive {
         case .sendToClient(let connection, let bytes):
+            counts.clientWrites += 1
             sent[connection] = Bytes((sent[connection] ?? Bytes()).array + bytes.array)
         case .closeClient(let connection): closed.insert(connection)
         case .pauseClient, .resumeClient, .locatePeers, .tryNextAddress: break
@@ -25,6 +26,7 @@ extension Cluster {
         case .refuse(let refusal): nodes[node].halt = "\(refusal)"
         case .dial(let connection, let peer, _): dial(connection, peer, from: node)
         case .sendToPeer(let connection, let frame):
+            counts.peerWrites += 1
             carry(frame, from: End(node: node, connection: connection))
         case .closePeer(let connection):
             close(End(node: node, connection: connection), tellsBoth: false)
@@ -173,7 +175,7 @@ extension Cluster {
         case .rename(let name, let other):
             nodes[node].files[other] = nodes[node].files.removeValue(forKey: name)
         case .remove(let name): nodes[node].files.removeValue(forKey: name)
-        case .synchronize, .synchronizeDirectory: break
+        case .synchronize, .synchronizeDirectory: counts.syncs += 1
         case .complete(let token):
             if nodes[node].unfinished == nil {
                 let kind: DiskWork = token.purpose == .log ? .log : .writing

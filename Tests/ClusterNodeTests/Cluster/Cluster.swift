@@ -41,7 +41,16 @@ struct Cluster {
         var connection: ConnectionID
     }
 
+    /// What all nodes together have done.
+    struct Counts {
+        var turns = 0
+        var peerWrites = 0
+        var clientWrites = 0
+        var syncs = 0
+    }
+
     var nodes: [Node]
+    var counts = Counts()
     var now: Int64 = 1_000_000_000
     var peers: [End: End] = [:]
     /// Ends from which nothing arrives any more, not even that they were closed.
@@ -181,6 +190,7 @@ struct Cluster {
     }
 
     mutating func turn(_ node: Int) {
+        counts.turns += 1
         let moment = moment(node)
         let events = nodes[node].inbox
         nodes[node].inbox = []

@@ -103,6 +103,34 @@ struct PeerLinksTests {
         #expect(pair.received[1] == [3, 2])
     }
 
+    @Test("deferrable sections leave at once on an idle link, and else with the next frame")
+    func deferral() {
+        var pair = Pair()
+        pair.connect()
+        func send(isDeferrable: Bool, after milliseconds: Int) {
+            let section = PeerSection(
+                kind: .reply, group: Self.group, body: "x", isDeferrable: isDeferrable)
+            pair.links[0].send(section, to: NodeID(2), over: .bulk)
+            flush(after: milliseconds)
+        }
+        func flush(after milliseconds: Int) {
+            let time = Self.now.monotonic + .milliseconds(milliseconds)
+            pair.links[0].flush(durableFrame: 0, at: Moment(monotonic: time, wall: Self.now.wall))
+            pair.settle()
+        }
+        send(isDeferrable: true, after: 0)
+        send(isDeferrable: true, after: 1)
+        send(isDeferrable: true, after: 2)
+        #expect(pair.received[1] == [1])
+        send(isDeferrable: false, after: 10)
+        send(isDeferrable: true, after: 11)
+        #expect(pair.links[0].nextDeadline == Self.now.monotonic + .milliseconds(35))
+        flush(after: 34)
+        #expect(pair.received[1] == [1, 3])
+        flush(after: 35)
+        #expect(pair.received[1] == [1, 3, 1])
+    }
+
     @Test("sections that would make a frame too large are spread over several")
     func splitsFrames() {
         var pair = Pair(frameBytesMaximum: 1_000)

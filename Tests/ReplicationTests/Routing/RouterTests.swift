@@ -160,8 +160,11 @@ struct RouterTests {
 
     @Test("requests and results keep their bytes, and truncated ones are rejected")
     func codec() throws {
-        let request = Self.request(7)
-        #expect(try RoutedRequest(group: Self.group, decoding: request.encoded()) == request)
+        var request = Self.request(7)
+        for isDeferrable in [true, false] {
+            request.isDeferrable = isDeferrable
+            #expect(try RoutedRequest(group: Self.group, decoding: request.encoded()) == request)
+        }
         let results: [RequestResult] = [
             .done("answer"), .notLeader(leader: NodeID(2)), .notLeader(leader: nil), .overloaded,
             .lost, .unknown,

@@ -1,0 +1,71 @@
+import Base
+import ChatWire
+import ClusterNode
+import Settings
+import TestSupport
+import Testing
+
+/// Each message has a `typing` before it and two marks after it, and the members of its chat are
+/// on different nodes. The counts are those of all three nodes, heartbeats included.
+@Suite("What a direct message costs")
+struct CostTests {
+    private var cluster: Cluster
+    private var chats: [ChatID] = []
+    /// Two for each chat.
+    private var phones: [Phone] = []
+    private var sentCount: UInt64 = 0
+
+    init() throws {
+        cluster = try Cluster(3, shards: 4) { $0.gateway.goawayPerSecondMaximum = 0 }
+        for number in 0..<6 {
+            let pair = [try cluster.register("a\(number)"), try cluster.register("b\(number)")]
+            let chat = try cluster.createDirect(pair[0], pair[1], at: 0)
+            chats.append(chat)
+            for (place, person) in pair.enumerated() {
+                _ = try cluster.post(UInt64(place), "hi", to: chat, by: person, at: 0)
+                phones.append(try Phone(person, at: (number + place) % 3, in: &cluster))
+            }
+        }
+        cluster.pass(.seconds(1))
+        cluster.counts = Cluster.Counts()
+    }
+
+    /// One message in a chat, in four steps of the given length.
+    private mutating func talk(in number: Int, step: Duration) throws {
+        let (chat, sender, reader) = (chats[number], 2 * number, 2 * number + 1)
+        sentCount += 1
+        phones[sender].say(.typing(chat: chat, isOn: true), in: &cluster)
+        cluster.pass(step)
+        let draft = try MessageDraft(decoding: cluster.draft(100 + sentCount, "hello"))
+        phones[sender].say(.send(SendFrame(id: .number(7), chat: chat, draft: draft)), in: &cluster)
+        cluster.pass(step)
+        try phones[reader].read(&cluster)
+        let seq = SequenceNumber(try #require(phones[reader].positions(of: chat).last))
+        phones[reader].say(.mark(MarkFrame(chat: chat, delivered: seq)), in: &cluster)
+        cluster.pass(step)
+        phones[reader].say(.mark(MarkFrame(chat: chat, read: seq)), in: &cluster)
+        cluster.pass(step)
+    }
+
+    @Test("at 300 a second, typing and receipts add few syncs and frames", .needsOptimizer)
+    mutating func busy() throws {
+        var random = SeededRandom(seed: 1)
+        for _ in 0..<300 {
+            try talk(in: Int(random.next() % UInt64(chats.count)), step: .microseconds(833))
+        }
+        let counts = cluster.counts
+        #expect(Double(counts.syncs) / 300 <= 3.5, "\(counts)")
+        #expect(Double(counts.peerWrites) / 300 <= 8, "\(counts)")
+        #expect(Double(counts.clientWrites) / 300 <= 6, "\(counts)")
+        #expect(Double(counts.turns) / 300 <= 15, "\(counts)")
+    }
+
+    @Test("on an idle cluster, typing does not wait and a receipt comes within 50 ms")
+    mutating func idle() throws {
+        try talk(in: 0, step: .milliseconds(50))
+        try phones[0].read(&cluster)
+        let receipts = phones[0].frames.filter { if case .receipt = $0 { true } else { false } }
+        #expect(receipts.count == 2)
+        #expect(phones[1].frames.contains { if case .typing = $0 { true } else { false } })
+    }
+}
