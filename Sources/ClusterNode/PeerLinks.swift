@@ -3,7 +3,7 @@ import Base
 import Peering
 import Replication
 
-/// This node's connections to its peers, the messages that leave at the end of the turn, and the
+/// This node's connections to its peers, the messages that wait for the next frame, and the
 /// peers' clocks.
 ///
 /// A turn sends at most one frame to each peer and channel, unless the frame would grow too large.
@@ -189,7 +189,9 @@ package struct PeerLinks: Sendable {
 
     mutating func send(_ result: RequestResult, to requester: Requester, of group: ReplicaGroupID) {
         let body = arena.make { result.encode(for: requester.request, into: &$0) }
-        sendBulk(.reply, body, of: group, to: requester.node, isDeferrable: requester.isDeferrable)
+        // After a refusal, the peer sends nothing to the group until it has all its answers.
+        let isDeferrable = if case .done = result { requester.isDeferrable } else { false }
+        sendBulk(.reply, body, of: group, to: requester.node, isDeferrable: isDeferrable)
     }
 
     mutating func sendBulk(

@@ -49,13 +49,11 @@ enum RequestPurpose: Sendable {
     case reconciliation(ReplicaGroupID)
     /// Nobody waits. If the command fails, a later one makes up for it.
     case unawaited
-    /// The same for users who have answered a chat.
-    case acceptances
 
     /// See `RoutedRequest.isDeferrable`.
     var isDeferrable: Bool {
         switch self {
-        case .deferrable, .marks, .acceptances: true
+        case .deferrable, .marks: true
         case .gateway, .post, .hook, .subrequest, .step, .notes, .blocks, .list, .heads,
             .applyChange, .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead,
             .backup, .barrier, .sweep, .reconciliation, .unawaited:

@@ -126,7 +126,7 @@ public struct DeliveryStreams: Sendable {
         publishers.update(group) { $0.restart(at: applied) }
     }
 
-    /// Whether `endTurn` has something to look at. Most turns spare themselves its arguments.
+    /// Whether `endTurn` has something to look at, so that most turns need not copy its arguments.
     public mutating func mayStream(at now: Instant) -> Bool {
         !stirred.isEmpty || publisherDeadlines.earliest.map { $0 <= now } == true
     }

@@ -6,6 +6,7 @@ public import Settings
 ///
 /// It does not know which state machine or node it belongs to. Commands and queries of one turn are
 /// collected and go into the log, or to a round of confirmations, together when the turn ends.
+/// Only deferrable commands may wait for a later turn.
 public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public let group: ReplicaGroupID
     public internal(set) var raft: RaftInstance
@@ -100,7 +101,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public var hasQueued: Bool {
         // Mutating, so that the replica is not copied for each turn.
         mutating get {
-            !queuedCommands.isEmpty && !isDeferring || !queuedQueries.isEmpty || held.hasNews
+            !queuedCommands.isEmpty && !(isDeferring && raft.role == .leader)
+                || !queuedQueries.isEmpty || held.hasNews
         }
     }
     public var isLeader: Bool { raft.role == .leader && !isStopped }

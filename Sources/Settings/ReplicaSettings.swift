@@ -27,7 +27,7 @@ public struct ReplicaSettings: Sendable {
 
     public init() {
         // The leader answers proposals and reads, so followers need not learn of commits at once.
-        raft.commitNoticeDelay = .milliseconds(10)
+        raft.commitNoticeDelay = .milliseconds(25)
         raft.termsSkippedMaximum = 100_000
     }
 }

@@ -16,14 +16,6 @@ public enum SystemClock {
         Instant(nanoseconds: nanoseconds(of: CLOCK_BOOTTIME))
     }
 
-    /// Blocks this thread until `end`, or until a signal arrives.
-    public static func sleep(until end: Instant) {
-        let (seconds, rest) = end.nanoseconds.quotientAndRemainder(dividingBy: 1_000_000_000)
-        var time = timespec(tv_sec: Int(seconds), tv_nsec: Int(rest))
-        let result = clock_nanosleep(CLOCK_BOOTTIME, TIMER_ABSTIME, &time, nil)
-        invariant(result == 0 || result == EINTR, "clock_nanosleep failed with \(result)")
-    }
-
     static func nanoseconds(of clock: clockid_t) -> Int64 {
         var time = timespec()
         let result = clock_gettime(clock, &time)

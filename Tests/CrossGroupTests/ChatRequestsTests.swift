@@ -283,7 +283,7 @@ struct ChatRequestsTests {
 
     @Test(
         "the more marks were proposed, the longer the next ones are collected",
-        arguments: [(UInt64(1), 20), (200, 50), (1_000, 100)])
+        arguments: [(UInt64(1), 10), (200, 50), (1_000, 100)])
     func markIntervals(count: UInt64, milliseconds: Int) {
         var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
         func add(_ user: UInt64) {

@@ -40,6 +40,13 @@ import Testing
         #expect(try pushes(1) == [1])
         rig.pass(.milliseconds(1))
         #expect(try pushes(1) == [2, 3, 4])
+        // Large output does not wait, and nothing is lost when a socket closes.
+        let long = String(repeating: "x", count: 3_000)
+        for seq in UInt64(5)...7 { rig.deliver(appended(seq, long, to: members)) }
+        rig.deliver(appended(8, "collected", to: members))
+        #expect(try pushes(1) == [5, 6, 7])
+        rig.text("no frame", on: sockets[1])
+        #expect(try pushes(1) == [8] && rig.closed.contains(sockets[1]))
     }
 
     @Test func `an entry reaches all sessions of its readers and no others`() throws {

@@ -33,6 +33,29 @@ struct ProposalTests {
         for index in 0..<3 { #expect(cluster.texts(index) == ["a"]) }
     }
 
+    @Test func waitsForAnotherOneOrItsDeadlineIfItIsDeferrable() throws {
+        var cluster = try ReplicaCluster(3)
+        cluster.elect(0)
+        func texts(afterProposing text: String?, isDeferrable: Bool = true) -> [String] {
+            if let text { _ = cluster.propose(text, at: 0, isDeferrable: isDeferrable) }
+            cluster.endTurn(0)
+            cluster.settle()
+            return cluster.texts(0)
+        }
+        #expect(texts(afterProposing: "a") == ["a"])
+        #expect(texts(afterProposing: "b") == ["a"])
+        #expect(texts(afterProposing: "c", isDeferrable: false) == ["a", "b", "c"])
+        #expect(texts(afterProposing: "d") == ["a", "b", "c"])
+        let end = cluster.now + RoutedRequest.deferralMaximum
+        let waiting = cluster.members[0].replica.pulse
+        #expect(!waiting.hasQueued && waiting.nextDeadline.map { $0 <= end } == true)
+        cluster.now = end
+        cluster.tell(0, .timeAdvanced)
+        let due = cluster.members[0].replica.pulse
+        #expect(due.hasQueued)
+        #expect(texts(afterProposing: nil) == ["a", "b", "c", "d"])
+    }
+
     @Test func isCommittedByTheOthersBeforeTheLeadersOwnDiskIsDone() throws {
         var cluster = try ReplicaCluster(3)
         cluster.elect(0)

@@ -111,9 +111,10 @@ struct ReplicaCluster {
     // MARK: Requests
 
     /// A request of node 9's.
-    mutating func propose(_ text: String, at index: Int) -> Requester {
+    mutating func propose(_ text: String, at index: Int, isDeferrable: Bool = false) -> Requester {
         lastRequest += 1
-        let requester = Requester(node: NodeID(9), request: RequestID(lastRequest))
+        let requester = Requester(
+            node: NodeID(9), request: RequestID(lastRequest), isDeferrable: isDeferrable)
         members[index].replica.propose(Bytes(text), for: requester)
         return requester
     }

@@ -25,6 +25,15 @@ struct TurnPaceTests {
         #expect(pace.pauseEnd == nil)
     }
 
+    @Test("A large read, such as a piece of a snapshot, is followed by no pause")
+    func largeRead() {
+        var pace = pace(connections: 400, reads: 1)
+        pace.noteRead(bytes: 200)
+        #expect(pace.pauseEnd != nil)
+        pace.noteRead(bytes: TurnPace.largeReadBytes)
+        #expect(pace.pauseEnd == nil)
+    }
+
     @Test(
         "A light load and a closed loop never wait",
         arguments: [(UInt64(40), 1), (5, 500), (400, 10)])

@@ -91,10 +91,8 @@ struct ReplicaBlueprint: Sendable {
             settings.raft.commitNoticeDelay = .zero
         case .membership: break
         case .messages:
-            // Nobody waits for what followers apply, so a commit needs no message of its own.
-            settings.raft.commitNoticeDelay = max(
-                settings.raft.commitNoticeDelay, settings.raft.heartbeatInterval)
             // The open entries of all groups of a node take no more than 16 full seals.
+
             settings.sealBytes = settings.sealBytes * 16 / max(messageGroupsCount, 16)
         }
         return settings

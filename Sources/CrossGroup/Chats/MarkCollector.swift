@@ -23,9 +23,10 @@ struct MarkCollector: Sendable {
     private let intervalMaximum: Duration
     /// No marks are proposed before this time.
     private var pauseEnd = Instant(nanoseconds: .min)
+    /// Since the last proposal, also those that were merged.
+    private var addedCount = 0
 
-    private static let intervalMinimum: Duration = .milliseconds(20)
-    /// What each proposed mark adds to the next interval. So the interval grows as long as a node
+    /// What each of them adds to the next interval. So the interval grows as long as a node
     /// gets more than 4,000 marks a second.
     private static let intervalPerMark: Duration = .microseconds(250)
 
@@ -35,6 +36,7 @@ struct MarkCollector: Sendable {
         let reader = Reader(chat: mark.chat, user: mark.user, thread: mark.thread ?? .zero)
         let merged = marks[group]?[reader].map(mark.merged) ?? mark
         marks[group, default: SortedMap()][reader] = merged
+        addedCount += 1
         if nextDeadline == nil { nextDeadline = max(now, pauseEnd) }
     }
 
@@ -51,8 +53,9 @@ struct MarkCollector: Sendable {
                 return (group: group, marks: Array(marks[start..<end]))
             }
         }
-        let wanted = Self.intervalPerMark * taken.reduce(0) { $0 + $1.marks.count }
-        pauseEnd = now + min(max(Self.intervalMinimum, wanted), intervalMaximum)
+        let wanted = max(intervalMaximum / 10, Self.intervalPerMark * addedCount)
+        pauseEnd = now + min(wanted, intervalMaximum)
+        addedCount = 0
         marks = SortedMap()
         nextDeadline = nil
         return taken

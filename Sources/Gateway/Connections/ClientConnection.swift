@@ -51,7 +51,9 @@ struct ClientConnection: Sendable {
         if before == 0, usualOutput > 0 { output = ByteWriter(reserving: usualOutput) }
         body(&output)
         backlog.send(output.count - before, at: now)
-        guard kind == .other || output.count > Self.usualMaximum else { return before == 0 }
+        guard kind == .other || output.count > DeferredOutput.bytesMaximum else {
+            return before == 0
+        }
         defer { outputState = .urgent }
         return before == 0 || outputState == .deferred
     }

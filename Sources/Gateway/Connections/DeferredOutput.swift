@@ -10,6 +10,8 @@ struct DeferredOutput: Sendable {
     static let delayMaximum: Duration = .milliseconds(25)
     /// A turn that writes to fewer sockets defers nothing.
     static let socketsMinimum = 32
+    /// More than this does not wait.
+    static let bytesMaximum = 8 << 10
 
     /// Some may have been written or closed since.
     private var connections: [ConnectionID] = []

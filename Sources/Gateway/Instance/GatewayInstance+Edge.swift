@@ -71,7 +71,7 @@ extension GatewayInstance {
         if sent != nil { emit(bytes, to: connection) }
     }
 
-    /// Adds what `body` writes to the output that is sent at the end of the turn.
+    /// Adds what `body` writes to the output, which `flushWritten` sends.
     mutating func write(
         _ kind: ClientConnection.OutputKind = .other, to connection: ConnectionID,
         _ body: (inout ByteWriter) -> Void

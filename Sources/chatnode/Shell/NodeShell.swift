@@ -208,14 +208,15 @@ final class NodeShell {
     }
 
     /// Waits until a turn has something to do. During a pause only the node's own work goes on,
-    /// such as what follows a sync.
+    /// such as what follows an inline sync. A report of a worker ends the pause.
     private func wait(into ready: inout [EventPoll.Ready]) throws(SystemCallFailure) {
         if let end = pace.pauseEnd, waiting.isEmpty, SystemClock.instant() < end {
             guard waitingTime != .zero else { return ready.removeAll(keepingCapacity: true) }
-            SystemClock.sleep(until: end)
+            messages.wakeUp.wait(timeout: end - SystemClock.instant())
         }
         try poll.wait(timeout: waitingTime, into: &ready)
         pace.notePoll(at: SystemClock.instant())
+        if ready.count == Self.eventsMaximum { pace.skipPause() }
     }
 
     private func openEverything() throws(SystemCallFailure) {
@@ -376,7 +377,12 @@ final class NodeShell {
     /// paused in between, an old time could otherwise let the node answer a new request with an old
     /// lease.
     func handle(_ event: NodeEvent) {
-        if case .clientReceived(let connection, _) = event { pace.noteRead(from: connection) }
+        if case .clientReceived(let connection, let bytes) = event {
+            pace.noteRead(from: connection)
+            pace.noteRead(bytes: bytes.count)
+        } else if case .peerReceived(_, let bytes) = event {
+            pace.noteRead(bytes: bytes.count)
+        }
         node.handle(event, at: SystemClock.now(), into: &directives)
     }
 }

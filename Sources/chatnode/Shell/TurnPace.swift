@@ -4,13 +4,17 @@ public import Base
 ///
 /// A turn costs as much as a dozen messages, so such a node does less work if it lets them gather
 /// for a moment. That would only slow a few connections that send as soon as they are answered.
-/// The node therefore pauses only while most of its reads are from different connections.
+/// The node therefore pauses only while most of its reads are from different connections. It
+/// does not go by the share of time in which it works: pausing lowers that, and would turn itself
+/// off.
 public struct TurnPace {
     public static let interval: Duration = .milliseconds(2)
     /// The reads of one window decide whether the node pauses during the next one.
     public static let window: Duration = .milliseconds(100)
     /// With fewer connections in a window, a pause would gather too little.
     public static let connectionsMinimum = 150
+    /// Half of the read buffer.
+    public static let largeReadBytes = 32 << 10
 
     /// A bit for each connection that was read in this window. Some connections share a bit.
     private var seen = [UInt64](repeating: 0, count: 256)
@@ -31,6 +35,12 @@ public struct TurnPace {
         seen[word] |= bit
         readsCount += 1
     }
+
+    /// More may follow a large read, and a pause would limit the rate of that connection.
+    public mutating func noteRead(bytes: Int) { if bytes >= Self.largeReadBytes { skipPause() } }
+
+    /// The present turn leaves input unread, so the next one begins at once.
+    public mutating func skipPause() { pauseEnd = nil }
 
     /// The node has looked at its sockets.
     public mutating func notePoll(at now: Instant) {

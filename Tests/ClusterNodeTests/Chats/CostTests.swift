@@ -60,7 +60,7 @@ struct CostTests {
         #expect(Double(counts.turns) / 300 <= 15, "\(counts)")
     }
 
-    @Test("on an idle cluster, typing does not wait and a receipt comes within 50 ms")
+    @Test("on an idle cluster, typing arrives and a receipt comes within 50 ms")
     mutating func idle() throws {
         try talk(in: 0, step: .milliseconds(50))
         try phones[0].read(&cluster)
