@@ -24,12 +24,23 @@ struct RequestRingTests {
         registry.machine.follow(registry.rules)
         try registry.askToJoin(2, by: 1)
         registry.now += Registry.dayMilliseconds / 2
-        try registry.askDirect(1, 2)
+        try registry.askGroup(by: 1, [2])
         try registry.askDirect(3, 2)
         registry.now += Registry.dayMilliseconds / 2
         try registry.askGroup(by: 1, [2])
         let silent = try (1...4).map { try registry.request(to: 2, in: $0)?.isSilent }
         #expect(silent == [true, true, false, false])
+    }
+
+    @Test("a direct chat rings also after a group of its sender, but a group after it does not")
+    func directChat() throws {
+        var registry = try Self.registry()
+        try registry.askGroup(by: 1, [2])
+        try registry.askDirect(1, 2)
+        try registry.askDirect(3, 2)
+        try registry.askGroup(by: 3, [2])
+        let silent = try (1...4).map { try registry.request(to: 2, in: $0)?.isSilent }
+        #expect(silent == [false, false, false, true])
     }
 
     @Test("before format 4 no request is silent")

@@ -11,8 +11,7 @@ struct RequestTests {
 
     init() throws {
         group = try TestGroup.current(history: .joined)
-        group.rules = MachineRules(version: MachineRules.thirdVersion)
-        group.machine.follow(group.rules)
+        group.beginFourthFormat()
     }
 
     private func ringing(
@@ -22,7 +21,11 @@ struct RequestTests {
             chat: TestGroup.chat, user: UserID(2), after: SequenceNumber(after),
             isMentionsOnly: false, blocked: blocked)
         wanted.request = request
-        guard case .notices(let found) = try group.ask(.notices([wanted])) else { return nil }
+        let answer = try group.ask(.notices([wanted]))
+        guard case .notices(let found) = answer else {
+            Issue.record("the answer is \(answer)")
+            return nil
+        }
         return found[0]
     }
 
@@ -69,6 +72,26 @@ struct RequestTests {
         let reply = try group.write(by: 1, in: first)
         try group.write(by: 1)
         #expect(try ringing(.ringsOnce, after: reply) != nil)
+    }
+
+    @Test(
+        "a message that is deleted before it can ring does not use up the notification",
+        arguments: [1_999, 2_000] as [Int64], [false, true])
+    mutating func deletedFirst(afterMilliseconds delay: Int64, isSealed: Bool) throws {
+        let typo = try group.write(by: 1)
+        group.now += delay
+        try group.remove(typo, by: 1)
+        let corrected = try group.write(by: 1)
+        try group.restart(isSealed: isSealed)
+        let rung = try ringing(.ringsOnce, after: corrected - 1)?.entry.seq.rawValue
+        #expect(rung == (delay < 2_000 ? corrected : nil))
+    }
+
+    @Test("a sender who deletes each message at once gets no further notifications")
+    mutating func deletedAgain() throws {
+        for _ in 1...2 { try group.remove(try group.write(by: 1), by: 1) }
+        let third = try group.write(by: 1)
+        #expect(try ringing(.ringsOnce, after: third - 1) == nil)
     }
 
     @Test("an answered request rings as any chat, before the accounts know of the answer")

@@ -5,9 +5,9 @@ import Messages
 import TestSupport
 import Testing
 
-/// Entry 2 is a message of user 1, which all have read.
 @Suite("Read positions in threads")
 struct ThreadPositionTests {
+    /// A chat whose entry 2 is a message of user 1, which all have read.
     private func begun(
         history: HistoryAccess = .all, recentCount: Int = 128, positionsMaximum: Int = 64
     ) throws -> TestGroup {
@@ -109,6 +109,28 @@ struct ThreadPositionTests {
         #expect(try group.unread(for: 3) == 1)
     }
 
+    @Test(arguments: [false, true], [false, true])
+    func `a choice about a message without replies is listed`(isOn: Bool, isSealed: Bool) throws {
+        var group = try begun()
+        let time = group.now
+        try group.write(by: 2)
+        try group.restart(isSealed: isSealed)
+        try group.setFollowing(isOn, of: 2, by: 3)
+        let listed = try group.threadPage(ThreadQuery(TestGroup.shown(to: 3), limit: 9))
+        let found = try #require(listed?.threads.first)
+        #expect(found.state.isFollowing == isOn && found.replies.count == 0)
+        #expect(found.place.time.milliseconds == time)
+        #expect(try group.listedThreads(of: 3, isUnreadOnly: true) == [])
+        try group.remove(2, by: 1)
+        #expect(try group.listedThreads(of: 3) == [])
+    }
+
+    @Test func `a thread leaves the list with the reply that has named her`() throws {
+        var group = try begun()
+        try group.remove(try group.write(by: 2, in: 2, naming: [3]), by: 2)
+        #expect(try group.listedThreads(of: 3) == [])
+    }
+
     @Test func `only a member can follow, and only a first message`() throws {
         var group = try begun()
         let reply = try group.write(by: 2, in: 2)
@@ -204,7 +226,7 @@ struct ThreadPositionTests {
         try group.read(by: 1, in: .thread(3))
         try group.write(by: 2, in: 5)
         #expect(try group.listedThreads(of: 1) == [5, 2] && !group.listed(for: 1).counts.hasMore)
-        // A mark costs her nothing unread.
+        // A mark in a further thread displaces no unread one.
         try group.read(by: 1, in: .thread(6))
         #expect(try group.listedThreads(of: 1) == [5, 2])
         try group.write(by: 2, in: 6)

@@ -144,6 +144,31 @@ class Threads(Check):
         self.expect_unread(1)
         expect(tab.row(self.group).locator(".count")).to_have_text(["1"])
 
+    def test_a_click_clears_the_count_of_a_thread_whose_replies_are_gone(self) -> None:
+        cleared, deleted = self.reply("Cleared", mentions=[self.anna.id]), self.reply("Deleted")
+        # The chat then has only a sum of the replies, and cannot tell which of them is left.
+        in_parallel(lambda number: self.mara.send(self.group, f"Later {number}"), range(256))
+        self.mara.change(self.group, "delete", deleted)
+        chat, head = f"/v1/chats/{self.group}", self.anna.row(self.group)["head"]
+        self.anna.call("PUT", f"{chat}/settings", hidden_through=cleared)
+        self.anna.call("PUT", f"{chat}/marks", read=head, threads=False)
+        self.expect_unread(0, replies=1)
+        tab = self.enter(None)
+        tab.button("Threads, 1 unread").click()
+        tab.dialog.get_by_role("link", name="0 replies").click()
+        self.expect_unread(0)
+
+    def test_following_a_message_without_replies_outlasts_a_reload(self) -> None:
+        tab = self.enter(self.group)
+        tab.messages.first.press("t")
+        tab.button("Follow").click()
+        expect(tab.button("Unfollow")).to_be_visible()
+        tab.page.reload()
+        tab.button("Unfollow").click()
+        expect(tab.button("Follow")).to_be_visible()
+        tab.button("Threads").click()
+        expect(tab.dialog).to_contain_text("No such threads.")
+
     def test_a_newcomer_opens_the_thread_of_a_message_that_she_cannot_read(self):
         group = {"kind": "group", "title": "Altos", "members": [], "history": "joined"}
         self.group = self.mara.call("POST", "/v1/chats", group)["chat"]

@@ -49,13 +49,17 @@ struct HookScene {
         return chat
     }
 
-    mutating func write(_ texts: String..., to other: ChatID? = nil, mentions: [UserID] = [])
-        throws
-    {
+    mutating func write(
+        _ texts: String..., to other: ChatID? = nil, mentions: [UserID] = [], thread: UInt64? = nil
+    ) throws {
         for text in texts {
             count += 1
             var draft = try MessageDraft(decoding: cluster.draft(count, text))
             draft.mentions = mentions
+            if let thread {
+                draft.extras = MessageExtras()
+                draft.extras?.thread = SequenceNumber(thread)
+            }
             let _: SendReceipt = try cluster.get(
                 .postMessage(other ?? chat), draft.encoded(), by: anna, at: 0)
         }

@@ -117,6 +117,22 @@ struct PushServiceTests {
         #expect(scene.cluster.hook.accepted.map { $0["unread_total"] } == [1, 0])
     }
 
+    @Test func `silent events after threads have the same position, but different ids`() throws {
+        var scene = try HookScene("notify", "unread")
+        try scene.write("first", "second")
+        for first: UInt64 in 2...3 { try scene.write("reply", thread: first) }
+        for column in [#""threads":false"#, #""thread":2"#, #""thread":3"#] {
+            scene.cluster.pass(.seconds(3))
+            try scene.change("marks", #"{"read":5,\#(column)}"#)
+        }
+        scene.cluster.pass(.seconds(3))
+        let events = scene.cluster.hook.accepted.filter { $0["kind"] == "unread" }
+        #expect(events.map { $0["read"] } == [5, 5, 5])
+        #expect(events.map { $0["unread_total"] } == [2, 1, 0])
+        let ids = events.compactMap { $0["event"]?.string }
+        #expect(ids.first == "\(scene.chat.digits)-5-2-unread" && Set(ids).count == 3)
+    }
+
     @Test func `a host that fails costs only its own notifications, and they follow`() throws {
         var scene = try Self.scene()
         let tokens = ["one.example", "two.example"].map(Self.subscription)

@@ -21,6 +21,19 @@ struct RequestNotificationTests {
         #expect(scene.cluster.hook.accepted.map { $0["request"]?.bool } == [true, nil])
     }
 
+    @Test(arguments: [0, 3])
+    func `a request rings once, whenever its first message is deleted`(seconds: Int) throws {
+        var scene = try HookScene(isRequest: true, "notify")
+        try scene.write("typo")
+        scene.cluster.pass(.seconds(seconds))
+        try scene.amend(2, .delete)
+        for text in ["corrected", "more"] {
+            scene.cluster.pass(.seconds(5))
+            try scene.write(text)
+        }
+        #expect(scene.texts(after: 5) == [seconds == 0 ? "corrected" : "typo"])
+    }
+
     @Test func `a device that fails makes a request ring no other device again`() throws {
         var scene = try HookScene("notify")
         let members = try ["bad", "good"].map { try scene.person(token: $0) }

@@ -220,6 +220,23 @@ struct UpgradeTests {
             cluster.nodes[0].observations.contains(.audit(AuditedChange(.upgrade(next), .done))))
     }
 
+    @Test("a node that has just started never answers that there is nothing to finish")
+    func justStarted() throws {
+        var plans = Cluster.plans(1, shards: 1)
+        plans[0].formats = .first ... .third
+        var cluster = try Cluster(plans: plans)
+        cluster.waitForFormat(.third)
+        try cluster.install(ClusterFormat.supported, at: 0)
+        let finish = AdminRoutes.finishUpgrade(UpgradeOrder())
+        var response = try cluster.ask(finish, at: 0)
+        #expect(response.status == 503)
+        for _ in 0..<100 where response.status != 200 {
+            cluster.pass(.milliseconds(200))
+            response = try cluster.ask(finish, at: 0)
+        }
+        #expect(try UpgradeStatus.decode(response.body).format == .newest)
+    }
+
     @Test(
         "nodes can go back to format 3 until the upgrade is finished, also without a dead one",
         .needsOptimizer)
