@@ -23,7 +23,10 @@ extension MembershipMachine {
         users[index].addChat(chat)
         effects.append(.listChanged(user: user, chat: chat, isAdded: true))
         if let sender, needsConsent(index, from: sender), !users[index].isDeleted {
-            let request = newRequest(to: index, from: sender)
+            var request = newRequest(to: index, from: sender)
+            // The sender's earlier request may have been a group without a message. A direct chat
+            // may ring in any case, since two users have only one.
+            if peer != nil { request.isSilent = false }
             users[index].settings[chat, default: ChatSettings()].request = request
             // Devices fetch the row of a new chat. They may have done so before this note came.
             if isElsewhere, let settings = users[index].settings[chat] {

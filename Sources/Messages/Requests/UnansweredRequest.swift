@@ -8,11 +8,14 @@ internal import MessageWire
 struct UnansweredRequest: Sendable {
     /// After this many messages that could not ring, a request stays silent.
     private static let passedMaximum = 64
+    /// Hooks give a member this long to read a message before it rings.
+    private static let readingMilliseconds: Int64 = 2_000
 
     private let wanted: WantedNotice
     private let joined: SequenceNumber
 
-    /// Nil if the chat rings as any other. `Membership` hears of an answer later than the chat.
+    /// Nil if the chat is no request, or the member has answered it. The chat knows of an answer
+    /// before `Membership` does.
     init?(_ wanted: WantedNotice, in chat: borrowing ChatState, to member: Int) {
         guard wanted.request != nil, !chat.hasAnswered(member) else { return nil }
         self.wanted = wanted
@@ -20,12 +23,14 @@ struct UnansweredRequest: Sendable {
     }
 
     /// Commits, messages of blocked users and replies in the threads of others never ring, so they
-    /// do not use up the notification. A deleted message does: it may have rung.
+    /// do not use up the notification. Nor does one message that was deleted at once. A second one
+    /// does, because it may have rung in place of the first.
     func mayRing(for concerns: Concerns, _ cursor: inout EntryCursor, _ load: ChunkLoader)
         throws(SealedPlace) -> Bool
     {
         guard wanted.request == .ringsOnce else { return false }
         var end = min(wanted.after, cursor.history.head)
+        var hasPassedDeletion = false
         for _ in 0..<Self.passedMaximum {
             guard end > joined, let seq = try cursor.lastMessage(upTo: end, load), seq > joined
             else { return true }
@@ -33,11 +38,24 @@ struct UnansweredRequest: Sendable {
             let isForOthers =
                 handled.body?.hasMentions == false
                 && concerns.message(in: handled).map(concerns.member.attends) == false
-            guard isForOthers || handled.isCommit || wanted.blocked.contains(handled.from) else {
-                return false
+            if !isForOthers, !handled.isCommit, !wanted.blocked.contains(handled.from) {
+                guard !hasPassedDeletion, try Self.wasDeletedAtOnce(handled, &cursor, load) else {
+                    return false
+                }
+                hasPassedDeletion = true
             }
             end = SequenceNumber(seq.rawValue - 1)
         }
         return false
+    }
+
+    /// Whether the chat's next entry deleted the message before it could ring.
+    private static func wasDeletedAtOnce(
+        _ message: ChatEntry, _ cursor: inout EntryCursor, _ load: ChunkLoader
+    ) throws(SealedPlace) -> Bool {
+        guard message.seq < cursor.history.head else { return false }
+        let next = try cursor.entry(at: message.seq.next, load)
+        return next.kind == .delete && next.message == message.seq
+            && next.time < message.time.advanced(byMilliseconds: readingMilliseconds)
     }
 }
