@@ -72,6 +72,12 @@ extension ChatState {
         let slot = members[member].openThread(
             first, limit: rules.limits.threadPositionsMaximum, isChosen: true)
         members[member].changedAt = index
+        // Without a reply, the first message gives the thread its place in her list of threads.
+        if thread.replies.count == 0, let target = openTarget(at: first) ?? findings.target,
+            let author = target.author, let time = target.facts?.lifetime?.start
+        {
+            members[member].threads[slot].activity.note(at: time, by: author)
+        }
         var moved: Mark?
         if following.isOn {
             members[member].threads[slot].follow(after: head, choice: true)

@@ -27,7 +27,8 @@ struct MemberThread: Sendable {
     private(set) var choice: Bool?
     /// The newest reply of another user that has concerned her.
     private(set) var last = SequenceNumber.zero
-    /// Of the replies that have concerned her, and of her own.
+    /// The times of the replies that have concerned her, and of her own. If she made a choice
+    /// before there was a reply, it begins with the first message.
     var activity = Activity()
     /// Whether it has taken the place of an unread thread. That ends when she has read this one.
     var hasDisplacedUnread = false
@@ -38,6 +39,9 @@ struct MemberThread: Sendable {
     }
 
     var mayHaveUnread: Bool { last > position.read }
+
+    /// Whether she has followed or unfollowed the thread by a call, and no reply has concerned her.
+    var isOnlyChosen: Bool { choice != nil && last == .zero }
 
     var worth: Worth {
         let rank: Worth.Rank = choice != nil ? .chosen : activity.isEmpty ? .onlyMarked : .read

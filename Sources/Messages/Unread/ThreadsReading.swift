@@ -2,12 +2,16 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// One page of a user's threads. It leaves out threads of which she can read no reply, unless
-/// their older replies still count: she must be able to find and clear every count.
+/// One page of a user's threads.
+///
+/// A thread of which she can read no reply is left out, with two exceptions. Its older replies may
+/// still count, and she must be able to find and clear every count. Or she has made a choice about
+/// it, which no page of messages shows until there is a reply.
 struct ThreadsReading: EntryReading {
     struct Source: Sendable {
         let place: EntryPlace
         let state: ThreadState
+        let isOnlyChosen: Bool
         let chat: ReadableChat
         let cleared: SequenceNumber
     }
@@ -34,10 +38,12 @@ struct ThreadsReading: EntryReading {
             var present = PresentEntries(history, from: source.chat.first)
             let shown = try present.amendments.thread(of: seq, load)?.shown(
                 in: history, from: lowest)
-            guard shown != nil || source.state.unread > 0 else { continue }
-            let replies = shown ?? Replies(count: 0, last: seq, users: [])
+            let hasReplies = shown != nil || source.state.unread > 0
+            guard hasReplies || source.isOnlyChosen else { continue }
             var cursor = EntryCursor(history)
             let first = seq < lowest ? nil : try present.show(try cursor.entry(at: seq, load), load)
+            guard hasReplies || first?.body != nil else { continue }
+            let replies = shown ?? Replies(count: 0, last: seq, users: [])
             bytes += first?.encodedBytesEstimate ?? 0
             found.append(
                 FoundThread(at: source.place, first: first, replies: replies, state: source.state))
@@ -62,7 +68,7 @@ extension MessageMachine {
     /// Nil if the query names a chat in which the user is no member.
     func threads(_ query: ThreadQuery) -> ThreadsReading? {
         let user = query.shown.counted.user
-        var found: [(place: EntryPlace, state: ThreadState)] = []
+        var found: [(place: EntryPlace, state: ThreadState, isOnlyChosen: Bool)] = []
         for chat in query.chat.map({ [$0] }) ?? userChats[user] {
             guard let concerns = chats.concerns(of: user, in: chat, without: query.shown[chat])
             else {
@@ -76,15 +82,17 @@ extension MessageMachine {
                     let time = heard ?? thread.activity.newestTime
                 else { continue }
                 let place = EntryPlace(time: time, chat: chat, seq: thread.first)
-                if query.before.map({ place < $0 }) ?? true { found.append((place, state)) }
+                guard query.before.map({ place < $0 }) ?? true else { continue }
+                found.append((place, state, thread.isOnlyChosen))
             }
         }
         let limit = min(max(Int(query.limit), 1), ThreadsReading.threadsMaximum)
         let sources = found.sorted { $1.place < $0.place }.prefix(limit).compactMap {
-            place, state in
+            place, state, isOnlyChosen in
             chats.readable(place.chat, by: user).map {
                 ThreadsReading.Source(
-                    place: place, state: state, chat: $0, cleared: query.shown[place.chat].cleared)
+                    place: place, state: state, isOnlyChosen: isOnlyChosen, chat: $0,
+                    cleared: query.shown[place.chat].cleared)
             }
         }
         return ThreadsReading(sources: sources, hasMore: found.count > limit)

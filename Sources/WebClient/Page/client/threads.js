@@ -77,7 +77,7 @@ export class Threads {
     if (isKnown()) return this.get(chat, thread);
     const { active, kind } = this.#chats.get(chat) ?? {};
     const { from, replies } = (await fetchEntry(this.#context, chat, thread)) ?? {};
-    // Only the list tells of a thread whose replies are gone, or whose first message is hidden.
+    // Only the list tells of a thread that has no replies, or whose first message is hidden.
     if (active && !replies) await this.#listAll({ chat });
     const hasWritten = [from, ...(replies?.users ?? [])].includes(this.#context.user);
     const following = hasWritten || Boolean(active && kind === "direct");

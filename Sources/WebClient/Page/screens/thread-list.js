@@ -27,8 +27,8 @@ export function openThreads(client, chat) {
   /** @param {ListedThread} listed */
   function row(listed) {
     const link = element("a.row", linkTo(listed.chat, `${listed.thread}/thread`));
-    // Its count is too high, and its column may have no row that the user could read to clear it.
-    if (listed.replies.count === 0) {
+    // If replies are gone but still count, the thread shows nothing that reading would mark.
+    if (listed.replies.count === 0 && listed.unread > 0) {
       const { head, request } = client.chats.get(listed.chat);
       const clear = () => client.threads.markRead(listed.chat, listed.thread, head);
       if (!request) link.addEventListener("click", clear);
@@ -73,9 +73,10 @@ export function openThreads(client, chat) {
 }
 
 /** @type {(client: Reader, listed: ListedThread) => boolean} */
-function canShowThread(client, { chat }) {
+function canShowThread(client, { chat, replies, unread, following }) {
   const row = client.chats.get(chat);
-  return Boolean(row) && !row.sealed && !row.declined;
+  const isOfInterest = replies.count > 0 || unread > 0 || following;
+  return Boolean(row) && !row.sealed && !row.declined && isOfInterest;
 }
 
 /** @type {(client: Reader, link: HTMLElement, listed: ListedThread) => void} */
