@@ -93,7 +93,7 @@ extension NodeInstance {
                 let status = UpgradeStatus(
                     plan, tables: tables, replicas: replicas, isFenced: isFenced)
                 carryOutOrder(
-                    .finishUpgrade(order, status, tables: tables, for: connection), at: moment)
+                    .finishUpgrade(order, status, plan, tables, for: connection), at: moment)
             case .backup(let request): serve(request, for: connection, at: moment)
             case .rebuild(let request):
                 rebuilder.handle(.requested(request, by: connection), at: moment.monotonic)

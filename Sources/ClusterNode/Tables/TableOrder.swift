@@ -17,13 +17,19 @@ enum TableOrder: Sendable {
     /// Writes the newest format that all nodes read into `/rookery/format`. In format 4 the
     /// controller then adds the cluster's id.
     static func finishUpgrade(
-        _ order: UpgradeOrder, _ status: UpgradeStatus, tables: ClusterTables,
+        _ order: UpgradeOrder, _ status: UpgradeStatus, _ plan: NodePlan, _ tables: ClusterTables,
         for connection: ConnectionID
     ) -> TableOrder {
+        let supported = plan.formats.upperBound
+        let caller = Caller(connection, .upgrade(max(status.newest, supported)))
+        // Right after its start, a node knows only the registrations of the earlier program.
+        guard status.newest >= supported else {
+            let message = "this node has not registered since its start: ask again"
+            return .answer(caller.refusal(503, "not_ready", message))
+        }
         guard status.newest > status.format else {
             return .answer(ChangeReply(200, status.encoded(), to: connection, audit: nil))
         }
-        let caller = Caller(connection, .upgrade(status.newest))
         if let obstacle = status.obstacle(without: order.lost) {
             return .answer(caller.refusal(409, "not_supported", obstacle))
         }

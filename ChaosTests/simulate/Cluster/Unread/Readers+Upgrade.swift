@@ -25,12 +25,8 @@ extension Readers {
         }
         var before: [[ConversationHead]] = []
         for reader in people.indices { before.append(try rows(of: reader)) }
-        // It is refused until every node has registered again. A node that has just started knows
-        // only earlier registrations, and answers that there is nothing to do.
-        for _ in 0..<Self.attemptsMaximum where upgradedNodes().isEmpty {
-            try insist(on: Request(AdminRoutes.finishUpgrade(UpgradeOrder())))
-            pass(nanoseconds: 200 * Nanoseconds.millisecond)
-        }
+        // The order is refused until every node has registered again.
+        try insist(on: Request(AdminRoutes.finishUpgrade(UpgradeOrder())))
         isInThirdFormat = false
         for chat in chats.indices { chats[chat].isInThirdFormat = false }
         for reader in people.indices { try compareAfterUpgrade(before[reader], of: reader) }
