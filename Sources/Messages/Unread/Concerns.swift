@@ -15,41 +15,12 @@ internal import Settings
 /// It is unread if it also lies after her position in its column. She may read all such messages,
 /// because her positions begin at her join.
 struct Concerns: Sendable {
-    /// What is unread in some columns.
-    struct Tally: Sendable {
-        var counts = UnreadCounts()
-        /// When the first counted message expires.
-        var recount: WallTime?
-
-        fileprivate mutating func add(_ count: UInt64, isAfterRead: Bool, until end: WallTime?) {
-            if isAfterRead {
-                counts.messages = UInt32(clamping: UInt64(counts.messages) + count)
-            } else {
-                counts.replies = UInt32(clamping: UInt64(counts.replies) + count)
-            }
-            noteEnd(end)
-        }
-
-        mutating func addMention(isAfterRead: Bool) {
-            let maximum = UInt8(ReadPosition.mentionsMaximum)
-            if isAfterRead {
-                counts.mentions = min(counts.mentions + 1, maximum)
-            } else {
-                counts.repliesMentions = min(counts.repliesMentions + 1, maximum)
-            }
-        }
-
-        mutating func noteEnd(_ end: WallTime?) {
-            if let end { recount = min(recount ?? end, end) }
-        }
-    }
-
-    private(set) var member: MemberState
+    var member: MemberState
     let recent: RecentMessages
     let hidden: HiddenMessages
-    private let mentioning: MentioningMessages
+    let mentioning: MentioningMessages
     private let erased: SortedMap<UserID, UInt64>
-    private let expiry: Expiry
+    let expiry: Expiry
 
     init(
         of summary: ChatState.Summary, without hidden: HiddenMessages = HiddenMessages(),
@@ -62,9 +33,8 @@ struct Concerns: Sendable {
         if summary.recent == nil { member.main.older = OlderMessages(of: member, at: summary.end) }
     }
 
-    // MARK: The rule
-
-    /// Nil for an entry that concerns nobody: a commit, or anything but a message with content.
+    /// What the rule needs of an entry. Nil if the entry concerns nobody, because it is a commit or
+    /// no message with content.
     func message(in entry: ChatEntry) -> RecentMessage? {
         guard entry.kind == .message, entry.body != nil, let lifetime = entry.lifetime else {
             return nil
@@ -88,126 +58,16 @@ struct Concerns: Sendable {
             || entry.body?.mentions.contains(member.user) == true
     }
 
+    /// Whether the message is neither cleared nor expired, and she hears its author.
     func isPresent(_ message: RecentMessage) -> Bool {
         message.seq > hidden.cleared && hears(message.author) && !expiry.hasEnded(message.lifetime)
     }
 
-    /// False if she has blocked the author, or his messages are erased.
+    /// False if she has blocked the author, or the author's messages are erased.
     func hears(_ author: UserID) -> Bool {
         (hidden.blocked.isEmpty || !hidden.isBlocked(author))
             && (erased.isEmpty || erased[author] == nil)
     }
-
-    // MARK: Counts
-
-    /// What is unread in all columns, without the mentions.
-    var unreadMessages: Tally {
-        var tally = Tally()
-        count(member.main, of: nil, into: &tally)
-        for thread in member.threads where thread.mayHaveUnread {
-            let before = tally.counts.total
-            count(thread.position, of: thread.first, into: &tally)
-            if thread.hasDisplacedUnread, tally.counts.total > before {
-                tally.counts.hasMore = true
-            }
-        }
-        return tally
-    }
-
-    var unread: Tally {
-        var tally = unreadMessages
-        for seq in mentions { tally.addMention(isAfterRead: seq > member.read) }
-        return tally
-    }
-
-    /// Her unread mentions in all columns, ascending. Some that `recent` no longer has may have
-    /// expired, if a retention was set after they were sent.
-    var mentions: [SequenceNumber] {
-        let all = member.allMentions
-        return all.isEmpty ? all : all.filter(isPresent(mention:)).sorted()
-    }
-
-    /// Where her newest unread message may be, in the order in which to look.
-    var newestUnread: [SequenceNumber] {
-        let older = ([member.main] + member.threads.map(\.position)).compactMap(\.older?.last).max()
-        return [recent.messages.last(where: isUnread)?.seq, older].compactMap(\.self)
-    }
-
-    /// - Parameter followsByDefault: whether she follows the thread unless she has chosen not to.
-    func state(of first: SequenceNumber, followsByDefault: Bool) -> ThreadState {
-        guard let thread = member.thread(first).map({ member.threads[$0] }) else {
-            return ThreadState(read: member.threadsRead, isFollowing: followsByDefault)
-        }
-        var tally = Tally()
-        if thread.mayHaveUnread { count(thread.position, of: first, into: &tally) }
-        return ThreadState(
-            read: thread.position.read, unread: UInt64(tally.counts.total),
-            mentions: UInt64(thread.position.mentions.count(where: isPresent(mention:))),
-            isFollowing: thread.choice ?? (thread.followsAfter != nil || followsByDefault))
-    }
-
-    private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally)
-    {
-        // The blocked and erased authors among her recent messages.
-        var unheard: [UserID] = []
-        let last = first.flatMap(member.thread).map { member.threads[$0].last }
-        for message in recent.messages(after: max(position.read, hidden.cleared)) {
-            if let last, message.seq > last { break }
-            guard message.thread == first else { continue }
-            if isUnread(message) {
-                let end = expiry.end(of: message.lifetime)
-                tally.add(1, isAfterRead: message.seq > member.read, until: end)
-            } else if position.older != nil, !hears(message.author), member.hasUnread(message) {
-                unheard.append(message.author)
-            }
-        }
-        if let older = position.older { count(older, beside: unheard, into: &tally) }
-    }
-
-    private func count(_ all: OlderMessages, beside unheard: [UserID], into tally: inout Tally) {
-        guard
-            let older = all.after(hidden.cleared)?.keeping({
-                $0.author.map(hears) != false && !expiry.hasEnded($0.lifetime)
-            })
-        else { return }
-        // A sum of several authors may be a flood by a sender who has no sum of his own. It must
-        // not count, nor hide that something waits.
-        let isDoubtful =
-            older.sums.contains { $0.author == nil }
-            && unheard.contains { user in !all.sums.contains { $0.author == user } }
-        var count = older.count
-        if isDoubtful {
-            count = min(count, older.sums.reduce(1) { $0 + ($1.author == nil ? 0 : $1.count) })
-            tally.counts.hasMore = true
-        }
-        let end = older.sums.lazy.compactMap { expiry.end(of: $0.lifetime) }.min()
-        tally.add(count, isAfterRead: older.last > member.read, until: end)
-    }
-
-    private func isPresent(mention seq: SequenceNumber) -> Bool {
-        if let message = recent[seq] { return isPresent(message) }
-        return seq > hidden.cleared && !expiry.hasEnded(mentioning.lifetimes[seq])
-            && (hidden.blocked.isEmpty || mentioning.authors.author(of: seq).map(hears) != false)
-    }
-
-    // MARK: Clearing
-
-    /// Whether she has cleared a part of `OlderMessages`, so that `lookUpCleared` may lower it.
-    var needsHistory: Bool {
-        hidden.cleared > member.read && member.main.older?.after(hidden.cleared) != nil
-    }
-
-    /// Lowers the older messages of the main column to the number of messages that she has not
-    /// cleared. Her position stays, since others would get a receipt.
-    mutating func lookUpCleared(
-        in cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) {
-        guard needsHistory else { return }
-        member.limitOlder(
-            after: hidden.cleared, ord: try cursor.ord(at: hidden.cleared, load), in: recent)
-    }
-
-    // MARK: Order
 
     /// The time by which her chat list is ordered.
     var active: WallTime {
@@ -217,20 +77,13 @@ struct Concerns: Sendable {
     }
 }
 
-/// What a chat knows of the messages that count as mentions, also of old ones.
-struct MentioningMessages: Sendable {
-    var authors = MessageAuthors()
-    /// Of those that were known to expire when they were sent.
-    var lifetimes = SortedMap<SequenceNumber, Lifetime>()
-}
-
 extension ChatTable {
-    /// At the time of queries.
+    /// The rule as a query applies it: expiry is judged at the time of the query.
     func concerns(of summary: ChatState.Summary, without hidden: HiddenMessages) -> Concerns {
         Concerns(of: summary, without: hidden, erased: erasures.users, expiry)
     }
 
-    /// Nil if the user is no member. It unpacks a row only if she has unread mentions.
+    /// Nil if the user is no member. The chat's row is unpacked only if she has unread mentions.
     func concerns(of user: UserID, in chat: ChatID, without hidden: HiddenMessages) -> Concerns? {
         guard let short = summary(of: chat, for: user) else { return nil }
         guard !short.member.allMentions.isEmpty else { return concerns(of: short, without: hidden) }

@@ -52,18 +52,6 @@ struct ThreadsReading: EntryReading {
     }
 }
 
-/// Says for a page how far its reader has read each thread.
-struct ThreadFollower: Sendable {
-    let concerns: Concerns
-    /// Whether the chat is direct.
-    let followsAll: Bool
-
-    func state(of thread: MessageThread, at first: SequenceNumber) -> ThreadState {
-        concerns.state(
-            of: first, followsByDefault: followsAll || thread.hasMessage(of: concerns.member.user))
-    }
-}
-
 extension MessageMachine {
     /// Nil if the query names a chat in which the user is no member.
     func threads(_ query: ThreadQuery) -> ThreadsReading? {

@@ -1,0 +1,17 @@
+internal import Base
+
+// Parts of a row that begin with their length, so that a reader can skip them.
+
+extension ByteWriter {
+    /// Writes the length of what `body` writes as a varint, and then these bytes.
+    mutating func writeSized(_ body: (inout ByteWriter) -> Void) {
+        var inner = ByteWriter()
+        body(&inner)
+        writeVarint(count: inner.count)
+        if inner.count > 0 { writeRaw(inner.take()) }
+    }
+}
+
+extension ByteReader {
+    mutating func readSized() throws(DecodeFailure) -> Bytes { try readRaw(try readVarintCount()) }
+}
