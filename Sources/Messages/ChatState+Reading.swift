@@ -14,7 +14,7 @@ extension ChatState {
         history.lowestReadable(joined: members[member].joined)
     }
 
-    /// Without counts, and without `last` if the entries of this state do not have it.
+    /// The member's row without counts, and without `last` if this state does not have that entry.
     func head(for member: Int) -> ChatHead {
         var row = ChatHead(
             chat: chat, kind: kind, title: title, head: head, ord: entries.ord,

@@ -139,7 +139,7 @@ extension MemberState {
 extension MemberState {
     /// Between the role and the two lists.
     private static let packedNumbersCount = 6
-    /// In the byte of the role. They say which fields of format 4 follow the two lists.
+    /// These bits in the byte of the role say which fields of format 4 follow the two lists.
     private static let threadsReadBit: UInt8 = 0x40
     private static let olderBit: UInt8 = 0x20
     private static let threadsBit: UInt8 = 0x10

@@ -10,7 +10,7 @@ struct MessageRules: Sendable {
     var isFourthFormat = false
     /// The users whose messages are erased.
     var erased = SortedMap<UserID, UInt64>()
-    /// At log time. Since format 4, plain messages without `seen` leave it as it was.
+    /// The expiry at log time. Since format 4, a plain message without `seen` does not update it.
     var expiry = Expiry()
 
     /// Always false in normal builds.

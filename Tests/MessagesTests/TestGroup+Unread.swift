@@ -101,7 +101,7 @@ extension TestGroup {
             blocked: blocking.map { UserID($0) })
     }
 
-    /// It also checks that the totals agree with the row.
+    /// The user's row. Also checks that the totals agree with it.
     func listed(for user: UInt64, blocking: [UInt64] = [], cleared: UInt64 = 0) throws -> ChatHead {
         let shown = Self.shown(to: user, blocking: blocking, cleared: cleared)
         let query = MessageQuery.shownRow(
@@ -128,7 +128,7 @@ extension TestGroup {
             .threads.map(\.place.seq.rawValue)
     }
 
-    /// As a page has it.
+    /// The user's state in a thread, as a page of messages has it.
     func threadState(_ first: UInt64, for user: UInt64) throws -> ThreadState {
         try #require(try shownEntry(first, to: user).shownReplies?.state)
     }

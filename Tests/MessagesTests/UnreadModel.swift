@@ -8,7 +8,7 @@ struct UnreadModel {
         let author: UInt64
         let thread: UInt64?
         let end: Int64
-        /// Nil if it mentions all.
+        /// The mentioned users; nil if the message mentions all.
         var named: [UInt64]?
         var isDeleted = false
 
@@ -19,7 +19,7 @@ struct UnreadModel {
         let joined: UInt64
         var read: UInt64
         var allThreadsRead: UInt64
-        /// These are by first message.
+        /// The next four know each thread by its first message.
         var threadsRead: [UInt64: UInt64] = [:]
         var followsFrom: [UInt64: UInt64] = [:]
         var unfollowed: Set<UInt64> = []

@@ -13,7 +13,7 @@ struct PresentEntries {
     private let first: SequenceNumber
     /// For a caller that cannot load: it leaves the messages of edits from before format 3 unread.
     var isMemoryOnly = false
-    /// One element, if first messages shall say what the reader has not read of their threads.
+    /// Has one element if first messages shall carry the reader's state in their threads.
     var follower: [ThreadFollower] = []
 
     /// - Parameter reader: nil to leave out the reactions and the replies.

@@ -16,7 +16,8 @@ struct PageReading: EntryReading {
     /// Whether it passes over all entries that are no messages.
     var isOnlyMessages = false
     var threads = ThreadFilter.everything
-    /// One element since format 4, if the chat may have threads. A list keeps other readings small.
+    /// Has one element since format 4, if the chat may have threads. An optional would make every
+    /// reading larger.
     var follower: [ThreadFollower] = []
 
     /// Entries in memory are copied sooner than a worker wakes.

@@ -5,7 +5,7 @@ internal import Settings
 /// The message for each `WantedNotice`, as far as they fit one answer.
 struct NoticeReading: EntryReading {
     struct Source: Sendable {
-        /// Its `after` is not behind what the member has read in all columns.
+        /// The query, with `after` raised to what the member has read in all columns.
         let wanted: WantedNotice
         let concerns: Concerns
         let isDirect: Bool

@@ -22,7 +22,7 @@ struct UnreadReading: EntryReading {
             }
         }
 
-        /// For a chat that has had no command in format 4.
+        /// Reads the entries of a chat that has had no command in format 4.
         fileprivate func found(_ load: ChunkLoader) throws(SealedPlace) -> [UnreadMessage] {
             var (all, cursor) = ([UnreadMessage](), EntryCursor(history))
             let last = try cursor.lastMessage(upTo: min(span.through, history.head), load)

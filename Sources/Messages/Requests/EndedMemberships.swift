@@ -18,10 +18,10 @@ struct EndedMemberships: Sendable {
         var entries: Range<SequenceNumber> { joined..<left }
     }
 
-    /// One more replaces the oldest.
+    /// A further membership replaces the oldest.
     static let countMaximum = 1_024
-    /// With one more, the user's oldest two become one. So an admin who adds and removes a user
-    /// repeatedly displaces neither her first membership nor those of others.
+    /// Beyond this, a user's oldest two memberships become one. So an admin who adds and removes a
+    /// user repeatedly displaces neither her first membership nor those of others.
     private static let ofOneUserMaximum = 4
 
     /// Ascending by `left`.

@@ -15,14 +15,14 @@ struct ReportReading: EntryReading {
         let hasEdit: Bool
     }
 
-    /// It looks for the edits of a message among this many entries after it.
+    /// The edits of a message are looked for among this many entries after it.
     private static let scannedMaximum: UInt64 = 1_000
 
     let history: ChatHistory
     let wanted: WantedReport
     /// The entries that the user may report.
     let reportable: [Range<SequenceNumber>]
-    /// Those that she got without having accepted the chat.
+    /// The entries that the user got without having accepted the chat.
     let unaccepted: [Range<SequenceNumber>]
     let erasures: Erasures
 

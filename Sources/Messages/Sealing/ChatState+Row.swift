@@ -15,7 +15,7 @@ extension ChatState {
     private static let rareBit: UInt64 = 1 << 8
     private static let endedBit: UInt64 = 1 << 9
 
-    /// In the count of members, so that chats without recent messages keep the bytes of format 3.
+    /// A bit in the count of members, so that chats without `recent` keep the bytes of format 3.
     private static let recentBit: UInt64 = 1 << 20
 
     /// What the counts and updates of a member need.
@@ -23,7 +23,7 @@ extension ChatState {
         let end: ChatPosition
         let changedAt: LogIndex
         let member: MemberState
-        /// Without the messages if none of them can be unread for her.
+        /// The list lacks its messages if none of them can be unread for the member.
         let recent: RecentMessages?
         /// Empty if the row was not unpacked.
         var mentioning = MentioningMessages()

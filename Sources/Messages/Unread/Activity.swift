@@ -13,7 +13,7 @@ struct Activity: Sendable {
     static let nobody = UserID(0)
 
     private var newest: Turn?
-    /// Of another author.
+    /// The last turn of another author than that of `newest`.
     private var before: Turn?
 
     init() {}
@@ -22,7 +22,7 @@ struct Activity: Sendable {
 
     var newestTime: WallTime? { newest?.time }
 
-    /// Whether both turns, as far as there are any, are by these two.
+    /// Whether no turn is by anybody but these two users.
     func isOnly(by author: UserID, or other: UserID) -> Bool {
         [newest, before].allSatisfy { $0 == nil || $0?.author == author || $0?.author == other }
     }

@@ -8,13 +8,13 @@ internal import MessageWire
 // chat is direct. She can also choose. Only `apply` decides this, so a late device cannot undo a
 // choice. Following counts from the reply or the call that began it.
 extension ChatState {
-    /// In all members together. It bounds the size of a row.
+    /// The thread positions of all members together. The limit bounds the size of a row.
     static let threadPositionsMaximum = 32_768
 
     /// Notes the chat's newest message for all whom it concerns, and for its author. Call it after
     /// its mentions are noted.
     ///
-    /// - Returns: these members.
+    /// - Returns: the indexes of these members.
     mutating func noteReply(
         _ reply: RecentMessage, in thread: OpenThread, under rules: MessageRules
     ) -> [Int] {
@@ -38,7 +38,7 @@ extension ChatState {
         return concerned
     }
 
-    /// A reply mentions a member: the newest entry is that reply, or an edit of it.
+    /// Notes that a reply mentions a member. The newest entry is that reply, or an edit of it.
     mutating func noteMention(
         of member: Int, in reply: RecentMessage, isByName: Bool, under rules: MessageRules
     ) {
@@ -47,7 +47,7 @@ extension ChatState {
         let index = members[member].openThread(
             first, limit: rules.limits.threadPositionsMaximum, for: reply.author, isChosen: isByName
         )
-        // An edit that repeats an earlier mention must not undo an unfollow.
+        // An unfollow reads all earlier replies, so an edit of one of them does not undo it.
         let known = members[member].threads[index]
         if isByName, known.choice != false || reply.seq > known.position.read {
             members[member].threads[index].follow(after: beforeHead, choice: true)
@@ -58,7 +58,7 @@ extension ChatState {
         noteUnread(reply, for: member, under: rules)
     }
 
-    /// To stop following also reads the thread.
+    /// Begins or ends following at a member's call. Ending it also marks the thread as read.
     mutating func choose(
         _ following: Following, at index: LogIndex, under rules: MessageRules,
         knowing findings: Findings, into effects: inout [AppliedChange]
@@ -97,7 +97,7 @@ extension ChatState {
 
     /// Tells members what they have unread now.
     ///
-    /// - Parameter first: that of the thread that has changed for them; nil for all threads.
+    /// - Parameter first: the first message of the thread that has changed; nil for all threads.
     func announce(
         _ first: SequenceNumber?, to told: [Int], isAfterReading: Bool, under rules: MessageRules,
         into effects: inout [AppliedChange]
@@ -130,7 +130,7 @@ extension ChatState {
         var excess = count - Self.threadPositionsMaximum / 8 * 7
         let worths = members.flatMap { $0.threads.map(\.worth) }.sorted()
         let border = worths[excess]
-        // Many can have the worth of the border, and only some of these go.
+        // Many threads can have the same worth as `border`, and only some of them go.
         excess -= worths.indices.lowerBound { worths[$0] < border }
         for member in members.indices {
             members[member].threads.removeAll { thread in

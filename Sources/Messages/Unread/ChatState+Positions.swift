@@ -63,7 +63,7 @@ extension ChatState {
         if isNew { limitThreads() }
     }
 
-    /// Nil only if the leader has failed to look it up.
+    /// The `ord` of an entry. Nil only if the leader has failed to look it up.
     private func ord(at seq: SequenceNumber, for member: Int, _ findings: Findings) -> UInt64? {
         if entries.contains(seq) { return entries.ord(at: seq) }
         return entries.base.ord(at: seq) ?? members[member].own.first { $0.seq == seq }?.ord

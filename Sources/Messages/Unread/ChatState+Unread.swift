@@ -14,7 +14,7 @@ extension ChatState {
         }
     }
 
-    /// As `apply` sees them: at log time, and without her blocks and what she has cleared.
+    /// The rule as `apply` knows it: at log time, and without her blocks and what she has cleared.
     func concerns(of member: Int, under rules: MessageRules) -> Concerns {
         Concerns(of: summary(for: member), erased: rules.erased, rules.expiry)
     }
@@ -29,7 +29,7 @@ extension ChatState {
             thread: seq > recent?.start ?? seq ? thread : nil)
     }
 
-    /// Notes the chat's newest message. Only one in a batch visits the members.
+    /// Notes the chat's newest message. Only the last message of a batch visits the members.
     mutating func noteUnread(_ message: RecentMessage, under rules: MessageRules) {
         recent?.append(message)
         guard recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 1 <= 0,
@@ -53,7 +53,7 @@ extension ChatState {
         }
     }
 
-    /// An edit has made an earlier reply unread for this member.
+    /// Counts an earlier reply that an edit has made unread for this member.
     mutating func noteUnread(_ reply: RecentMessage, for member: Int, under rules: MessageRules) {
         if reply.seq > recent?.completeAfter.seq ?? reply.seq {
             recent?.restore(reply)
@@ -62,14 +62,15 @@ extension ChatState {
         }
     }
 
-    /// Call it before the message's mentions end.
+    /// Stops counting a deleted message. Call it before the message's mentions end.
     mutating func noteDeletion(of message: RecentMessage, under rules: MessageRules) {
         if !isPlanted(.deletedMessageIsUnread) { recent?.remove(message.seq) }
         if isPlanted(.deletionSparesOlder) { return }
         removeOlder(message, under: rules) { _ in true }
     }
 
-    /// An edit leaves only these users mentioned in a reply. Call it before the other mentions end.
+    /// Stops counting a reply for the members whom it concerned only by a mention, after an edit
+    /// that leaves only `users` mentioned. Call it before the other mentions end.
     mutating func noteEndOfMentions(
         in reply: RecentMessage, except users: [UserID], under rules: MessageRules
     ) {

@@ -53,8 +53,8 @@ extension Concerns {
         return tally
     }
 
-    /// Her unread mentions in all columns, ascending. Some that `recent` no longer has may have
-    /// expired, if a retention was set after they were sent.
+    /// Her unread mentions in all columns, ascending. One that `recent` no longer has may have
+    /// expired unnoticed, if a retention was set after it was sent.
     var mentions: [SequenceNumber] {
         let all = member.allMentions
         return all.isEmpty ? all : all.filter(isPresent(mention:)).sorted()
@@ -97,14 +97,15 @@ extension Concerns {
         if let older = position.older { count(older, beside: unheard, into: &tally) }
     }
 
+    /// - Parameter unheard: the blocked and erased authors among her recent unread messages.
     private func count(_ all: OlderMessages, beside unheard: [UserID], into tally: inout Tally) {
         guard
             let older = all.after(hidden.cleared)?.keeping({
                 $0.author.map(hears) != false && !expiry.hasEnded($0.lifetime)
             })
         else { return }
-        // A sum of several authors may be a flood by a sender who has no sum of his own. It must
-        // not count, nor hide that something waits.
+        // A sum of several authors may be a flood by a blocked sender without a separate sum. Such
+        // a sum must not count, nor hide that something waits.
         let isDoubtful =
             older.sums.contains { $0.author == nil }
             && unheard.contains { user in !all.sums.contains { $0.author == user } }

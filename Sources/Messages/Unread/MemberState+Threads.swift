@@ -2,7 +2,7 @@ internal import Base
 
 // A member's positions in the columns of a chat, and what they leave unread.
 extension MemberState {
-    /// The index in `threads`.
+    /// The index in `threads` of the thread of this message.
     func thread(_ first: SequenceNumber) -> Int? {
         let index = threads.indices.lowerBound { threads[$0].first < first }
         return index < threads.count && threads[index].first == first ? index : nil
@@ -18,7 +18,7 @@ extension MemberState {
         threads.reduce(read) { $1.mayHaveUnread ? min($0, $1.position.read) : $0 }
     }
 
-    /// Of all columns, in no order.
+    /// Her unread mentions in all columns, in no order.
     var allMentions: [SequenceNumber] {
         threads.reduce(main.mentions) {
             $1.position.mentions.isEmpty ? $0 : $0 + $1.position.mentions
@@ -51,14 +51,16 @@ extension MemberState {
     /// Finds or adds a thread, and returns its index. She keeps `limit` threads with a choice and
     /// as many others, so that busy threads undo no choice. A new one replaces one of least worth.
     ///
-    /// - Parameter author: of the reply that needs the thread. If an unread thread must go and he
-    ///   has a quarter of them, one of his own goes. So a blocked sender displaces no more.
+    /// - Parameter author: the sender of the reply that needs the thread. If an unread thread must
+    ///   go, and a quarter of the threads have only this sender's replies, one of these goes. So a
+    ///   blocked sender displaces at most that quarter.
     /// - Parameter isChosen: whether the caller will give the thread a choice.
     mutating func openThread(
         _ first: SequenceNumber, limit: Int, for author: UserID? = nil, isChosen: Bool = false
     ) -> Int {
         if let index = thread(first) { return index }
         var new = MemberThread(of: first, read: threadsRead)
+        // Both kinds can be above the limit, because a thread can gain or lose its choice.
         for hasChoice in [true, false] {
             let maximum = hasChoice == isChosen ? limit - 1 : limit
             while let index = threadToDrop(hasChoice: hasChoice, keeping: maximum, for: author) {

@@ -30,7 +30,7 @@ struct MemberThread: Sendable {
     /// The times of the replies that have concerned her, and of her own. If she made a choice
     /// before there was a reply, it begins with the first message.
     var activity = Activity()
-    /// Whether it has taken the place of an unread thread. That ends when she has read this one.
+    /// Whether this thread has taken the place of an unread one. It holds until she has read it.
     var hasDisplacedUnread = false
 
     init(of first: SequenceNumber, read: SequenceNumber) {
@@ -70,7 +70,7 @@ struct MemberThread: Sendable {
     }
 }
 
-/// In a row. A byte of flags comes first, and positions are distances from the chat's head.
+/// The bytes in a row. Flags come first, and positions are distances from the chat's head.
 extension MemberThread {
     private static let followsBit: UInt8 = 1
     private static let choiceBit: UInt8 = 2

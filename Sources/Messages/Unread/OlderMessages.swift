@@ -10,9 +10,9 @@ internal import MessageWire
 struct OlderMessages: Sendable {
     struct Sum: Sendable {
         fileprivate(set) var count: UInt64
-        /// No message outlives it.
+        /// No message of the sum outlives this lifetime.
         fileprivate(set) var lifetime: Lifetime
-        /// Nil unless one user is known to have written all of them.
+        /// Nil unless one user is known to have written all messages of the sum.
         fileprivate(set) var author: UserID?
 
         fileprivate var hasTimer: Bool { lifetime.end != nil }
@@ -28,12 +28,12 @@ struct OlderMessages: Sendable {
         }
     }
 
-    /// With one more, two of the sums agree in `hasTimer`, and can become one.
+    /// Among more sums than this, two always agree in `hasTimer`, and so can be merged.
     private static let sumsMaximum = 3
 
-    /// At least 1. It is less than the sums together if she has read some of their messages.
+    /// The number of messages, at least 1. It is less than the sums together if she has read some.
     private(set) var count: UInt64
-    /// No message is newer.
+    /// None of the messages lies after this position.
     private(set) var last: SequenceNumber
     private(set) var sums: [Sum]
 
@@ -66,7 +66,7 @@ struct OlderMessages: Sendable {
         sums[smallest.first].add(merged)
     }
 
-    // These return nil if no message is left.
+    // The next four functions return nil if no message is left.
 
     func limited(to maximum: UInt64) -> OlderMessages? {
         var rest = self
@@ -74,7 +74,7 @@ struct OlderMessages: Sendable {
         return rest.count > 0 ? rest : nil
     }
 
-    /// What can lie after `seq`.
+    /// The messages that can lie after `seq`.
     func after(_ seq: SequenceNumber) -> OlderMessages? {
         limited(to: last.rawValue - min(last, seq).rawValue)
     }
@@ -86,7 +86,7 @@ struct OlderMessages: Sendable {
         return rest.limited(to: rest.sums.reduce(0) { $0 + $1.count })
     }
 
-    /// - Parameter message: one of these.
+    /// - Parameter message: one of the counted messages.
     func without(_ message: RecentMessage) -> OlderMessages? {
         var rest = self
         let possible = sums.indices.filter {
@@ -139,7 +139,7 @@ extension OlderMessages.Sum {
     }
 }
 
-// Both first drop the sums that have expired, so that these do not count again.
+// Adding first drops the sums that have expired, so that their messages do not count again.
 extension OlderMessages? {
     mutating func add(_ message: RecentMessage, _ expiry: Expiry) {
         if expiry.isUsed { self = self?.keeping { !expiry.hasEnded($0.lifetime) } }
@@ -147,7 +147,7 @@ extension OlderMessages? {
         self?.add(OlderMessages.Sum(message), upTo: message.seq)
     }
 
-    /// - Parameter batch: of which nothing is read.
+    /// - Parameter batch: messages of which the member has read none.
     mutating func add(_ batch: OlderMessages, _ expiry: Expiry) {
         if expiry.isUsed { self = self?.keeping { !expiry.hasEnded($0.lifetime) } }
         guard self != nil else { return self = batch }

@@ -8,7 +8,7 @@ struct ReadPosition: Sendable {
     private(set) var read: SequenceNumber
     /// The newest messages of others after `read` that mention her, ascending.
     private(set) var mentions: [SequenceNumber] = []
-    /// Since format 4.
+    /// Her unread messages that `RecentMessages` no longer has. Since format 4.
     var older: OlderMessages?
 
     init(at read: SequenceNumber) { self.read = read }
@@ -34,7 +34,7 @@ struct ReadPosition: Sendable {
         if mentions.contains(where: isGone) { mentions.removeAll(where: isGone) }
     }
 
-    /// Each is a distance from the one before.
+    /// Writes each mention as its distance from the one before.
     func packMentions(into writer: inout ByteWriter) {
         writer.writeVarint(count: mentions.count)
         var last = read

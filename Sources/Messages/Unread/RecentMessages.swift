@@ -37,10 +37,11 @@ struct RecentMessages: Sendable {
     private var batchCount = 0
     /// Ascending. Commits and imports are never among them.
     private(set) var messages: [RecentMessage] = []
-    /// Of joins and of the main column.
+    /// The times of the newest joins and messages in the main column.
     var activity = Activity()
 
-    /// For a chat that ends here. All that its members have not read is in their `OlderMessages`.
+    /// An empty list for a chat that ends at `end`. All earlier unread messages must be in the
+    /// members' `OlderMessages`.
     init(after end: ChatPosition) {
         start = end.head
         completeAfter = Border(seq: end.head, ord: end.ord)
@@ -99,8 +100,9 @@ struct RecentMessages: Sendable {
     }
 }
 
-/// In a row. The messages come last and have a length, so that a reader can skip them. Each begins
-/// with its distance from the one before and three flags, which say what follows its time.
+/// The bytes in a row. The messages come last and have a length, so that a reader can skip them.
+/// Each begins with its distance from the one before and three flags, which say what follows its
+/// time.
 extension RecentMessages {
     private static let authorBit: UInt64 = 1
     private static let threadBit: UInt64 = 2

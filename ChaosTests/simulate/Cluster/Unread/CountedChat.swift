@@ -50,7 +50,7 @@ struct CountedChat {
 
     struct Thread {
         var position = Position()
-        /// By her call, or by a mention. Nil if only her own messages decide.
+        /// Whether she follows by a call or a mention. Nil if only her own messages decide.
         var following: Certainty?
         /// Whether the chat certainly has her position now.
         var isOpen = false
@@ -73,7 +73,7 @@ struct CountedChat {
     let kind: Kind
     let users: [UserID]
     var isInThirdFormat: Bool
-    /// Those that are not in the log, by their ids. Only for lookups.
+    /// The drafts that are not in the log yet, by their ids. Only for lookups.
     var drafts: [String: Draft] = [:]
     var members = [Member?](repeating: nil, count: Readers.count)
     /// The threads in which a late copy of a reader's call may change her following at any time.
@@ -127,7 +127,7 @@ struct CountedChat {
         }
     }
 
-    /// In `drafts`. An imported entry has no id of its client.
+    /// The key in `drafts` of an imported entry, which has no id of a client.
     static let importID = "import"
 
     private mutating func append(_ draft: Draft) {

@@ -52,7 +52,7 @@ extension Readers {
         return page.chats
     }
 
-    /// No node keeps this answer.
+    /// Asks for one row, which no node serves from a kept list.
     mutating func row(of chat: Int, for reader: Int) throws(Violation) -> (
         row: ConversationHead, view: CountedChat.View
     ) {
@@ -60,7 +60,7 @@ extension Readers {
         return (try read(answer), view(of: reader, during: answer.times))
     }
 
-    /// Also where the model has only bounds, the two must agree.
+    /// A kept list must agree with a fresh row, also where the model has only bounds.
     private mutating func compareKeptWithCold(_ chat: Int, for reader: Int) throws(Violation) {
         let began = world.wall
         let kept = try checkList(of: reader).first { $0.chat == chats[chat].id }

@@ -12,7 +12,7 @@ struct RingLedger {
 
     /// The messages that may have been unread at some time. Only for lookups.
     var allowed: Set<Notice> = []
-    /// Those that may have been read, or not have counted, at some time. Only for lookups.
+    /// The messages that may have been read, or not have counted, at some time. Only for lookups.
     var optional: Set<Notice> = []
     /// How many of the hook's events were judged.
     var checkedCount = 0

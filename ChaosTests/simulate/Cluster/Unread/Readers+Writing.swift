@@ -57,7 +57,7 @@ extension Readers {
         return candidates.isEmpty ? nil : random.choice(of: candidates).seq
     }
 
-    /// One with a reply that she can read and that does not expire, or whose start she can read.
+    /// A thread with a lasting reply that she can read, or whose first message she can read.
     mutating func someThread(in chat: Int, for reader: Int) -> SequenceNumber? {
         let joined = chats[chat].members[reader]?.joined ?? .zero
         let threads = chats[chat].messages.suffix(20).compactMap { reply in
@@ -161,7 +161,7 @@ extension Readers {
         _ = try decode(try call(Request("POST", "/admin/v1/keys", body).toAdminPort())) { $0 }
     }
 
-    /// It may move the position of a member, but never past something unread.
+    /// An import may move the position of a member, but never past something unread.
     mutating func importMessage(into chat: Int, by reader: Int) throws(Violation) {
         guard !isInThirdFormat else { return }
         let entry: JSONValue = [
@@ -172,7 +172,7 @@ extension Readers {
         let request = Request("POST", chats[chat].path + "/import", ["entries": [entry]])
         let began = world.wall
         _ = try decode(try call(request.with(importKey)), ImportAnswer.init(decoding:))
-        // It is refused if a late change of the timer has come between.
+        // The import is refused if a late change of the timer has come between.
         chats[chat].drafts[CountedChat.importID] = CountedChat.Draft(author: reader, isImport: true)
         try catchUp(with: chat)
         guard chats[chat].drafts.removeValue(forKey: CountedChat.importID) == nil,
@@ -184,7 +184,7 @@ extension Readers {
             let row = try row(of: chat, for: member).row
             guard row.read >= seq else { continue }
             let (known, view) = (chats[chat], view(of: member, during: began...world.wall))
-            // It passes the threads too if she had read them all.
+            // The import passes the threads too if she had read them all.
             let isPlain = known.members[member]?.allThreads.read.next == seq
             let passed = known.messages.first {
                 (isPlain || $0.column == nil) && known.isUnread($0, in: view) == .yes

@@ -12,7 +12,7 @@ const MARKS_PER_SECOND = 6;
 export class Marks {
   /** Place to `seq`. */
   read = new Map();
-  /** Also has the confirmed ones. */
+  /** The highest marks of this client, also those that the cluster has confirmed. */
   #highest = new Map();
   #delivered = new Map();
   #context;
