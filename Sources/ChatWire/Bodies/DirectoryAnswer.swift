@@ -16,8 +16,7 @@ public struct DirectoryAnswer: Hashable, Sendable {
 extension DirectoryAnswer: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
         json.members("users", users)
-        json.member("cursor", ifAny: cursor)
-        json.member("done", cursor == nil)
+        json.endPage(cursor: cursor)
     }
 
     init(from fields: Fields) throws(ErrorReport) {

@@ -22,8 +22,7 @@ extension SearchAnswer: JSONBody {
         for entry in entries { json.shortened(entry) }
         json.endArray()
         json.members("people", people)
-        json.member("cursor", ifAny: cursor)
-        json.member("done", cursor == nil)
+        json.endPage(cursor: cursor)
     }
 
     init(from fields: Fields) throws(ErrorReport) {

@@ -52,17 +52,9 @@ public struct FollowingRequest: Hashable, Sendable {
 
 extension ThreadPage: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
-        json.key("threads")
-        json.beginArray()
-        for row in threads {
-            json.beginObject()
-            row.writeMembers(into: &json)
-            json.endObject()
-        }
-        json.endArray()
+        json.members("threads", threads)
         json.members("people", people)
-        json.member("cursor", ifAny: cursor)
-        json.member("done", cursor == nil)
+        json.endPage(cursor: cursor)
     }
 
     init(from fields: Fields) throws(ErrorReport) {

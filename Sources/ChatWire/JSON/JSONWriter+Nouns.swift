@@ -66,6 +66,12 @@ extension JSONWriter {
 }
 
 extension JSONWriter {
+    /// The last members of a page: the cursor of the next page, and whether there is none.
+    mutating func endPage(cursor: String?) {
+        member("cursor", ifAny: cursor)
+        member("done", cursor == nil)
+    }
+
     /// A list of strings; omitted if empty.
     mutating func members(_ key: StaticString, _ texts: [String]) {
         if texts.isEmpty { return }
