@@ -36,9 +36,8 @@ struct NotifyingChats: Sendable {
         }
     }
 
-    /// Members have this long to read a message.
-    static let readingTime: Duration = .seconds(2)
-    /// Their devices have at least this long to answer a ping.
+    static let readingTime: Duration = .milliseconds(WantedNotice.readingMilliseconds)
+    /// The members' devices have at least this long to answer a ping.
     private static let pingTime: Duration = .milliseconds(500)
     /// A chat with so much under way lets others go first.
     private static let openMaximum = 256

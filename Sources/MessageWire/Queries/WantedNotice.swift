@@ -4,10 +4,14 @@ public import Base
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
     /// How a chat rings that is a request to the member.
     public enum Request: UInt8, Hashable, Sendable, ByteCodable {
-        /// Only if no message lies between the member's join and `after`.
+        /// The chat rings only if no message that may have rung lies between the member's join and
+        /// `after`.
         case ringsOnce = 0
         case silent = 1
     }
+
+    /// Members have this long to read a message before it rings.
+    public static let readingMilliseconds: Int64 = 2_000
 
     public var chat: ChatID
     public var user: UserID
@@ -15,7 +19,7 @@ public struct WantedNotice: Hashable, Sendable, ByteCodable {
     public var isMentionsOnly: Bool
     /// Ascending.
     public var blocked: [UserID]
-    /// Since format 4.
+    /// Nil unless the chat is a request to the member. Since format 4.
     public var request: Request?
 
     public init(

@@ -8,8 +8,6 @@ internal import MessageWire
 struct UnansweredRequest: Sendable {
     /// After this many messages that could not ring, a request stays silent.
     private static let passedMaximum = 64
-    /// Hooks give a member this long to read a message before it rings.
-    private static let readingMilliseconds: Int64 = 2_000
 
     private let wanted: WantedNotice
     private let joined: SequenceNumber
@@ -56,6 +54,6 @@ struct UnansweredRequest: Sendable {
         guard message.seq < cursor.history.head else { return false }
         let next = try cursor.entry(at: message.seq.next, load)
         return next.kind == .delete && next.message == message.seq
-            && next.time < message.time.advanced(byMilliseconds: readingMilliseconds)
+            && next.time < message.time.advanced(byMilliseconds: WantedNotice.readingMilliseconds)
     }
 }
