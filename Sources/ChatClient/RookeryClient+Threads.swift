@@ -32,7 +32,7 @@ extension RookeryClient {
         try await put(FollowingRequest(isFollowing: true), thread: thread, in: chat)
     }
 
-    /// Also marks the thread as read. It holds until the user writes there or is mentioned by name.
+    /// Ends following until the user writes there or is named. It also marks the thread as read.
     public func unfollow(thread: SequenceNumber, in chat: ChatID) async throws(ChatClientFailure) {
         try await put(FollowingRequest(isFollowing: false), thread: thread, in: chat)
     }

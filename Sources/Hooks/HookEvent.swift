@@ -37,8 +37,8 @@ package struct HookEvent: Sendable {
         var isSilent = false
         /// Whether the chat is a request to the user.
         var isRequest = false
-        /// Of a silent event after the user has read a thread. It tells apart events with the same
-        /// `read`.
+        /// The time of a silent event that follows the reading of a thread. It tells apart events
+        /// with the same `read`.
         var madeAt: WallTime?
     }
 

@@ -18,7 +18,7 @@ struct NotificationBatch: Sendable {
         var mayBeMentioned = true
         /// Whether the member gets a new total in place of a message.
         var isSilent = false
-        /// Whether that is because she has read a thread, so that `after` may not have moved.
+        /// Whether the total follows the reading of a thread, so that `after` may not have moved.
         var hasReadThread = false
     }
 

@@ -40,7 +40,7 @@ extension MessageCommand {
 extension MessageCommand: ByteCodable {
     public static let postTag: UInt8 = 0
     public static let followingPostTag: UInt8 = 3
-    /// It stands before the tag of a post with `limitsSeenToColumn`.
+    /// This tag stands before the tag of a post with `limitsSeenToColumn`.
     private static let seenInColumnTag: UInt8 = 128
 
     public func encode(into writer: inout ByteWriter) {

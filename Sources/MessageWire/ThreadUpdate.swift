@@ -7,9 +7,9 @@ public struct ThreadUpdate: Hashable, Sendable, ByteCodable {
         public var user: UserID
         /// Her position in the main column.
         public var read: SequenceNumber
-        /// In the whole chat.
+        /// What she has unread in the whole chat.
         public var left: UnreadCounts
-        /// Only its `read` counts if the update is about all threads.
+        /// Her state in the thread. If the update is about all threads, only `state.read` counts.
         public var state: ThreadState
 
         public init(user: UserID, read: SequenceNumber, left: UnreadCounts, state: ThreadState) {

@@ -5,7 +5,7 @@ public struct Replies: Hashable, Sendable, ByteCodable {
     /// Of one thread. Their list must fit into one command of the log.
     public static let countMaximum: Int = 50_000
     public static let usersMaximum: Int = 10
-    /// In the count, so that replies without a state keep the bytes of format 3.
+    /// A bit in the count, so that replies without a state keep the bytes of format 3.
     private static let stateBit: UInt64 = 1 << 63
 
     public var count: UInt64
@@ -13,7 +13,7 @@ public struct Replies: Hashable, Sendable, ByteCodable {
     public var last: SequenceNumber
     /// The first few authors.
     public var users: [UserID]
-    /// For the reader. Since format 4.
+    /// The reader's position and counts in the thread. Since format 4.
     public var state: ThreadState?
 
     public init(count: UInt64, last: SequenceNumber, users: [UserID]) {

@@ -8,7 +8,7 @@ public struct ThreadPage: Hashable, Sendable {
 
     /// The thread with the newest reply comes first.
     public var threads: [ThreadRow]
-    /// The authors of their first messages and replies.
+    /// The authors of the threads' first messages and replies.
     public var people: [UserProfile] = []
     /// For the next page; nil after the last one.
     public var cursor: String?
@@ -22,14 +22,14 @@ public struct ThreadPage: Hashable, Sendable {
 /// One of a user's threads.
 public struct ThreadRow: Hashable, Sendable {
     public var chat: ChatID
-    /// The `seq` of its first message.
+    /// The `seq` of the thread's first message.
     public var thread: SequenceNumber
-    /// That message, shortened if it is long. Nil if the user may not read it or has cleared it.
+    /// The first message, shortened if long. Nil if the user may not read it or has cleared it.
     public var first: EntryFrame?
-    /// Its `count` is 0 if the replies are gone, but some still count as unread.
+    /// `replies.count` is 0 before the first reply, or if replies are gone but still count.
     public var replies: Replies
     public var state: ThreadState
-    /// The list is ordered by it.
+    /// The time by which the list is ordered: that of the newest reply, if there is one.
     public var active: WallTime
 
     public init(

@@ -119,7 +119,7 @@ public struct ConversationChange: Hashable, Sendable {
     /// interruption.
     public var unread: UInt64?
     public var mentions: UInt64?
-    /// With `unread`, as in `ConversationHead`.
+    /// The next counts come with `unread`, and mean what they do in `ConversationHead`.
     public var repliesUnread: UInt64 = 0
     public var repliesMentions: UInt64 = 0
     public var hasMoreUnread = false
@@ -127,7 +127,7 @@ public struct ConversationChange: Hashable, Sendable {
     public var thread: SequenceNumber?
     /// Her position in `thread`. Without that, how far she has now read all threads.
     public var threadRead: SequenceNumber?
-    /// With `thread`.
+    /// The user's state in `thread`.
     public var threadState: ThreadState?
     /// With `muted` and `settings`.
     public var settings: ConversationSettings?
@@ -148,7 +148,7 @@ public struct Receipt: Hashable, Sendable {
     public var chat: ChatID
     public var user: UserID
     public var delivered: SequenceNumber?
-    /// In the main column.
+    /// The position in the main column.
     public var read: SequenceNumber?
     /// The first message of the thread that `threadRead` is about; nil for all threads.
     public var thread: SequenceNumber?

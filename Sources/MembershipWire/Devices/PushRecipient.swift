@@ -76,9 +76,9 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
 
 /// The open requests to a user. Both lists ascend, and no chat is in both.
 public struct RequestedChats: Hashable, Sendable, ByteCodable {
-    /// These cause one notification.
+    /// The requests that cause one notification.
     public var ringing: [ChatID]
-    /// These cause none.
+    /// The requests that cause none.
     public var silent: [ChatID]
 
     public init(ringing: [ChatID] = [], silent: [ChatID] = []) {

@@ -58,7 +58,7 @@ public struct UserPrivacy: Hashable, Sendable {
     private static let declinedMilliseconds: UInt64 = 24 * 3_600_000
     /// More than all the requests that can wait for one user. One more replaces the oldest.
     private static let declinedMaximum = 4_096
-    /// One more replaces the oldest.
+    /// A further sender replaces the oldest in `asked`.
     private static let askedMaximum = 200
 
     public var choices = PrivacyChoices()

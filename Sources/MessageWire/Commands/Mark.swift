@@ -5,7 +5,7 @@ public import ChatTypes
 public struct Mark: Hashable, Sendable {
     /// How far the user has read in threads. Before format 4 it is always `likeRead`.
     public enum Threads: Hashable, Sendable {
-        /// All of them, as far as `read`.
+        /// All threads are read as far as `read`.
         case likeRead
         case unchanged
         case all(through: SequenceNumber)
@@ -16,7 +16,7 @@ public struct Mark: Hashable, Sendable {
     public var chat: ChatID
     public var user: UserID
     public var delivered: SequenceNumber?
-    /// In the main column.
+    /// The position in the main column.
     public var read: SequenceNumber?
     public var threads = Threads.likeRead
 
@@ -50,7 +50,7 @@ public struct Mark: Hashable, Sendable {
         }
     }
 
-    /// This mark and an earlier one of the same member and `thread` as one.
+    /// Combines this mark with an earlier one of the same member and `thread`.
     public func merged(with earlier: Mark) -> Mark {
         func later(_ one: SequenceNumber?, _ other: SequenceNumber?) -> SequenceNumber? {
             one.map { max($0, other ?? $0) } ?? other

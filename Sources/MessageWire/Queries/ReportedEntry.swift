@@ -6,7 +6,7 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     /// A member, or a former one.
     public var user: UserID
-    /// Of a message, or of one of its edits.
+    /// The position of the reported message, or of one of its edits.
     public var seq: SequenceNumber
     /// Whether the chat is a request to the user.
     public var isRequest: Bool
@@ -27,7 +27,7 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
 
 /// The answer to a `WantedReport`.
 public struct ReportedEntry: Hashable, Sendable, ByteCodable {
-    /// These two keep a report within its limit, also if JSON takes 6 bytes for each character.
+    /// These two limits keep a report small enough, also if JSON takes 6 bytes for each character.
     public static let earlierTextsMaximum = 6
     public static let earlierScalarsMaximum = 1_024
 

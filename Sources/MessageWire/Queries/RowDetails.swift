@@ -46,11 +46,11 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
 
 /// What a row of a chat list says of the messages that concern its user, besides two counts.
 public struct RowNews: Hashable, Sendable, ByteCodable {
-    /// The list is ordered by it.
+    /// The time by which the list is ordered.
     public var active: WallTime
     /// When the first counted message expires.
     public var recount: WallTime?
-    /// These three are as in `UnreadCounts`.
+    /// `UnreadCounts` explains the next three fields.
     public var replies: UInt32 = 0
     public var repliesMentions: UInt8 = 0
     public var hasMore = false

@@ -3,7 +3,7 @@ public import ChatTypes
 
 /// The chats of a user as the chat list and the unread totals show them.
 public struct ShownChats: Hashable, Sendable, ByteCodable {
-    /// In the count of cleared chats, so that users without blocks keep the bytes of format 3.
+    /// A bit in the count of cleared chats, so that users without blocks keep format 3's bytes.
     private static let blockedBit: UInt32 = 1 << 31
 
     public var counted: CountedChats

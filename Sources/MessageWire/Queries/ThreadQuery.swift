@@ -35,7 +35,7 @@ public struct ThreadQuery: Hashable, Sendable, ByteCodable {
 public struct FoundThread: Hashable, Sendable, ByteCodable {
     /// The time of the newest reply that has concerned the user, and the thread's first message.
     public var place: EntryPlace
-    /// That message; nil if the user may not read it or has cleared it.
+    /// The first message; nil if the user may not read it or has cleared it.
     public var first: ChatEntry?
     public var replies: Replies
     public var state: ThreadState

@@ -2,14 +2,14 @@ public import Base
 
 /// What a member has not read of one chat.
 public struct UnreadCounts: Hashable, Sendable, ByteCodable {
-    /// In the byte of `mentions`, so that other counts keep the bytes of format 2.
+    /// A bit in the byte of `mentions`, so that other counts keep the bytes of format 2.
     private static let repliesBit: UInt8 = 0x80
 
     /// The unread messages after her position in the main column, replies included.
     public var messages: UInt32
-    /// Those of them that mention the member; 64 means 64 or more.
+    /// How many of `messages` mention the member; 64 means 64 or more.
     public var mentions: UInt8
-    /// The same for the replies up to that position. Since format 4, like `hasMore`.
+    /// The unread replies up to that position, and their mentions. Since format 4, like `hasMore`.
     public var replies: UInt32 = 0
     public var repliesMentions: UInt8 = 0
     /// Whether more may be unread than these counts say.
