@@ -31,7 +31,7 @@ struct ExpirySettingTests {
         #expect(try version(set(60, by: 1)) == 5)
     }
 
-    @Test("since format 4, neither does who has blocked the other", arguments: [1, 4])
+    @Test("since format 4, a user who has blocked the other sets no expiry", arguments: [1, 4])
     func blocker(groupsCount: Int) throws {
         var cluster = SplitRegistry()
         cluster.groups[0].registry.rules.version = MachineRules.thirdVersion
