@@ -59,8 +59,9 @@ public struct MachineLimits: Hashable, Sendable {
         MachineLimit(
             "chats.threadPositionsMaximum", \.threadPositionsMaximum, 1...256, of: "threads",
             since: .fourth,
-            "Threads of one chat in which a member has a read position. Beyond it, the oldest no"
-                + " longer counts as unread."),
+            "In one chat, a member has read positions in so many threads chosen by a call or a"
+                + " mention, and in as many others. Beyond that, the oldest no longer counts as"
+                + " unread."),
     ]
 
     public static let retention: MachineLimit = MachineLimit(
