@@ -164,6 +164,7 @@ class Threads(Check):
         tab.button("Follow").click()
         expect(tab.button("Unfollow")).to_be_visible()
         tab.page.reload()
+        tab.messages.first.press("t")
         tab.button("Unfollow").click()
         expect(tab.button("Follow")).to_be_visible()
         tab.button("Threads").click()
