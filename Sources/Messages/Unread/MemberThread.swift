@@ -27,9 +27,10 @@ struct MemberThread: Sendable {
     private(set) var choice: Bool?
     /// The newest reply of another user that has concerned her.
     private(set) var last = SequenceNumber.zero
-    /// Of the replies that have concerned her, and of her own.
+    /// The times of the replies that have concerned her, and of her own. If she made a choice
+    /// before there was a reply, it begins with the first message.
     var activity = Activity()
-    /// Whether it has taken the place of an unread thread. That ends when she has read this one.
+    /// Whether this thread has taken the place of an unread one. It holds until she has read it.
     var hasDisplacedUnread = false
 
     init(of first: SequenceNumber, read: SequenceNumber) {
@@ -38,6 +39,9 @@ struct MemberThread: Sendable {
     }
 
     var mayHaveUnread: Bool { last > position.read }
+
+    /// Whether she has followed or unfollowed the thread by a call, and no reply has concerned her.
+    var isOnlyChosen: Bool { choice != nil && last == .zero }
 
     var worth: Worth {
         let rank: Worth.Rank = choice != nil ? .chosen : activity.isEmpty ? .onlyMarked : .read
@@ -66,7 +70,7 @@ struct MemberThread: Sendable {
     }
 }
 
-/// In a row. A byte of flags comes first, and positions are distances from the chat's head.
+/// The bytes in a row. Flags come first, and positions are distances from the chat's head.
 extension MemberThread {
     private static let followsBit: UInt8 = 1
     private static let choiceBit: UInt8 = 2
