@@ -2,8 +2,11 @@ public import Base
 
 /// One end of a TLS connection. It works on bytes and knows no socket.
 ///
-/// Call `takeOutgoing` after each `send`, `receive` and `end`, or after several of them.
+/// Call `takeOutgoing` after each `send`, `receive` and `end`, or after several of them. One thread
+/// at a time may use a session, each with its own `ReadBuffer`.
 public final class TLSSession {
+    private enum Ending { case none, wanted, sent }
+
     /// A client's first byte (RFC 8446 §5.1).
     public static let firstByte: UInt8 = 22
 
@@ -17,12 +20,12 @@ public final class TLSSession {
 
     private let library: OpenSSL
     private let session: OpaquePointer
-    /// The session owns both.
-    private let incoming: OpenSSL.Object
-    private let outgoing: OpenSSL.Object
     private var unsent = ByteWriter()
-    private(set) var isEstablished = false
-    private var isEnding = false
+    /// What OpenSSL has written since the last `takeOutgoing`.
+    private var encrypted = ByteWriter()
+    /// Whether `takeOutgoing` has found the handshake complete.
+    public private(set) var isEstablished = false
+    private var ending = Ending.none
     /// Whether the other side has said that nothing follows.
     public private(set) var isEnded = false
 
@@ -32,10 +35,6 @@ public final class TLSSession {
         }
         library = context.library
         self.session = session
-        incoming = library.newBuffer(library.memoryMethod())
-        outgoing = library.newBuffer(library.memoryMethod())
-        library.setBuffers(session, incoming, outgoing)
-        guard incoming != nil, outgoing != nil else { throw library.takeFailure() }
     }
 
     /// The server's end.
@@ -65,16 +64,19 @@ public final class TLSSession {
 
     public func send(_ plain: Bytes) { unsent.writeRaw(plain) }
 
-    /// Tells the other side that nothing follows what was sent.
-    public func end() { isEnding = true }
+    /// Tells the other side that nothing follows what was sent. Further calls do nothing.
+    public func end() { if ending == .none { ending = .wanted } }
 
     /// Takes bytes from the socket, and returns the plain text that they complete.
     public func receive(_ bytes: Bytes, using buffer: borrowing ReadBuffer) throws(TLSFailure)
         -> Bytes
     {
+        let buffers = try attachBuffers(of: buffer)
+        defer { detach(buffers, of: buffer) }
+
         var plain = ByteWriter()
         for start in stride(from: 0, to: bytes.count, by: Self.recordBytes) where !isEnded {
-            try write(bytes, from: start, to: incoming, with: library.writeBuffer)
+            try write(bytes, from: start, to: buffers.incoming, with: library.writeBuffer)
             while true {
                 let count = library.read(
                     session, buffer.space.baseAddress, Int32(buffer.space.count))
@@ -87,27 +89,12 @@ public final class TLSSession {
 
     /// The bytes for the socket.
     public func takeOutgoing(using buffer: borrowing ReadBuffer) throws(TLSFailure) -> Bytes {
-        if !isEstablished { isEstablished = try succeeds(library.shakeHands(session)) }
-        var encrypted = ByteWriter()
-        let plain = isEstablished ? unsent.take() : Bytes()
-        for start in stride(from: 0, to: plain.count, by: Self.recordBytes) {
-            if start > 0 { collect(into: &encrypted, using: buffer) }
-            try write(plain, from: start, to: session, with: library.write)
-        }
-        if isEnding, isEstablished {
-            isEnding = false
-            guard library.end(session) >= 0 else { throw library.takeFailure() }
-        }
-        collect(into: &encrypted, using: buffer)
+        if !isEstablished || hasUnsent || ending == .wanted { try encrypt(using: buffer) }
         return encrypted.take()
     }
 
     /// After a failure: the alert that tells the other side why (RFC 8446 §6.2).
-    public func takeAlert(using buffer: borrowing ReadBuffer) -> Bytes {
-        var encrypted = ByteWriter()
-        collect(into: &encrypted, using: buffer)
-        return encrypted.take()
-    }
+    public func takeAlert() -> Bytes { encrypted.take() }
 
     /// The server's certificate and those above it, as far as the client has found them.
     var verifiedPath: [TLSCertificate] {
@@ -117,6 +104,46 @@ public final class TLSSession {
                 TLSCertificate(library, owning: $0)
             }
         }
+    }
+
+    private func encrypt(using buffer: borrowing ReadBuffer) throws(TLSFailure) {
+        let buffers = try attachBuffers(of: buffer)
+        defer { detach(buffers, of: buffer) }
+
+        if !isEstablished { isEstablished = try succeeds(library.shakeHands(session)) }
+        guard isEstablished else { return }
+        let plain = unsent.take()
+        for start in stride(from: 0, to: plain.count, by: Self.recordBytes) {
+            if start > 0 { collect(from: buffers, using: buffer) }
+            try write(plain, from: start, to: session, with: library.write)
+        }
+        if ending == .wanted {
+            ending = .sent
+            guard library.end(session) >= 0 else { throw library.takeFailure() }
+        }
+    }
+
+    private func attachBuffers(of buffer: borrowing ReadBuffer) throws(TLSFailure)
+        -> TLSBuffers.Pair
+    {
+        let buffers = try buffer.tls.pair(of: library)
+        // The session releases a buffer when it gets another one.
+        guard library.retainBuffer(buffers.incoming) == 1,
+            library.retainBuffer(buffers.outgoing) == 1
+        else { throw library.takeFailure() }
+        library.setIncoming(session, buffers.incoming)
+        library.setOutgoing(session, buffers.outgoing)
+        return buffers
+    }
+
+    /// Empties both buffers, so that no byte reaches the next session. OpenSSL keeps an incomplete
+    /// record itself, so input is left over only after the end or a failure.
+    private func detach(_ buffers: TLSBuffers.Pair, of buffer: borrowing ReadBuffer) {
+        library.setIncoming(session, nil)
+        library.setOutgoing(session, nil)
+        collect(from: buffers, using: buffer)
+        let space = buffer.space
+        while library.readBuffer(buffers.incoming, space.baseAddress, Int32(space.count)) > 0 {}
     }
 
     private func write(
@@ -130,12 +157,12 @@ public final class TLSSession {
         guard result == count else { throw library.takeFailure() }
     }
 
-    private func collect(into writer: inout ByteWriter, using buffer: borrowing ReadBuffer) {
+    private func collect(from buffers: TLSBuffers.Pair, using buffer: borrowing ReadBuffer) {
         while true {
             let count = library.readBuffer(
-                outgoing, buffer.space.baseAddress, Int32(buffer.space.count))
+                buffers.outgoing, buffer.space.baseAddress, Int32(buffer.space.count))
             guard count > 0 else { return }
-            writer.writeRaw(UnsafeRawBufferPointer(rebasing: buffer.space[..<Int(count)]))
+            encrypted.writeRaw(UnsafeRawBufferPointer(rebasing: buffer.space[..<Int(count)]))
         }
     }
 

@@ -140,15 +140,19 @@ extension SocketAddress {
     }
 }
 
-/// The buffer that sockets read into; one for each thread.
+/// The buffer that sockets read into, and those of TLS; one for each thread.
 public struct ReadBuffer: ~Copyable {
     let space: UnsafeMutableRawBufferPointer
+    let tls = TLSBuffers()
 
     public init(bytes: Int = 64 << 10) {
         space = UnsafeMutableRawBufferPointer.allocate(byteCount: bytes, alignment: 16)
     }
 
     deinit { space.deallocate() }
+
+    /// The most bytes that one read returns.
+    public var capacity: Int { space.count }
 
     /// Copies the first `count` bytes.
     public func bytes(_ count: Int) -> Bytes {
