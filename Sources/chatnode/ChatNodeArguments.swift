@@ -17,6 +17,7 @@ struct ChatNodeArguments {
     /// The node shall use the log that it holds back, or has left, under this number.
     var keptLog: UInt64?
     var servesEcho = false
+    var threads = ConnectionThreads.Options()
 
     static func parse(_ arguments: [String]) -> Outcome {
         var config: String?
@@ -25,6 +26,7 @@ struct ChatNodeArguments {
         var term: Term?
         var keptLog: UInt64?
         var servesEcho = false
+        var threads = ConnectionThreads.Options()
         var rest = arguments[...]
         while let argument = rest.popFirst() {
             switch argument {
@@ -32,6 +34,15 @@ struct ChatNodeArguments {
             case "--version": return .version
             case "--json": log.isJSON = true
             case "--test-echo": servesEcho = true
+            case "--test-hand-over": threads.writesMinimum = 1
+            case "--connection-threads":
+                let counts = ConnectionThreads.Options.counts
+                guard let count = rest.popFirst().flatMap({ Int($0) }), counts.contains(count)
+                else {
+                    return .wrong(
+                        "--connection-threads needs a number from 1 to \(counts.upperBound)")
+                }
+                threads.count = count
             case "--log-level":
                 guard let level = rest.popFirst().flatMap({ LogLevel(name: $0) }) else {
                     return .wrong("--log-level needs debug, info, warn or error")
@@ -64,6 +75,6 @@ struct ChatNodeArguments {
         return .run(
             ChatNodeArguments(
                 config: config, node: node, log: log, lostCoordinationTerm: term,
-                keptLog: keptLog, servesEcho: servesEcho))
+                keptLog: keptLog, servesEcho: servesEcho, threads: threads))
     }
 }

@@ -10,6 +10,7 @@ import SystemIO
 enum ChatNodeCommand {
     static let help = """
         usage: chatnode --config FILE --node ID [--json] [--log-level LEVEL]
+                        [--connection-threads COUNT]
                         [--recover-coordination TERM] [--keep-log NUMBER]
 
         Runs one node of the cluster that FILE describes, until SIGTERM.
@@ -19,8 +20,12 @@ enum ChatNodeCommand {
           --json             print the log as JSON, one object a line
           --log-level LEVEL  leave out lines below debug, info, warn or error (default: info)
           --test-echo        for WebSocket test suites: /echo sends every message back
+          --test-hand-over   for test suites: the connection threads also take single writes
           --version          print the version and the commit
 
+          --connection-threads COUNT
+                            so many threads write to clients, and as many compute TLS handshakes:
+                            1 to 64 (default: a quarter of the processors, at least 1)
           --recover-coordination TERM
                             go on from this node's replica of the coordination group alone, after
                             its majority was lost for good
@@ -145,7 +150,8 @@ enum ChatNodeCommand {
             configurationFile: arguments.config, addresses: addresses,
             dataDirectory: Folder(node.dataDirectory),
             passwordCost: configuration.settings.passwords.hashCost,
-            log: arguments.log, descriptors: descriptorBudget(configuration, arguments))
+            log: arguments.log, descriptors: descriptorBudget(configuration, arguments),
+            threads: arguments.threads)
     }
 
     /// Without enough descriptors the node rejects clients later: warn at once.
@@ -163,7 +169,8 @@ enum ChatNodeCommand {
             hooksCount: configuration.settings.node.hooks.count,
             providersCount: configuration.settings.node.push.providers.count,
             issuersCount: configuration.settings.node.issuers.count,
-            mailServersCount: configuration.settings.node.mail == nil ? 0 : 1)
+            mailServersCount: configuration.settings.node.mail == nil ? 0 : 1,
+            mailboxesCount: arguments.threads.descriptorsCount)
         guard budget.clientsMaximum > 0 else {
             refuse(
                 "this process may open only \(limit) descriptors, which leaves none for clients:"

@@ -28,6 +28,8 @@ public struct EventPoll: ~Copyable {
         /// There are bytes to read or connections to accept, or the other side has ended.
         public let isReadable: Bool
         public let isWritable: Bool
+        /// The other side has ended its direction. Its last bytes may still be unread.
+        public let isEnded: Bool
         /// The connection is closed in both directions or has failed. Reading tells which.
         public let isBroken: Bool
     }
@@ -97,6 +99,7 @@ public struct EventPoll: ~Copyable {
                     key: event.data.u64,
                     isReadable: flags & (EPOLLIN.rawValue | EPOLLRDHUP.rawValue) != 0,
                     isWritable: flags & EPOLLOUT.rawValue != 0,
+                    isEnded: flags & EPOLLRDHUP.rawValue != 0,
                     isBroken: flags & (EPOLLHUP.rawValue | EPOLLERR.rawValue) != 0))
         }
     }

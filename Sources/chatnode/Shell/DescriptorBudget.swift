@@ -16,9 +16,10 @@ public struct DescriptorBudget: Hashable, Sendable {
     /// For each push provider.
     public let pushConnectionsMaximum: Int
 
+    /// - Parameter mailboxesCount: of the connection threads, whose number depends on the machine.
     public init(
         limit: Int, otherNodes: Int, hooksCount: Int = 0, providersCount: Int = 0,
-        issuersCount: Int = 0, mailServersCount: Int = 0
+        issuersCount: Int = 0, mailServersCount: Int = 0, mailboxesCount: Int = 0
     ) {
         self.limit = limit
         pushConnectionsMaximum = min(256, max(4, limit / 64))
@@ -28,7 +29,8 @@ public struct DescriptorBudget: Hashable, Sendable {
         let mailing = mailServersCount * MailWorker.descriptorsMaximum
         let posting = hooksCount * HookWorker.descriptorsMaximum + mailing
         let checking = issuersCount * IssuerWorker.descriptorsMaximum
-        let connections = max(0, limit - Self.processMaximum - pushing - posting - checking)
+        let process = Self.processMaximum + mailboxesCount
+        let connections = max(0, limit - process - pushing - posting - checking)
         peersMaximum = 4 * otherNodes + 8
         adminsMaximum = min(128, max(8, connections / 8))
         clientsMaximum = max(0, connections - peersMaximum - adminsMaximum)

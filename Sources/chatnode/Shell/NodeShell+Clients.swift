@@ -18,35 +18,36 @@ extension NodeShell {
     /// False for benchmarks.
     var hasLimits: Bool { configuration.settings.node.gateway.messagesPerSecond > 0 }
 
-    func handleClients(_ ready: [EventPoll.Ready]) {
+    func handleClients() {
+        let ready = readyBuffers.take(&readyClients)
         var now = SystemClock.instant()
         let isCrowded = max(ready.count, waiting.count) + resting.count >= Self.crowdCount
         let end =
             now.nanoseconds + (waiting.isEmpty ? Self.turnNanoseconds : Self.crowdedTurnNanoseconds)
-        for item in ready where item.key < Key.lowest {
-            guard let connection = connections[ConnectionID(item.key)], connection.port != .peer,
-                handle(item, of: connection)
-            else { continue }
-            if waiting.isEmpty, now.nanoseconds < end, !isCrowded || connection.reads.isQuiet {
-                _ = serve(connection, isCrowded: isCrowded, from: &now)
+        for connection in ready {
+            connection.isListed = false
+            guard connection.phase != .closed else { continue }
+            guard connection.wantsBytes else {
+                if connection.input.isBroken { drop(connection) }
                 continue
             }
-            if !connection.isQueued {
-                waiting.add(
-                    connection.id, tag: &connection.tag,
-                    isQuiet: connection.reads.isQuiet)
+            if waiting.isEmpty, now.nanoseconds < end, !isCrowded || connection.reads.isQuiet {
+                _ = serve(connection, isCrowded: isCrowded, from: &now)
+            } else {
+                waiting.add(connection.id, tag: &connection.tag, isQuiet: connection.reads.isQuiet)
+                connection.isQueued = true
             }
-            connection.isQueued = true
-            // Waiting clients would fill the poll's result, and keep peers out of it.
-            if ready.count >= Self.eventsMaximum / 2 { updateInterest(of: connection) }
         }
+        readyBuffers.giveBack(ready)
         // One read in any case, so that the queue moves.
         repeat {
             guard let id = waiting.next() else { return }
             guard let connection = connections[id] else { continue }
             connection.isQueued = false
-            updateInterest(of: connection)
-            guard connection.wantsBytes else { continue }
+            guard connection.wantsBytes else {
+                updateInterest(of: connection)
+                continue
+            }
             now = SystemClock.instant()
             let cost = serve(connection, isCrowded: isCrowded, from: &now)
             waiting.charge(cost, to: &connection.tag)
@@ -57,6 +58,7 @@ extension NodeShell {
     private func serve(_ connection: ShellConnection, isCrowded: Bool, from now: inout Instant)
         -> Duration
     {
+        defer { updateInterest(of: connection) }
         let start = now
         if connection.port == .admin { readVitals() }
         let count = read(
@@ -75,7 +77,6 @@ extension NodeShell {
         if let until {
             connection.isResting = true
             resting.set(connection.id, atNanoseconds: until.nanoseconds)
-            updateInterest(of: connection)
         }
         return cost
     }

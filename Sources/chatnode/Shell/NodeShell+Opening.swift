@@ -36,13 +36,15 @@ extension NodeShell {
     private func refuse(_ connection: ShellConnection) throws(SystemCallFailure) {
         printer.print(ShellObservation.connectionRefused(connection.port, limit: descriptors.limit))
         guard let end = delayOfRefusal() else { return }
-        try poll.add(connection.socket, key: connection.id.rawValue, for: [])
+        connection.phase = .refused
+        connection.interest = connection.wantedInterest
+        try poll.add(connection, key: connection.id.rawValue, for: connection.interest)
         connections[connection.id] = connection
         hold(connection, until: end)
     }
 
     private func admit(_ connection: ShellConnection, from host: String) throws(SystemCallFailure) {
-        if certificates != nil { connection.held = [] }
+        connection.awaitsFirstByte = certificates != nil
         connection.host = host
         try open(connection)
         switch connection.port {
@@ -50,7 +52,7 @@ extension NodeShell {
             handle(.clientConnected(connection.id, .chat(from: ClientAddress(host: host))))
         case .admin: handle(.clientConnected(connection.id, .admin))
         case .coordination:
-            let text = Bytes(connection.socket.peerAddress?.description ?? "?")
+            let text = Bytes(connection.transport.socket.peerAddress?.description ?? "?")
             handle(.coordinationClientConnected(connection.id, address: text))
         case .peer: handle(.peerAccepted(connection.id))
         }
@@ -58,10 +60,10 @@ extension NodeShell {
 
     private func open(_ connection: ShellConnection) throws(SystemCallFailure) {
         if connection.port == .peer {
-            try connection.socket.noticeSilence(after: Self.silenceMaximum)
+            try connection.transport.socket.noticeSilence(after: Self.silenceMaximum)
         }
         connection.interest = connection.wantedInterest
-        try poll.add(connection.socket, key: connection.id.rawValue, for: connection.interest)
+        try poll.add(connection, key: connection.id.rawValue, for: connection.interest)
         connections[connection.id] = connection
         counts.change(connection.port, of: connection.host, by: 1)
     }
@@ -93,7 +95,8 @@ extension NodeShell {
         descriptors = DescriptorBudget(
             limit: descriptors.limit, otherNodes: peers.nodesCount - 1, hooksCount: hooks.count,
             providersCount: pushWorkers.count, issuersCount: issuers.count,
-            mailServersCount: mailWorker == nil ? 0 : 1)
+            mailServersCount: mailWorker == nil ? 0 : 1,
+            mailboxesCount: settings.threads.descriptorsCount)
     }
 
     /// Without a thread or a descriptor to spare, the names wait for the next turn.
@@ -125,7 +128,7 @@ extension NodeShell {
                 id: id, port: .peer, socket: try StreamSocket.connect(to: attempt.address),
                 phase: .connecting)
             connection.dial = attempt
-            connection.tls = try certificates?.trust.map {
+            connection.transport.tls = try certificates?.trust.map {
                 try TLSSession(to: attempt.endpoint.host, trusting: $0)
             }
             try open(connection)
@@ -138,7 +141,7 @@ extension NodeShell {
 
     func finishDialing(_ connection: ShellConnection) {
         do throws(SystemCallFailure) {
-            try connection.socket.finishConnecting()
+            try connection.transport.socket.finishConnecting()
         } catch {
             drop(connection)
             let isGone = error.isRefused && connection.dial.map(peers.isConclusive) == true
@@ -146,7 +149,7 @@ extension NodeShell {
         }
         if let attempt = connection.dial.take() { peers.connected(attempt) }
         connection.phase = .open
-        updateInterest(of: connection)
+        markDirty(connection)
         handle(.peerDialled(connection.id))
     }
 }

@@ -7,36 +7,38 @@ import SystemIO
 extension NodeShell {
     // MARK: Reading
 
-    /// Does all that the poll's report asks for but reading. Returns whether to read.
-    func handle(_ item: EventPoll.Ready, of connection: ShellConnection) -> Bool {
-        if connection.phase == .connecting {
-            finishDialing(connection)
-            return false
+    /// Until the handshake is over. It bounds what waits for the threads, and what the node gets
+    /// from them outside of the clients' time in a turn.
+    private static var handshakeReadBytes: Int { 4 << 10 }
+
+    /// Serves a peer at once. A client is listed for `handleClients`.
+    func handle(_ item: EventPoll.Ready, of connection: ShellConnection) {
+        guard connection.port == .peer else {
+            if item.isWritable, connection.queuedBytes > 0 { markDirty(connection) }
+            connection.input.add(item)
+            return updateInterest(of: connection)
         }
+        if connection.phase == .connecting { return finishDialing(connection) }
         if item.isWritable { flush(connection) }
         // The poll reports a broken connection again and again, whatever it waits for.
-        if item.isBroken, !connection.wantsBytes, !connection.isQueued { drop(connection) }
-        return connection.phase != .closed && connection.phase != .refused
-            && (item.isReadable || item.isBroken)
+        if item.isBroken, !connection.wantsBytes { drop(connection) }
+        guard connection.phase != .closed, connection.phase != .refused else { return }
+        if item.isReadable || item.isBroken { read(connection) }
     }
 
     /// Returns how many bytes have come.
     @discardableResult
     func read(_ connection: ShellConnection, bytesMaximum: Int = .max) -> Int {
+        let transport = connection.transport
+        let isNew = connection.awaitsFirstByte || transport.isInHandshake
+        let limit = min(bytesMaximum, isNew ? Self.handshakeReadBytes : buffer.capacity)
         do {
-            switch try connection.socket.read(into: buffer, bytesMaximum: bytesMaximum) {
-            case .read(let count) where connection.phase != .lingering:
-                connection.wasRead = true
-                let bytes = try decrypt(buffer.bytes(count), from: connection)
-                if connection.phase == .open, !bytes.isEmpty {
-                    handle(
-                        connection.port == .peer
-                            ? .peerReceived(connection.id, bytes)
-                            : .clientReceived(connection.id, bytes))
-                }
-                if connection.tls?.isEnded == true { inputEnded(connection) }
+            let outcome = try transport.socket.read(into: buffer, bytesMaximum: limit)
+            connection.input.didRead(outcome, of: limit)
+            switch outcome {
+            case .read(let count):
+                if connection.phase != .lingering { try receive(buffer.bytes(count), connection) }
                 return count
-            case .read(let count): return count
             case .wouldBlock: break
             case .ended: inputEnded(connection)
             }
@@ -44,6 +46,25 @@ extension NodeShell {
             fail(connection, error)
         }
         return 0
+    }
+
+    private func receive(_ bytes: Bytes, _ connection: ShellConnection) throws(TLSFailure) {
+        connection.wasRead = true
+        if connection.awaitsFirstByte, try !acceptFirstByte(bytes[0], of: connection) { return }
+        if connection.canHandOverHandshake {
+            return threads.begin(handshake: connection.handOver(received: bytes))
+        }
+        if connection.transport.tls != nil { markDirty(connection) }
+        deliver(try connection.transport.decrypt(bytes, using: buffer), from: connection)
+    }
+
+    func deliver(_ plain: Bytes, from connection: ShellConnection) {
+        if connection.phase == .open, !plain.isEmpty {
+            handle(
+                connection.port == .peer
+                    ? .peerReceived(connection.id, plain) : .clientReceived(connection.id, plain))
+        }
+        if connection.transport.tls?.isEnded == true { inputEnded(connection) }
     }
 
     private func inputEnded(_ connection: ShellConnection) {
@@ -56,7 +77,7 @@ extension NodeShell {
     }
 
     /// For the node, a broken connection is the same as a closed one.
-    private func fail(_ connection: ShellConnection, _ error: any Error) {
+    func fail(_ connection: ShellConnection, _ error: any Error) {
         if error is TLSFailure {
             reportTLS("\(error)", of: connection)
             if connection.port == .peer {
@@ -94,30 +115,31 @@ extension NodeShell {
         }
         dirtyPeers.removeAll(keepingCapacity: true)
         guard !dirty.isEmpty else { return }
-        let waiting = dirtyBuffers.take(&dirty)
-        for connection in waiting {
-            connection.isDirty = false
-            flush(connection)
-        }
-        dirtyBuffers.giveBack(waiting)
+        let clients = dirtyBuffers.take(&dirty)
+        flush(clients: clients)
+        dirtyBuffers.giveBack(clients)
     }
 
-    private func flush(_ connection: ShellConnection) {
+    /// A connection that is handed over is flushed when it has come back.
+    func flush(_ connection: ShellConnection) {
         let isDraining = connection.phase == .draining
         guard isDraining || connection.phase == .open else { return }
+        guard !connection.isHandedOver else { return noteBacklog(of: connection) }
         do {
-            if let tls = connection.tls {
-                connection.queue.append(try tls.takeOutgoing(using: buffer))
-            }
-            let count = try connection.queue.flush(
-                to: connection.socket, isLast: isDraining && !connection.awaitsHandshake)
+            if isDraining { connection.transport.tls?.end() }
+            let count = try connection.transport.flush(using: buffer, isLast: isDraining)
+            connection.queuedBytes = connection.transport.queuedBytes
             if isDraining { try continueDraining(connection, hasProgress: count > 0) }
         } catch {
             return fail(connection, error)
         }
         updateInterest(of: connection)
-        if !isDraining, connection.port != .admin,
-            connection.queue.byteCount != connection.reportedBacklog
+        noteBacklog(of: connection)
+    }
+
+    func noteBacklog(of connection: ShellConnection) {
+        if connection.backlogBytes != connection.reportedBacklog, connection.phase == .open,
+            connection.port != .admin
         {
             backlogs.append(connection)
         }
@@ -128,7 +150,7 @@ extension NodeShell {
         let changed = backlogs
         backlogs.removeAll(keepingCapacity: true)
         for connection in changed where connections[connection.id] != nil {
-            connection.reportedBacklog = connection.queue.byteCount
+            connection.reportedBacklog = connection.backlogBytes
             let bytes = connection.reportedBacklog
             handle(
                 connection.port == .peer
@@ -144,12 +166,18 @@ extension NodeShell {
         updateInterest(of: connection)
     }
 
+    /// Call it after each change of what a connection waits for.
     func updateInterest(of connection: ShellConnection) {
+        guard connection.phase != .closed else { return }
+        if connection.needsListing {
+            connection.isListed = true
+            readyClients.append(connection)
+        }
         let interest = connection.wantedInterest
-        guard interest != connection.interest, connection.phase != .closed else { return }
+        guard interest != connection.interest else { return }
         connection.interest = interest
         do throws(SystemCallFailure) {
-            try poll.change(connection.socket, key: connection.id.rawValue, to: interest)
+            try poll.change(connection, key: connection.id.rawValue, to: interest)
         } catch {
             unreachable("\(connection.id) is in the poll: \(error)")
         }
@@ -167,7 +195,6 @@ extension NodeShell {
             return hold(connection, until: end)
         }
         connection.phase = .draining
-        connection.tls?.end()
         flush(connection)
         if connection.port == .peer { drop(connection) }
     }
@@ -189,11 +216,11 @@ extension NodeShell {
     private func continueDraining(_ connection: ShellConnection, hasProgress: Bool)
         throws(SystemCallFailure)
     {
-        let isSent = connection.queue.isEmpty
+        let isSent = connection.queuedBytes == 0
         if isSent, connection.isHalfClosed { return drop(connection) }
         if isSent, !connection.awaitsHandshake {
             // Ends only the sending direction, so that the other side can read everything first.
-            try connection.socket.endWriting()
+            try connection.transport.socket.endWriting()
             connection.phase = .lingering
         }
         guard hasProgress || !closing.contains(connection.id) else { return }
@@ -203,7 +230,12 @@ extension NodeShell {
 
     func closeDrained(at now: Instant) {
         while let id = closing.popDue(atNanoseconds: now.nanoseconds) {
-            if let connection = connections[id] { drop(connection) }
+            guard let connection = connections[id] else { continue }
+            if connection.isHandedOver {
+                closing.set(id, atNanoseconds: (now + .seconds(1)).nanoseconds)
+            } else {
+                drop(connection)
+            }
         }
     }
 
@@ -219,7 +251,7 @@ extension NodeShell {
         }
         connection.phase = .closed
         closing.cancel(connection.id)
-        do throws(SystemCallFailure) { try poll.remove(connection.socket) } catch {
+        do throws(SystemCallFailure) { try poll.remove(connection.transport.socket) } catch {
             unreachable("\(connection.id) was in the poll: \(error)")
         }
         guard wasOpen else { return }
@@ -228,6 +260,7 @@ extension NodeShell {
 
     /// Sends what still waits before the process ends.
     func flushAll() {
+        awaitWrites()
         for id in connections.sortedKeys() {
             if let connection = connections[id] { flush(connection) }
         }

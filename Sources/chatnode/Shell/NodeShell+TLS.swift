@@ -6,39 +6,19 @@ import SystemIO
 
 /// TLS and plain text share each port. No other protocol here begins with the first byte of TLS.
 extension NodeShell {
-    /// The plain text in what was read.
-    func decrypt(_ bytes: Bytes, from connection: ShellConnection) throws(TLSFailure) -> Bytes {
-        if let held = connection.held, let certificates {
-            connection.held = nil
-            markDirty(connection)
-            if bytes[0] == TLSSession.firstByte {
-                connection.tls = try TLSSession(as: certificates.identity)
-                if connection.phase == .draining { connection.tls?.end() }
-            } else if configuration.requiresTLS(on: connection.port) {
-                refusePlainText(connection)
-                return Bytes()
-            }
-            for bytes in held { connection.append(bytes) }
-        }
-        guard let tls = connection.tls else { return bytes }
+    /// Begins TLS if the other side does. Returns false if it must, and does not.
+    func acceptFirstByte(_ byte: UInt8, of connection: ShellConnection) throws(TLSFailure) -> Bool {
+        connection.awaitsFirstByte = false
         markDirty(connection)
-        do throws(TLSFailure) {
-            return try tls.receive(bytes, using: buffer)
-        } catch {
-            sendAlert(tls.takeAlert(using: buffer), over: connection)
-            throw error
+        if byte == TLSSession.firstByte, let certificates {
+            connection.transport.tls = try TLSSession(as: certificates.identity)
+        } else if configuration.requiresTLS(on: connection.port) {
+            connection.discardHeld()
+            refusePlainText(connection)
+            return false
         }
-    }
-
-    /// The connection is dropped next, so the alert gets one try.
-    private func sendAlert(_ alert: Bytes, over connection: ShellConnection) {
-        connection.queue.append(alert)
-        do throws(SystemCallFailure) {
-            _ = try connection.queue.flush(to: connection.socket, isLast: false)
-        } catch {
-            // The other side has left. The caller reports the failure of TLS, which came first.
-            return
-        }
+        connection.releaseHeld()
+        return true
     }
 
     private func refusePlainText(_ connection: ShellConnection) {
@@ -54,7 +34,7 @@ extension NodeShell {
     }
 
     func reportTLS(_ reason: String, of connection: ShellConnection) {
-        let address = connection.socket.peerAddress?.description ?? "?"
+        let address = connection.transport.socket.peerAddress?.description ?? "?"
         printer.print(ShellObservation.tlsFailed(connection.port, address: address, reason: reason))
     }
 }

@@ -17,6 +17,7 @@ struct ShellSettings: Sendable {
     var passwordCost: Int
     var log: ObservationPrinter.Format
     var descriptors: DescriptorBudget
+    var threads: ConnectionThreads.Options
     /// Nil unless a hook needs it.
     var tls: OpenSSL?
     /// Of the providers that are on.
@@ -48,6 +49,7 @@ final class NodeShell {
     let signals: ProcessSignals
     let messages: Mailbox<ShellMessage>
     var disk: DiskScheduler
+    var threads: ConnectionThreads
     var hashing: HashingWorkers
     let encoding: ComputeWorker
     /// A split stops its partitions, so it waits neither for snapshots nor for an idle processor.
@@ -77,6 +79,9 @@ final class NodeShell {
     var closing = DeadlineQueue<ConnectionID>()
     /// When connections have time in their budgets again.
     var resting = DeadlineQueue<ConnectionID>()
+    /// Clients that `handleClients` has to read or drop.
+    var readyClients: [ShellConnection] = []
+    var readyBuffers = DoubleBuffer<ShellConnection>()
     var waiting = FairQueue()
     /// For all connections that flood an overloaded node.
     var floodBudget = TimeBudget(burst: .milliseconds(20))
@@ -117,6 +122,7 @@ final class NodeShell {
             fileWatch = try FileWatch(inspection, results: messages)
             disk = try DiskScheduler(in: settings.dataDirectory, reporting: messages)
             watchdog = try Watchdog(node: plan.node, format: settings.log)
+            threads = try ConnectionThreads(settings.threads, results: messages)
             let hasher = try PasswordHasher(cost: settings.passwordCost)
             hashing = try HashingWorkers(
                 count: plan.settings.gateway.passwordWorkersCount, hasher: hasher,
@@ -212,6 +218,7 @@ final class NodeShell {
         }
         try poll.add(messages.wakeUp, key: Key.mailbox, for: .reading)
         try poll.add(signals, key: Key.signals, for: .reading)
+        try threads.start()
         try hashing.start()
         _ = try WorkerThread.start(name: "encoding", urgency: .patient, encoding)
         _ = try WorkerThread.start(name: "splitting", splitting)
@@ -242,8 +249,10 @@ final class NodeShell {
         static let lowest = UInt64.max - 16
     }
 
+    private var hasClientsToRead: Bool { !readyClients.isEmpty || !waiting.isEmpty }
+
     private var waitingTime: Duration? {
-        guard backlogs.isEmpty, waiting.isEmpty, disk.reports.isEmpty else { return .zero }
+        guard backlogs.isEmpty, !hasClientsToRead, disk.reports.isEmpty else { return .zero }
         let earliest = Instant.earliest(
             Instant.earliest(deadline, acceptsAgainAt, printer.nextDeadline),
             closing.earliestNanoseconds.map(Instant.init(nanoseconds:)),
@@ -257,16 +266,10 @@ final class NodeShell {
         reportBacklogs()
         for report in disk.takeReports() { handle(message: ShellMessage(report)) }
         for item in ready where item.key >= Key.lowest { try handleSpecial(item) }
-        var hasClients = !waiting.isEmpty
         for item in ready where item.key < Key.lowest {
-            guard let connection = connections[ConnectionID(item.key)] else { continue }
-            if connection.port != .peer {
-                hasClients = true
-            } else if handle(item, of: connection) {
-                read(connection)
-            }
+            if let connection = connections[ConnectionID(item.key)] { handle(item, of: connection) }
         }
-        if hasClients { handleClients(ready) }
+        if hasClientsToRead { handleClients() }
         endTurn()
     }
 
@@ -343,6 +346,7 @@ final class NodeShell {
             hashing.finished(work)
             history.finished(work)
             handle(.workCompleted(work, result))
+        case .connectionsReturned(let outcomes): takeBack(outcomes)
         case .hashingFailed(let work, let failure):
             printer.print(ShellObservation.hashingFailed(reason: "\(failure)"))
             handle(message: .workCompleted(work, .failed))

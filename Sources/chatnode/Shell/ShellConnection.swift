@@ -2,10 +2,10 @@ import Base
 import Configuration
 import SystemIO
 
-/// One socket of the node's thread, with the bytes that wait to be sent.
+/// One connection, as the node's thread sees it. Only its `transport` ever goes to another thread.
 ///
 /// A class, because it owns a descriptor and several lists refer to it: see the module's page.
-final class ShellConnection {
+final class ShellConnection: Pollable {
     enum Phase {
         /// Dialed, but not accepted yet.
         case connecting
@@ -21,29 +21,40 @@ final class ShellConnection {
 
     /// A client with more unread answers is not read.
     private static let unreadBytesMaximum = 1 << 20
+    /// Less than this is no backlog while it waits for another thread. A report costs the node two
+    /// events, and would slow a client whose socket takes everything.
+    private static let heldBytesUnreported = 64 << 10
 
     let id: ConnectionID
     let port: NodePort
-    let socket: StreamSocket
+    /// For the poll. It stays open while another thread has the transport.
+    let descriptor: Int32
     /// Where it came from; nil if this node has dialed.
     var host: String?
     var phase: Phase
     /// What the poll waits for.
     var interest: EventPoll.Interest = []
-
-    var tls: TLSSession?
     /// Where this node dials, until the connection stands.
     var dial: PeerAddresses.Dial?
-    /// What is sent before the first byte has told whether the other side speaks TLS; nil after
-    /// that.
-    var held: [Bytes]?
-    /// For the socket, so encrypted if there is TLS.
-    var queue = SendQueue()
+
+    private let ownTransport: Transport
+    /// A `ConnectionWorker` has the transport.
+    private(set) var isHandedOver = false
+    /// The first byte will tell whether the other side speaks TLS.
+    var awaitsFirstByte = false
+    /// What is sent while the transport is handed over, or before the first byte.
+    private var held: [Bytes] = []
+    private var heldBytes = 0
     /// Something was appended since the last flush.
     var isDirty = false
+    /// What the kernel did not accept at the last write.
+    var queuedBytes = 0
     /// The backlog that the node was told last.
     var reportedBacklog = 0
 
+    var input = UnreadInput()
+    /// Whether it is among the shell's `readyClients`.
+    var isListed = false
     var wasRead = false
     var wasAnswered = false
     /// The other side has ended its direction.
@@ -61,8 +72,14 @@ final class ShellConnection {
     init(id: ConnectionID, port: NodePort, socket: consuming StreamSocket, phase: Phase) {
         self.id = id
         self.port = port
-        self.socket = socket
+        descriptor = socket.descriptor
+        ownTransport = Transport(socket)
         self.phase = phase
+    }
+
+    var transport: Transport {
+        invariant(!isHandedOver, "another thread has \(id)")
+        return ownTransport
     }
 
     var speaksHTTP: Bool { port == .client || port == .admin }
@@ -72,28 +89,74 @@ final class ShellConnection {
         host != nil && !wasAnswered && (port == .peer || port == .coordination && !wasRead)
     }
 
+    // MARK: Reading
+
     var wantsBytes: Bool {
-        guard phase != .refused, !isHalfClosed, !isResting, !isQueued else { return false }
+        guard phase != .refused, !isHalfClosed, !isResting else { return false }
         return phase != .open
-            || !isPaused && (!speaksHTTP || queue.byteCount <= Self.unreadBytesMaximum)
+            || !isPaused && (!speaksHTTP || queuedBytes <= Self.unreadBytesMaximum)
     }
 
+    /// The poll reports a client's input once. So clients that wait for their turn or for another
+    /// thread can stay in the poll, and do not keep peers out of its results.
     var wantedInterest: EventPoll.Interest {
-        let reading: EventPoll.Interest = wantsBytes ? .reading : []
-        return phase == .connecting || !queue.isEmpty ? reading.union(.writing) : reading
+        var interest: EventPoll.Interest = port == .peer ? [] : .changesOnly
+        if wantsBytes { interest.insert(.reading) }
+        if phase == .connecting || queuedBytes > 0 { interest.insert(.writing) }
+        return interest
+    }
+
+    /// Whether the next turn must read or drop this client, and does not know that yet.
+    var needsListing: Bool {
+        guard port != .peer, !isListed, !isQueued, !isHandedOver else { return false }
+        return input.isBroken || input.isReadable && wantsBytes
+    }
+
+    // MARK: Writing
+
+    var backlogBytes: Int {
+        queuedBytes + (heldBytes < Self.heldBytesUnreported ? 0 : heldBytes)
     }
 
     /// Whether bytes wait for the other side's first byte or handshake.
-    var awaitsHandshake: Bool { held?.isEmpty == false || tls?.hasUnsent == true }
+    var awaitsHandshake: Bool { !held.isEmpty || transport.tls?.hasUnsent == true }
 
     func append(_ bytes: Bytes) {
         wasAnswered = true
-        if let tls {
-            tls.send(bytes)
-        } else if held != nil {
-            held?.append(bytes)
-        } else {
-            queue.append(bytes)
-        }
+        guard isHandedOver || awaitsFirstByte else { return transport.append(bytes) }
+        held.append(bytes)
+        heldBytes += bytes.count
+    }
+
+    /// Passes the held bytes to the transport. Returns whether there were any.
+    @discardableResult
+    func releaseHeld() -> Bool {
+        guard !held.isEmpty else { return false }
+        for bytes in held { transport.append(bytes) }
+        discardHeld()
+        return true
+    }
+
+    func discardHeld() { (held, heldBytes) = ([], 0) }
+
+    // MARK: Other threads
+
+    /// Not while its socket is full: the poll says when to write again. Nor while it waits to be
+    /// read, or steady pushes could keep it from ever being read.
+    var canHandOverWrite: Bool {
+        port == .client && phase == .open && !isHandedOver && queuedBytes == 0 && !isListed
+            && !isQueued && transport.hasUnsent
+    }
+
+    var canHandOverHandshake: Bool { port != .peer && queuedBytes == 0 && transport.isInHandshake }
+
+    func handOver(received: Bytes? = nil) -> ConnectionWorker.Task {
+        defer { isHandedOver = true }
+        return ConnectionWorker.Task(connection: id, transport: transport, received: received)
+    }
+
+    func takeBack() {
+        isHandedOver = false
+        queuedBytes = transport.queuedBytes
     }
 }

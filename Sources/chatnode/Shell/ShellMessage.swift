@@ -11,6 +11,7 @@ enum ShellMessage: Sendable {
     case diskProgressed(DiskProgress)
     case diskMeasured(Result<DiskSpace, SystemCallFailure>)
     case workCompleted(WorkID, WorkResult)
+    case connectionsReturned([ConnectionWorker.Outcome])
     case hashingFailed(WorkID, SystemCallFailure)
     case keysUnread(issuer: String, reason: String)
     case codeUnexchanged(issuer: String, reason: String)

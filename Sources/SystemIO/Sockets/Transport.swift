@@ -1,0 +1,63 @@
+public import Base
+
+/// A socket with its TLS session, if it has one, and the bytes that wait to be written.
+///
+/// One thread at a time owns it. A thread that posts it to a `Mailbox` must not use it until it
+/// has come back the same way; the compiler cannot check that.
+public final class Transport: @unchecked Sendable {
+    public let socket: StreamSocket
+    /// Set it before the first `append`.
+    public var tls: TLSSession?
+    /// For the socket, so encrypted if there is TLS.
+    private var queue = SendQueue()
+
+    public init(_ socket: consuming StreamSocket) { self.socket = socket }
+
+    /// After `flush`: how many bytes the kernel has not accepted.
+    public var queuedBytes: Int { queue.byteCount }
+
+    /// Whether bytes wait for `flush`, for the kernel or for the end of the handshake.
+    public var hasUnsent: Bool { !queue.isEmpty || tls?.hasUnsent == true }
+
+    public var isInHandshake: Bool { tls?.isEstablished == false }
+
+    public func append(_ bytes: Bytes) {
+        if let tls { tls.send(bytes) } else { queue.append(bytes) }
+    }
+
+    /// The plain text that these bytes from the socket complete. With TLS, call `flush` afterwards.
+    public func decrypt(_ bytes: Bytes, using buffer: borrowing ReadBuffer) throws(TLSFailure)
+        -> Bytes
+    {
+        guard let tls else { return bytes }
+        do throws(TLSFailure) {
+            return try tls.receive(bytes, using: buffer)
+        } catch {
+            sendAlert(tls.takeAlert())
+            throw error
+        }
+    }
+
+    /// Encrypts what waits, and writes until the kernel accepts no more.
+    ///
+    /// - Parameter isLast: `endWriting` follows at once: see `StreamSocket.write`.
+    /// - Returns: the number of bytes written.
+    /// - Throws: a `TLSFailure` or a `SystemCallFailure`.
+    @discardableResult
+    public func flush(using buffer: borrowing ReadBuffer, isLast: Bool = false) throws -> Int {
+        if let tls { queue.append(try tls.takeOutgoing(using: buffer)) }
+        // What still waits for the handshake comes later.
+        return try queue.flush(to: socket, isLast: isLast && tls?.hasUnsent != true)
+    }
+
+    /// The caller closes the connection next, so the alert gets one try.
+    private func sendAlert(_ alert: Bytes) {
+        queue.append(alert)
+        do throws(SystemCallFailure) {
+            try queue.flush(to: socket)
+        } catch {
+            // The other side has left. The caller reports the failure of TLS, which came first.
+            return
+        }
+    }
+}

@@ -1,0 +1,46 @@
+import Base
+import SystemIO
+
+/// Handing connections to the `ConnectionThreads`, and taking them back.
+extension NodeShell {
+    /// Writes to these clients. A few are written at once, since a hand-over would take longer.
+    func flush(clients: [ShellConnection]) {
+        let handsOver =
+            threads.isWorthHandingOver(writes: clients.count)
+            && threads.isWorthHandingOver(writes: clients.count(where: \.canHandOverWrite))
+        if handsOver {
+            threads.begin(writes: clients.compactMap { $0.canHandOverWrite ? $0.handOver() : nil })
+        }
+        for connection in clients {
+            connection.isDirty = false
+            flush(connection)
+        }
+    }
+
+    func takeBack(_ outcomes: [ConnectionWorker.Outcome]) {
+        for outcome in outcomes {
+            threads.finished(outcome)
+            guard let connection = connections[outcome.connection] else {
+                unreachable("\(outcome.connection) was closed while another thread had it")
+            }
+            connection.takeBack()
+            if let failure = outcome.failure {
+                fail(connection, failure)
+                continue
+            }
+            if let plain = outcome.plain { deliver(plain, from: connection) }
+            if connection.releaseHeld() || connection.phase == .draining { markDirty(connection) }
+            updateInterest(of: connection)
+            noteBacklog(of: connection)
+        }
+    }
+
+    /// At the end of the process. Handshakes and the results of other workers no longer matter.
+    func awaitWrites() {
+        var received = ContiguousArray<ShellMessage>()
+        while threads.writesCount > 0 {
+            messages.receive(into: &received)
+            for case .connectionsReturned(let outcomes) in received { takeBack(outcomes) }
+        }
+    }
+}

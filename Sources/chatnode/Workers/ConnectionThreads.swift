@@ -1,0 +1,63 @@
+import SystemIO
+
+/// The threads to which the node's thread hands the expensive work on clients' connections.
+///
+/// A handshake takes as long as a hundred writes, and anybody can ask for one. So handshakes have
+/// threads of their own, and no write waits behind them.
+struct ConnectionThreads {
+    struct Options: Sendable {
+        static let counts = 1...64
+
+        /// Of each of the two kinds.
+        var count = min(max(1, Processors.count / 4), counts.upperBound)
+        /// The fewest writes that are worth a hand-over. It costs two wake-ups and a turn, which
+        /// is about as much as five writes.
+        var writesMinimum = 32
+
+        /// Each thread has a mailbox.
+        var descriptorsCount: Int { 2 * count }
+    }
+
+    private let writesMinimum: Int
+    private var writers: [ConnectionWorker] = []
+    private var handshakers: [ConnectionWorker] = []
+    private var nextWriter = 0
+    private var nextHandshaker = 0
+    /// Handed over, and not back yet.
+    private(set) var writesCount = 0
+
+    init(_ options: Options, results: Mailbox<ShellMessage>) throws(SystemCallFailure) {
+        writesMinimum = options.writesMinimum
+        for _ in 0..<options.count {
+            writers.append(try ConnectionWorker(results: results))
+            handshakers.append(try ConnectionWorker(results: results))
+        }
+    }
+
+    func start() throws(SystemCallFailure) {
+        for worker in writers { _ = try WorkerThread.start(name: "writing", worker) }
+        for worker in handshakers { _ = try WorkerThread.start(name: "handshakes", worker) }
+    }
+
+    func isWorthHandingOver(writes count: Int) -> Bool { count >= writesMinimum }
+
+    /// Divides the writes evenly among as many threads as they are worth.
+    mutating func begin(writes: [ConnectionWorker.Task]) {
+        let parts = min(max(1, writes.count / writesMinimum), writers.count)
+        for part in 0..<parts {
+            let range = writes.count * part / parts..<writes.count * (part + 1) / parts
+            writers[nextWriter].batches.post(parts == 1 ? writes : Array(writes[range]))
+            nextWriter = (nextWriter + 1) % writers.count
+        }
+        writesCount += writes.count
+    }
+
+    mutating func begin(handshake: ConnectionWorker.Task) {
+        handshakers[nextHandshaker].batches.post([handshake])
+        nextHandshaker = (nextHandshaker + 1) % handshakers.count
+    }
+
+    mutating func finished(_ outcome: ConnectionWorker.Outcome) {
+        if !outcome.wasHandshake { writesCount -= 1 }
+    }
+}
