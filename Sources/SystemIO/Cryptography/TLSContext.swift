@@ -77,6 +77,9 @@ public struct TLSIdentity: @unchecked Sendable {
     public init(_ library: OpenSSL, certificate: String, key: String) throws(TLSFailure) {
         context = try TLSContext(library)
         try context.expect(library.setCiphers(context.object, Self.ciphers), "TLS")
+        guard TicketCalls.loaded?.install(in: context.object) != false else {
+            throw library.takeFailure()
+        }
         try Self.useKey(in: key, for: context)
         let failure = "cannot read certificates in PEM from \(certificate)"
         certificates = try TLSCertificate.all(in: certificate, library, failure: failure)

@@ -20,6 +20,8 @@ public final class TLSSession {
 
     private let library: OpenSSL
     private let session: OpaquePointer
+    /// OpenSSL has a pointer to them.
+    private var tickets: TLSTicketKeys?
     private var unsent = ByteWriter()
     /// What OpenSSL has written since the last `takeOutgoing`.
     private var encrypted = ByteWriter()
@@ -38,9 +40,17 @@ public final class TLSSession {
     }
 
     /// The server's end.
-    public convenience init(as identity: TLSIdentity) throws(TLSFailure) {
+    ///
+    /// - Parameter tickets: for TLS 1.3. Tickets of TLS 1.2 are valid only in this process.
+    public convenience init(
+        as identity: TLSIdentity, tickets: TLSTicketKeys = .ofThisProcess
+    ) throws(TLSFailure) {
         try self.init(identity.context)
         library.beServer(session)
+        self.tickets = tickets
+        guard TicketCalls.loaded?.use(tickets, in: session) != false else {
+            throw library.takeFailure()
+        }
     }
 
     /// The client's end.

@@ -11,7 +11,7 @@ extension NodeShell {
         connection.awaitsFirstByte = false
         markDirty(connection)
         if byte == TLSSession.firstByte, let certificates {
-            connection.transport.tls = try TLSSession(as: certificates.identity)
+            connection.transport.tls = try TLSSession(as: certificates.identity, tickets: tickets)
         } else if configuration.requiresTLS(on: connection.port) {
             connection.discardHeld()
             refusePlainText(connection)

@@ -29,7 +29,8 @@ struct ShellSettings: Sendable {
 /// Carries out a node's directives: the only place where a node meets sockets, files and threads.
 ///
 /// One thread waits for sockets and workers, passes what happened to the `NodeInstance`, and
-/// carries out its directives at the end of the turn.
+/// carries out its directives at the end of the turn. It hands large fan-outs and TLS handshakes to
+/// the `ConnectionThreads`.
 final class NodeShell {
     /// Of one wait of the poll.
     static let eventsMaximum = 512
@@ -45,6 +46,8 @@ final class NodeShell {
     var peers: PeerAddresses
     var lookUps: NameLookUps
     var certificates: Certificates?
+    /// The same on all nodes, so that the clients of a failed node resume their sessions elsewhere.
+    let tickets: TLSTicketKeys
     var fileWatch: FileWatch
     let signals: ProcessSignals
     let messages: Mailbox<ShellMessage>
@@ -108,6 +111,7 @@ final class NodeShell {
         self.settings = settings
         self.configuration = configuration
         self.certificates = certificates
+        tickets = TLSTicketKeys(secret: plan.secrets.cluster)
         vitals.secrets = plan.secrets.fingerprints
         descriptors = settings.descriptors
         printer = ObservationPrinter(node: plan.node, format: settings.log)

@@ -1,0 +1,120 @@
+import Base
+
+/// The calls with which OpenSSL gets the keys of tickets from `TLSTicketKeys`.
+///
+/// Source: SSL_CTX_set_tlsext_ticket_key_cb(3).
+struct TicketCalls: Sendable {
+    private typealias Object = OpenSSL.Object
+    private typealias Callback =
+        @convention(c) (
+            Object, UnsafeMutableRawPointer, UnsafeMutableRawPointer, Object, Object, Int32
+        ) -> Int32
+
+    private enum Verdict: Int32 {
+        case failed = -1
+        /// The client gets a full handshake.
+        case unknown = 0
+        case found = 1
+        /// The client also gets a new ticket.
+        case foundAndRenew = 2
+    }
+
+    /// The arguments of one callback.
+    private struct Ticket {
+        let session: Object
+        let name: UnsafeMutableRawPointer
+        let vector: UnsafeMutableRawPointer
+        let cipher: Object
+        let code: Object
+        let isNew: Bool
+    }
+
+    // Source: the macros of openssl/ssl.h.
+    private static let ticketCallback: Int32 = 72
+    private static let applicationData: Int32 = 0
+    private static let version13: Int32 = 0x304
+    /// Of AES.
+    private static let vectorBytes = 16
+
+    /// Global, because the callback has no argument of ours. Nil if the library lacks a call:
+    /// OpenSSL then makes keys of its own.
+    static let loaded = TicketCalls()
+
+    private let setCallback: @convention(c) (Object, Int32, Callback) -> Int
+    private let setLifetime: @convention(c) (Object, Int) -> Int
+    private let setData: @convention(c) (Object, Int32, UnsafeRawPointer) -> Int32
+    private let data: @convention(c) (Object, Int32) -> UnsafeRawPointer?
+    private let version: @convention(c) (Object) -> Int32
+    private let beginCipher:
+        @convention(c) (Object, Object, Object, UnsafeRawPointer, UnsafeRawPointer, Int32) -> Int32
+    private let beginCode: @convention(c) (Object, UnsafeRawPointer, Int32, Object, Object) -> Int32
+    private let aes256CBC: @convention(c) () -> Object
+    private let sha256: @convention(c) () -> Object
+
+    private init?() {
+        guard let library = SharedLibrary("libssl.so.3") else { return nil }
+        func find<Call>(_ symbol: String) throws(TLSFailure) -> Call {
+            guard let call: Call = library.find(symbol) else {
+                throw TLSFailure(description: "OpenSSL lacks \(symbol)")
+            }
+            return call
+        }
+        do throws(TLSFailure) {
+            setCallback = try find("SSL_CTX_callback_ctrl")
+            setLifetime = try find("SSL_CTX_set_timeout")
+            setData = try find("SSL_set_ex_data")
+            data = try find("SSL_get_ex_data")
+            version = try find("SSL_version")
+            beginCipher = try find("EVP_CipherInit_ex")
+            beginCode = try find("HMAC_Init_ex")
+            aes256CBC = try find("EVP_aes_256_cbc")
+            sha256 = try find("EVP_sha256")
+        } catch {
+            return nil
+        }
+    }
+
+    /// Each session of this context must get its keys with `use`. Returns whether it worked.
+    func install(in context: OpaquePointer) -> Bool {
+        // It returns the former lifetime.
+        _ = setLifetime(context, TLSTicketKeys.lifetimeSeconds)
+        let callback: Callback = { session, name, vector, cipher, code, isNew in
+            let ticket = Ticket(
+                session: session, name: name, vector: vector, cipher: cipher, code: code,
+                isNew: isNew == 1)
+            return (TicketCalls.loaded?.setKeys(for: ticket) ?? .failed).rawValue
+        }
+        return setCallback(context, Self.ticketCallback, callback) == 1
+    }
+
+    /// The caller keeps `keys` as long as the session. Returns whether it worked.
+    func use(_ keys: TLSTicketKeys, in session: OpaquePointer) -> Bool {
+        setData(session, Self.applicationData, Unmanaged.passUnretained(keys).toOpaque()) == 1
+    }
+
+    private func setKeys(for ticket: Ticket) -> Verdict {
+        guard let given = data(ticket.session, Self.applicationData) else { return .failed }
+        let isVersion13 = version(ticket.session) >= Self.version13
+        // A ticket of TLS 1.2 holds the session's own secret, and anybody can record it. So keys
+        // from a stored secret would let a thief of that secret decrypt past traffic.
+        let keys: TLSTicketKeys =
+            isVersion13 ? Unmanaged.fromOpaque(given).takeUnretainedValue() : .ofThisProcess
+        let now = SystemClock.now().wall
+        let name = UnsafeMutableRawBufferPointer(start: ticket.name, count: TLSTicketKeys.nameBytes)
+        let found = ticket.isNew ? keys.current(at: now) : keys.find(Bytes(Array(name)), at: now)
+        guard let day = found else { return .unknown }
+        if ticket.isNew {
+            name.copyBytes(from: day.name.array)
+            ticket.vector.copyMemory(
+                from: SystemRandom.bytes(Self.vectorBytes), byteCount: Self.vectorBytes)
+        }
+        let key = day.authentication.array
+        guard beginCode(ticket.code, key, Int32(key.count), sha256(), nil) == 1,
+            beginCipher(
+                ticket.cipher, aes256CBC(), nil, day.encryption.array, ticket.vector,
+                ticket.isNew ? 1 : 0) == 1
+        else { return .failed }
+        // Source: RFC 8446 §C.4 — clients use a ticket of TLS 1.3 only once.
+        return isVersion13 && !ticket.isNew ? .foundAndRenew : .found
+    }
+}
