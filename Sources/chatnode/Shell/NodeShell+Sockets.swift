@@ -50,9 +50,12 @@ extension NodeShell {
 
     private func receive(_ bytes: Bytes, _ connection: ShellConnection) throws(TLSFailure) {
         connection.wasRead = true
-        if connection.awaitsFirstByte, try !acceptFirstByte(bytes[0], of: connection) { return }
+        let isFirst = connection.awaitsFirstByte
+        if isFirst, try !acceptFirstByte(bytes[0], of: connection) { return }
         if connection.canHandOverHandshake {
-            return threads.begin(handshake: connection.handOver(received: bytes))
+            var task = connection.handOver()
+            (task.received, task.isFirst) = (bytes, isFirst)
+            return threads.begin(handshake: task)
         }
         if connection.transport.tls != nil { markDirty(connection) }
         deliver(try connection.transport.decrypt(bytes, using: buffer), from: connection)

@@ -150,9 +150,9 @@ final class ShellConnection: Pollable {
 
     var canHandOverHandshake: Bool { port != .peer && queuedBytes == 0 && transport.isInHandshake }
 
-    func handOver(received: Bytes? = nil) -> ConnectionWorker.Task {
+    func handOver() -> ConnectionWorker.Task {
         defer { isHandedOver = true }
-        return ConnectionWorker.Task(connection: id, transport: transport, received: received)
+        return ConnectionWorker.Task(connection: id, transport: transport)
     }
 
     func takeBack() {

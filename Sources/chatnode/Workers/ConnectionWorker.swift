@@ -9,6 +9,8 @@ final class ConnectionWorker: ThreadBody {
         let connection: ConnectionID
         let transport: Transport
         var received: Bytes?
+        /// Whether `received` begins the handshake.
+        var isFirst = false
     }
 
     struct Outcome: Sendable {
@@ -19,7 +21,7 @@ final class ConnectionWorker: ThreadBody {
         var failure: (any Error)?
     }
 
-    /// The outcomes of one batch come back in one message.
+    /// No batch is empty. The outcomes of one batch come back in one message.
     let batches: Mailbox<[Task]>
     private let results: Mailbox<ShellMessage>
 
@@ -28,18 +30,31 @@ final class ConnectionWorker: ThreadBody {
         self.results = results
     }
 
+    /// A handshake that has begun comes before new ones. Otherwise, when thousands connect at once,
+    /// none would finish until all had begun, and the first would time out meanwhile.
     func run() {
         let buffer = ReadBuffer()
         var received = ContiguousArray<[Task]>()
+        // New handshakes: those of `due` come first, from its end.
+        var (due, later): ([Task], [Task]) = ([], [])
         while true {
-            batches.receive(into: &received)
-            received.reverse()
-            while !received.isEmpty {
-                // The batch is released first: a reference to a transport keeps its socket open.
-                let outcomes = received.removeLast().map { Self.carryOut($0, using: buffer) }
-                results.post(.connectionsReturned(outcomes))
+            if due.isEmpty, later.isEmpty {
+                batches.receive(into: &received)
+            } else {
+                batches.drain(into: &received)
             }
+            received.reverse()
+            // No batch is kept after its work: a reference to a transport keeps its socket open.
+            while let batch = received.popLast() {
+                if batch[0].isFirst { later += batch } else { carryOut(batch, using: buffer) }
+            }
+            if due.isEmpty { (due, later) = (later.reversed(), []) }
+            if let task = due.popLast() { carryOut([task], using: buffer) }
         }
+    }
+
+    private func carryOut(_ batch: [Task], using buffer: borrowing ReadBuffer) {
+        results.post(.connectionsReturned(batch.map { Self.carryOut($0, using: buffer) }))
     }
 
     private static func carryOut(_ task: Task, using buffer: borrowing ReadBuffer) -> Outcome {
