@@ -65,6 +65,33 @@ struct SocketTests {
         #expect(pair.far.peerAddress == local)
     }
 
+    @Test(arguments: [false, true])
+    func inputThatIsReportedOnceIsReadToItsEnd(isEnded: Bool) throws {
+        var pair = try Pair()
+        var queue = SendQueue()
+        queue.append("hello")
+        try queue.flush(to: pair.near)
+        if isEnded { try pair.near.endWriting() }
+        try pair.poll.add(pair.far, key: 2, for: [.reading, .changesOnly])
+        var input = UnreadInput()
+        var hasSeenAll = false
+        while !hasSeenAll {
+            let report = try #require(try pair.wait().first)
+            input.add(report)
+            hasSeenAll = report.isEnded == isEnded
+        }
+        #expect(try pair.wait(timeout: .zero).isEmpty)
+
+        let buffer = ReadBuffer()
+        var outcomes: [StreamSocket.ReadOutcome] = []
+        while input.isReadable {
+            let outcome = try pair.far.read(into: buffer, bytesMaximum: 3)
+            input.didRead(outcome, of: 3)
+            outcomes.append(outcome)
+        }
+        #expect(outcomes == [.read(count: 3), .read(count: 2)] + (isEnded ? [.ended] : []))
+    }
+
     @Test func bytesThatTheKernelRejectsStayQueued() throws {
         var pair = try Pair()
         var random = SeededRandom(seed: 4)

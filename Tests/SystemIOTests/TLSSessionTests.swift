@@ -1,0 +1,95 @@
+import Base
+import Foundation
+import SystemIO
+import Testing
+
+@Suite("TLS sessions", .enabled(if: access("/usr/bin/openssl", X_OK) == 0, "needs openssl"))
+struct TLSSessionTests {
+    private typealias Ends = (client: TLSSession, server: TLSSession)
+
+    private let identity: TLSIdentity
+    private let trust: TLSTrust
+
+    init() throws {
+        let temporary = try TemporaryFolder()
+        let certificate = temporary.folder.path(of: "certificate")
+        let key = temporary.folder.path(of: "key")
+        let options =
+            "req -x509 -nodes -newkey ed25519 -subj /CN=a -addext subjectAltName=DNS:localhost"
+        try Process.run(
+            URL(filePath: "/usr/bin/openssl"),
+            arguments: options.components(separatedBy: " ") + ["-out", certificate, "-keyout", key]
+        ).waitUntilExit()
+        let library = try OpenSSL()
+        identity = try TLSIdentity(library, certificate: certificate, key: key)
+        trust = try TLSTrust(library, file: certificate)
+        _ = consume temporary
+    }
+
+    /// Each step has other buffers, as if another thread made it.
+    private func connect() throws -> Ends {
+        let client = try TLSSession(to: "localhost", trusting: trust)
+        let server = try TLSSession(as: identity)
+        for (from, to) in [(client, server), (server, client), (client, server), (server, client)] {
+            _ = try to.receive(from.takeOutgoing(using: ReadBuffer()), using: ReadBuffer())
+        }
+        try #require(client.isEstablished && server.isEstablished)
+        return (client, server)
+    }
+
+    @Test func `sessions that share buffers keep their incomplete records apart`() throws {
+        let buffer = ReadBuffer()
+        let ends = [try connect(), try connect()]
+        let texts = [1, 2].map { Bytes([UInt8](repeating: $0, count: 40_000)) }
+        for (end, text) in zip(ends, texts) { end.client.send(text) }
+        let encrypted = try ends.map { try $0.client.takeOutgoing(using: buffer) }
+        var received: [[UInt8]] = [[], []]
+        for start in stride(from: 0, to: encrypted[0].count, by: 999) {
+            for index in ends.indices {
+                let piece = encrypted[index].slice(start..<min(start + 999, encrypted[index].count))
+                received[index] += try ends[index].server.receive(piece, using: buffer).array
+            }
+        }
+        #expect(received == texts.map(\.array))
+    }
+
+    @Test func `bytes behind an end or a failure do not reach the next session`() throws {
+        let buffer = ReadBuffer()
+        let (ended, failed, next) = (try connect(), try connect(), try connect())
+        let junk = [UInt8](repeating: 23, count: 9_000)
+        ended.client.end()
+        let last = try ended.client.takeOutgoing(using: buffer)
+        #expect(try ended.server.receive(Bytes(last.array + junk), using: buffer).isEmpty)
+        #expect(ended.server.isEnded)
+        do throws(TLSFailure) {
+            _ = try failed.server.receive(Bytes(junk), using: buffer)
+            Issue.record("the server took junk")
+        } catch {
+            #expect(error.description.hasPrefix("TLS"))
+        }
+
+        next.client.send("hello")
+        let hello = try next.client.takeOutgoing(using: buffer)
+        #expect(try next.server.receive(hello, using: buffer) == "hello")
+        #expect(try next.server.takeOutgoing(using: buffer).isEmpty)
+        #expect(!failed.server.takeAlert().isEmpty)
+    }
+
+    @Test func `the end is sent once`() throws {
+        let buffer = ReadBuffer()
+        let server = try connect().server
+        server.end()
+        #expect(try !server.takeOutgoing(using: buffer).isEmpty)
+        server.end()
+        #expect(try server.takeOutgoing(using: buffer).isEmpty)
+    }
+
+    @Test(arguments: [(-2, false), (-1, true), (0, true), (1, true), (2, false)])
+    func `the keys of tickets count on the days next to theirs`(days: Int64, isFound: Bool) {
+        let made = WallTime(milliseconds: 1_800_000_000_000)
+        let shown = WallTime(milliseconds: made.milliseconds + days * 86_400_000)
+        let keys = TLSTicketKeys(secret: "one").current(at: made)
+        #expect(TLSTicketKeys(secret: "one").find(keys.name, at: shown) == (isFound ? keys : nil))
+        #expect(TLSTicketKeys(secret: "other").find(keys.name, at: shown) == nil)
+    }
+}
