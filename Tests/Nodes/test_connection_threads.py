@@ -85,7 +85,8 @@ class ConnectionThreads(unittest.TestCase):
         ben.log_in()
         ben.post("before")
         self.assertEqual([next(one.texts()) for one in revoked], ["before"] * 6)
-        ben.call("DELETE", f"/v1/devices/{device}")
+        answer = ben.exchange(ben.http, "DELETE", f"/v1/devices/{device}", None)
+        self.assertEqual((answer.status, answer.read()), (204, b""))
         ben.post("after")
         for one in revoked:
             self.assertEqual((list(one.texts()), one.close_code), ([], 4003))
