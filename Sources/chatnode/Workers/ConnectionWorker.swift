@@ -1,0 +1,72 @@
+import Base
+import SystemIO
+
+/// A thread that writes to clients' sockets, or computes their TLS handshakes. It owns a
+/// connection's transport for one task, and then gives it back to the node's thread.
+final class ConnectionWorker: ThreadBody {
+    /// Continue the handshake with `received`, if that is given, and write what waits.
+    struct Task: Sendable {
+        let connection: ConnectionID
+        let transport: Transport
+        var received: Bytes?
+        /// Whether `received` begins the handshake.
+        var isFirst = false
+    }
+
+    struct Outcome: Sendable {
+        let connection: ConnectionID
+        let wasHandshake: Bool
+        /// What the client sent behind its handshake.
+        var plain: Bytes?
+        var failure: (any Error)?
+    }
+
+    /// No batch is empty. The outcomes of one batch come back in one message.
+    let batches: Mailbox<[Task]>
+    private let results: Mailbox<ShellMessage>
+
+    init(results: Mailbox<ShellMessage>) throws(SystemCallFailure) {
+        batches = try Mailbox()
+        self.results = results
+    }
+
+    /// A handshake that has begun comes before new ones. Otherwise, when thousands connect at once,
+    /// none would finish until all had begun, and the first would time out meanwhile.
+    func run() {
+        let buffer = ReadBuffer()
+        var received = ContiguousArray<[Task]>()
+        // New handshakes: those of `due` come first, from its end.
+        var (due, later): ([Task], [Task]) = ([], [])
+        while true {
+            if due.isEmpty, later.isEmpty {
+                batches.receive(into: &received)
+            } else {
+                batches.drain(into: &received)
+            }
+            received.reverse()
+            // No batch is kept after its work: a reference to a transport keeps its socket open.
+            while let batch = received.popLast() {
+                if batch[0].isFirst { later += batch } else { carryOut(batch, using: buffer) }
+            }
+            if due.isEmpty { (due, later) = (later.reversed(), []) }
+            if let task = due.popLast() { carryOut([task], using: buffer) }
+        }
+    }
+
+    private func carryOut(_ batch: [Task], using buffer: borrowing ReadBuffer) {
+        results.post(.connectionsReturned(batch.map { Self.carryOut($0, using: buffer) }))
+    }
+
+    private static func carryOut(_ task: Task, using buffer: borrowing ReadBuffer) -> Outcome {
+        var outcome = Outcome(connection: task.connection, wasHandshake: task.received != nil)
+        do {
+            if let received = task.received {
+                outcome.plain = try task.transport.decrypt(received, using: buffer)
+            }
+            try task.transport.flush(using: buffer)
+        } catch {
+            outcome.failure = error
+        }
+        return outcome
+    }
+}
