@@ -1,3 +1,5 @@
+public import ChatWire
+
 /// Where a `RookeryClient` finds the cluster, and where it keeps its log-in.
 public struct ClientOptions: Sendable {
     /// Addresses of nodes, such as `https://chat.example`. One is enough: it names others.
@@ -6,6 +8,9 @@ public struct ClientOptions: Sendable {
     public var authorityFile: String?
     /// Gets the log-in, and each one that replaces it. Only the newest one can be resumed.
     public var saveLogin: (@Sendable (Login) -> Void)?
+    /// Which receipts arrive in chats with more than 32 members. `.summary` is enough to show that
+    /// somebody has received or read a message, and costs the cluster far less.
+    public var receipts = ReceiptMode.each
 
     public init(urls: [String]) { self.urls = urls }
 }

@@ -127,6 +127,7 @@ extension RookeryClient {
         var settings = ChatClientSettings(nodes: await nodes.learn([]), token: token)
         settings.sendsOutstandingMaximum = sendsOutstandingMaximum
         settings.reportsNotices = true
+        settings.receipts = options.receipts
         if let home {
             settings.nodes = await nodes.learn(home.others + [home.url])
             settings.home = settings.nodes[0].sibling(at: home.url)

@@ -72,6 +72,7 @@ extension ChatClientInstance {
         link = .greeting(connection, until: until)
         var hello = Hello(id: .number(0), token: settings.token)
         hello.device = settings.device
+        hello.receipts = settings.receipts
         if let session { hello.resume = .from(session: session, push: lastPush) }
         write(.hello(hello))
     }

@@ -1,4 +1,5 @@
 public import Base
+public import ChatWire
 
 /// Nodes, credentials, limits and timeouts of a client.
 public struct ChatClientSettings: Sendable {
@@ -20,6 +21,8 @@ public struct ChatClientSettings: Sendable {
     public var token: Bytes
     public var device: DeviceID?
     public var following = Following.fromNow
+    /// Which receipts the client asks for in large chats.
+    public var receipts = ReceiptMode.each
     /// Whether the client makes `notice` reports.
     public var reportsNotices = false
     /// The largest number of sends without an answer. Further messages are queued.

@@ -44,7 +44,7 @@ struct NotificationReader: HookReader {
         for change in changes {
             switch change.effect {
             case .appended(let chat, _, _, _): chats.noteEntry(in: chat, at: now)
-            case .marked(let mark, let left):
+            case .marked(let mark, let left, _):
                 if target.wantsTotals { reads.note(mark, left: left, at: now) }
             case .threadChanged(let update):
                 guard target.wantsTotals, update.isAfterReading else { continue }
@@ -52,7 +52,7 @@ struct NotificationReader: HookReader {
                     let mark = Mark(chat: update.chat, user: member.user, read: member.read)
                     reads.note(mark, left: member.left, isThread: true, at: now)
                 }
-            case .answered: break
+            case .answered, .receipts: break
             }
         }
         return hadReads ? due : .earliest(due, reads.nextDue)

@@ -7,8 +7,11 @@ public enum AppliedChange: Hashable, Sendable {
     /// The entry at `seq` was added to a chat. `readers` are the members as of that entry, in
     /// order. `removed` can read nothing from this entry on.
     case appended(chat: ChatID, seq: SequenceNumber, readers: [UserID], removed: UserID?)
-    /// A user's positions moved forward to these values, which leave so much unread.
-    case marked(Mark, left: UnreadCounts)
+    /// A user's positions moved forward to these values, which leave so much unread. Without
+    /// `hasReceipt`, the other members learn of it from the `receipts` of the same command.
+    case marked(Mark, left: UnreadCounts, hasReceipt: Bool)
+    /// All positions that one command has moved in a large chat. Since format 4.
+    case receipts(chat: ChatID, [Mark])
     case threadChanged(ThreadUpdate)
     /// A member has written in a chat or read a group for the first time. If the chat was a request
     /// to this user, that accepts it. Since format 3.

@@ -11,6 +11,9 @@ public enum DeliveryEvent: Hashable, Sendable {
     case marked(
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
     case threadChanged(ThreadUpdate)
+    /// Positions in one large chat moved forward. `readers` are the members who get receipts, of
+    /// `membersCount` in all. Since format 4.
+    case receipts([Mark], readers: [UserID], membersCount: UInt16)
 }
 
 extension [DeliveryEvent] {
@@ -39,6 +42,7 @@ extension DeliveryEvent: ByteCodable {
         public static let appended: UInt8 = 0
         static let marked: UInt8 = 1
         static let threadChanged: UInt8 = 2
+        static let receipts: UInt8 = 3
     }
 
     public func encode(into writer: inout ByteWriter) {
@@ -48,6 +52,8 @@ extension DeliveryEvent: ByteCodable {
         case .marked(let mark, let left, let others, let membersCount):
             writer.write(tag: Tag.marked, mark, left, others, membersCount)
         case .threadChanged(let update): writer.write(tag: Tag.threadChanged, update)
+        case .receipts(let marks, let readers, let membersCount):
+            writer.write(tag: Tag.receipts, marks, readers, membersCount)
         }
     }
 
@@ -66,6 +72,7 @@ extension DeliveryEvent: ByteCodable {
                 removed: try reader.readOptional())
         case Tag.marked: self = try reader.readCase(Self.marked)
         case Tag.threadChanged: self = .threadChanged(try reader.read())
+        case Tag.receipts: self = try reader.readCase(Self.receipts)
         case let tag: throw reader.unknown("message effect", tag: tag)
         }
     }
@@ -77,6 +84,7 @@ extension DeliveryEvent: ByteCodable {
             entry.encodedBytesEstimate + readers.count * 8 + 32
         case .marked(_, _, let others, _): 64 + others.count * 8
         case .threadChanged(let update): 32 + update.members.count * 56
+        case .receipts(let marks, let readers, _): 16 + marks.count * 48 + readers.count * 8
         }
     }
 }

@@ -3,11 +3,9 @@ internal import ChatTypes
 internal import MessageWire
 
 extension ChatState {
-
-    static let audienceMaximum = 1_024
-
-    /// Who gets receipts, typing and signals to all: the members, unless there are too many.
-    var audience: [UserID] { readers.count <= Self.audienceMaximum ? readers : [] }
+    /// Who gets each member's receipts, typing and signals to all: the members, unless there are
+    /// too many.
+    var audience: [UserID] { readers.count <= ReceiptLimits.audienceMaximum ? readers : [] }
 
     /// The first entry that a member may read.
     func lowestReadable(by member: Int) -> SequenceNumber {

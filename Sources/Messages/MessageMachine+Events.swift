@@ -28,8 +28,17 @@ extension MessageMachine {
                 return events += presentEvents(at: seq, of: chat, here, removed: removedHere)
             }
             events.append(.appended(chat: chat, entry: entry, readers: here, removed: removedHere))
-        case .marked(let mark, let left):
+        case .marked(let mark, let left, hasReceipt: true):
             if let event = event(of: mark, left: left, where: isHere) { events.append(event) }
+        case .marked(let mark, let left, hasReceipt: false):
+            let hasRead = mark.read != nil || mark.threadRead != nil
+            if hasRead, isHere(mark.user) { events.append(.marked(mark, left: left)) }
+        case .receipts(let chat, let marks):
+            let found = chats.withChat(chat) { state, _ in
+                (state.receiptReaders(where: isHere), UInt16(state.members.count))
+            }
+            guard let (readers, count) = found, !readers.isEmpty else { return }
+            events.append(.receipts(marks, readers: readers, membersCount: count))
         case .threadChanged(var update):
             update.members.removeAll { !isHere($0.user) }
             if !update.members.isEmpty { events.append(.threadChanged(update)) }
@@ -76,11 +85,11 @@ extension MessageMachine {
             for reader in readers where isHere(reader) { writer.write(reader) }
             writer.write(optional: removedHere)
             return 1
-        case .marked(let mark, let left):
+        case .marked(let mark, let left, hasReceipt: true):
             guard let event = event(of: mark, left: left, where: isHere) else { return 0 }
             writer.write(event)
             return 1
-        case .threadChanged: break
+        case .marked(_, _, hasReceipt: false), .receipts, .threadChanged: break
         case .answered: return 0
         }
         var events: [DeliveryEvent] = []

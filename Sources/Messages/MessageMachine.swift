@@ -233,6 +233,8 @@ public struct MessageMachine: ReplicatedMachine {
     private mutating func outcome(
         of command: Bytes, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
+        let start = effects.count
+        defer { effects.addReceipts(from: start) }
         let plain = command.withUnsafeBytes { bytes in
             PlainPost(bytes).flatMap { carryOut($0, into: &effects) }
         }

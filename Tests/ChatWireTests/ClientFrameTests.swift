@@ -10,11 +10,13 @@ struct ClientFrameTests {
         hello.device = DeviceID(2)
         hello.resume = .from(session: ClientSessionID(3), push: 17)
         hello.cursor = "abc"
+        hello.receipts = .summary
         let id = FrameID.text("x-1")
         return [
             (
                 #"{"op":"hello","id":1,"token":"t.k","device":"2","#
-                    + #""resume":{"session":"3","push":17},"cursor":"abc"}"#, .hello(hello)
+                    + #""resume":{"session":"3","push":17},"cursor":"abc","receipts":"summary"}"#,
+                .hello(hello)
             ),
             (#"{"op":"hello","token":"t"}"#, .hello(Hello(id: nil, token: "t"))),
             (

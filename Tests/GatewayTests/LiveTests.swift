@@ -92,17 +92,14 @@ import Testing
         mark(2)
         mark(3)
         rig.pass(.milliseconds(50))
-        #expect(rig.asked.count == (count == 256 ? 1 : 0))
-        rig.pass(.seconds(1))
         mark(4)
-        rig.pass(.seconds(1))
-        for answer in [
-            ClusterResponse.found(.withheld([[]], privateReaders: [])), .failed(.timeout),
-        ] {
-            try #require(rig.asked.count == 1)
-            rig.answer(answer)
-            rig.pass(.zero)
-        }
+        try #require(rig.asked.count == 1)
+        rig.answer(.found(.withheld([[]], privateReaders: [])))
+        rig.pass(.milliseconds(900))
+        #expect(rig.asked.count == (count == 256 ? 1 : 0))
+        rig.pass(.milliseconds(100))
+        try #require(rig.asked.count == 1)
+        rig.answer(.failed(.timeout))
         // Without an answer the reader may have blocked anybody, so the second receipt is dropped.
         let third = SequenceNumber(3)
         var receipt = Receipt(chat: chat, user: bob, delivered: third, read: third)

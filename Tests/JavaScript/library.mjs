@@ -111,6 +111,7 @@ check("wrong options throw", async () => {
     [{ key: undefined }, /"key" must/],
     [{ key, storage: "bot" }, /never stored/],
     [{ assertion: 7 }, /"assertion" must/],
+    [{ key, receipts: "all" }, /"receipts" must/],
     [{ key, url: [] }, /"url" must/],
     [{ key, url: undefined }, /"url" must/],
   ]) {

@@ -38,6 +38,26 @@ struct PositionTests {
         }
     }
 
+    @Test("in a large chat are streamed with one list of readers for each command")
+    func largeChat() throws {
+        let users = Array(1...UInt64(33))
+        var group = try TestGroup(users: users)
+        group.beginFourthFormat()
+        _ = try group.post(by: 1)
+        let marks = [2, 3].map {
+            Mark(chat: TestGroup.chat, user: UserID($0), delivered: SequenceNumber(2))
+        }
+        _ = try group.apply(.mark(marks))
+        let event = DeliveryEvent.receipts(
+            marks, readers: users.map { UserID($0) }, membersCount: 33)
+        #expect(group.effects == [event])
+        var writer = ByteWriter()
+        for change in group.changes.suffix(3) {
+            _ = group.machine.encodeEvents(of: change, where: { _ in true }, into: &writer)
+        }
+        #expect(writer.take() == event.encoded())
+    }
+
     @Test("only move forward, and are reported only when they do")
     func monotone() throws {
         var group = try TestGroup(users: [1, 2])

@@ -21,6 +21,7 @@ extension Schema {
         [
             "op": word("hello"), "id?": frameID, "device?": id, "cursor?": cursor,
             "client?": clientApp, "resume?": object("Resume", ["session": id, "push": number]),
+            "receipts?": choice(ReceiptMode.self),
         ])
 
     private static let frameID: Schema = union(

@@ -91,6 +91,7 @@ extension Hello {
         cursor = try fields.optionalBytes("cursor")
         resume = Self.resume(fields.optional("resume"))
         client = try fields.optionalFields("client").map(ClientApp.init)
+        receipts = try fields.optionalChoice("receipts") ?? .each
     }
 
     private static func resume(_ value: JSONValue?) -> Resume {
@@ -122,6 +123,7 @@ extension Hello {
         }
         json.member("cursor", ifAny: cursor)
         json.member("client", ifAny: client)
+        if receipts == .summary { json.member("receipts", "summary") }
     }
 }
 

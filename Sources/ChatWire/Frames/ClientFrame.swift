@@ -21,6 +21,14 @@ public enum ClientFrame: Hashable, Sendable {
     case unknown(operation: String, id: FrameID?)
 }
 
+/// Which receipts a session gets in chats with more than 32 members.
+public enum ReceiptMode: String, CaseIterable, Sendable {
+    /// Those of every member, in chats with up to 1,024 members.
+    case each
+    /// Only those that raise the highest position that the session knows.
+    case summary
+}
+
 /// The first frame of a connection.
 public struct Hello: Hashable, Sendable {
     public enum Resume: Hashable, Sendable {
@@ -38,6 +46,7 @@ public struct Hello: Hashable, Sendable {
     /// Opaque; see `SyncCursor`.
     public var cursor: Bytes?
     public var client: ClientApp?
+    public var receipts = ReceiptMode.each
 
     public init(id: FrameID?, token: Bytes) {
         self.id = id

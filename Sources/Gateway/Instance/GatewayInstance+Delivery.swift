@@ -22,13 +22,18 @@ extension GatewayInstance {
             push(entry, of: chat, to: readers)
             if let removed { push(.removed(from: chat), to: removed) }
         case .marked(let mark, let left, let others, let membersCount):
-            presence.marked(mark, for: others, membersCount: Int(membersCount), at: now.monotonic)
+            if !others.isEmpty {
+                let (readers, count) = (others + [mark.user], Int(membersCount))
+                receipts.add([mark], for: readers, membersCount: count, at: now.monotonic)
+            }
             guard let position = mark.read ?? mark.threadRead else { return }
             noteMove(of: mark.user, in: mark.chat, to: position)
             gaps.noteMark(of: mark.user, in: mark.chat, of: delivery.group)
             guard let read = mark.read else { return }
             let threadRead = format >= .fourth && mark.threads == .likeRead ? read : nil
             push(.read(mark.chat, through: read, threadRead: threadRead, left: left), to: mark.user)
+        case .receipts(let marks, let readers, let membersCount):
+            receipts.add(marks, for: readers, membersCount: Int(membersCount), at: now.monotonic)
         case .threadChanged(let update):
             for member in update.members { push(.thread(update, for: member), to: member.user) }
         }

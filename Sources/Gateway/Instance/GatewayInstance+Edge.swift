@@ -55,6 +55,7 @@ extension GatewayInstance {
         shared.closed(connection)
         exchanges.remove(connection)
         sockets.remove(connection)
+        receipts.sessions.closed(connection)
         counters.connections = connections.count
     }
 

@@ -4,7 +4,8 @@ import ClusterRequests
 import MembershipWire
 import Placement
 
-// Carries out what `PresenceTracker` decides: asks the membership group, and sends the frames.
+// Carries out what `PresenceTracker` and `ReceiptQueue` decide: asks the membership group, and
+// sends the frames.
 extension GatewayInstance {
     private static let turnWatchesMaximum = 64
 
@@ -29,8 +30,20 @@ extension GatewayInstance {
             case nil: break
             }
         }
-        if let query = presence.beginReceipts(at: now) {
+        if let query = receipts.beginBatch(for: sessions, at: now) {
             ask(.lookUp(query.query(in: format)), .receipts)
+        }
+    }
+
+    mutating func receiptRightsFound(_ answer: ClusterResponse) {
+        let rights = ReceiptRights(answer, in: format)
+        for var frame in receipts.endBatch(under: rights, for: sessions, at: now.monotonic) {
+            if format < .fourth { (frame.receipt.thread, frame.receipt.threadRead) = (nil, nil) }
+            guard frame.receipt.hasPositions else { continue }
+            let text = ServerFrame.receipt(frame.receipt).encoded()
+            for connection in frame.connections where canSendNow(connection) {
+                sendText(text, to: connection)
+            }
         }
     }
 

@@ -2,20 +2,16 @@ import Base
 import ChatWire
 import ClusterRequests
 import MembershipWire
-import MessageWire
 
-/// What users learn about each other: who is online, who answers a ping, and how far each member
-/// has read. Every node knows who is connected where, so it answers its own sessions.
+/// What users learn about each other: who is online, and who answers a ping. Every node knows who
+/// is connected where, so it answers its own sessions.
 struct PresenceTracker: Sendable {
     private var recent = RecentUsers()
     private var watches = PresenceWatches()
-    private var receipts = ReceiptQueue()
     /// The nodes that want to know when a user answers a ping.
     private var probes = HashTable<UserID, [NodeID]>()
 
-    var nextDeadline: Instant? {
-        Instant.earliest(recent.nextDeadline, watches.nextDeadline, receipts.nextDeadline)
-    }
+    var nextDeadline: Instant? { Instant.earliest(recent.nextDeadline, watches.nextDeadline) }
 
     // MARK: - Who is online
 
@@ -113,42 +109,4 @@ struct PresenceTracker: Sendable {
     /// The user has answered a ping, or has left. Returns the nodes that asked.
     @discardableResult
     mutating func endProbes(of user: UserID) -> [NodeID] { probes.removeValue(forKey: user) ?? [] }
-
-    // MARK: - Receipts
-
-    mutating func marked(_ mark: Mark, for others: [UserID], membersCount: Int, at now: Instant) {
-        receipts.add(mark, for: others, membersCount: membersCount, at: now)
-    }
-
-    /// Begins a batch if one is due. Pass the answer to this query to `endReceipts`.
-    mutating func beginReceipts(at now: Instant) -> MembershipQuery? {
-        receipts.beginBatch(at: now).map { .privacy(.withheld($0)) }
-    }
-
-    /// Returns the frames of the batch.
-    mutating func endReceipts(
-        _ answer: ClusterResponse, in format: ClusterFormat
-    ) -> [(text: Bytes, users: [UserID])] {
-        let batch = receipts.endBatch()
-        guard let rights = ReceiptRights(answer, in: format) else { return [] }
-        let shares = rights.sharesReads
-        var frames: [(text: Bytes, users: [UserID])] = []
-        for (number, waiting) in batch.enumerated() {
-            let mark = waiting.mark
-            var receipt = Receipt(
-                chat: mark.chat, user: mark.user, delivered: mark.delivered, read: mark.read)
-            if format >= .fourth {
-                (receipt.thread, receipt.threadRead) = (mark.thread, mark.threadRead)
-            }
-            var rest = rights.recipients(of: number, among: waiting.recipients)
-            if shares(receipt.user) {
-                frames.append((ServerFrame.receipt(receipt).encoded(), rest.filter(shares)))
-                rest.removeAll(where: shares)
-            }
-            guard receipt.delivered != nil, !rest.isEmpty else { continue }
-            (receipt.read, receipt.thread, receipt.threadRead) = (nil, nil, nil)
-            frames.append((ServerFrame.receipt(receipt).encoded(), rest))
-        }
-        return frames
-    }
 }

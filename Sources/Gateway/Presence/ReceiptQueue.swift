@@ -1,76 +1,115 @@
 import Base
 import ChatWire
+import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Receipts for the sessions of this node. Those of one member and one column are merged while they
-/// wait.
+/// Receipts for the sessions of this node, by chat.
 ///
-/// They leave in batches, one batch at a time, so a later position never overtakes an earlier one.
+/// They leave in batches, after one question to the membership groups. Only one batch is under way,
+/// so a later position never overtakes an earlier one. A chat with more receipts than a batch holds
+/// goes to the end of the queue after each turn, so it delays other chats by one batch at most.
 struct ReceiptQueue: Sendable {
-    struct Waiting: Sendable {
-        var mark: Mark
-        var recipients: [UserID]
-    }
-
-    private struct Reader: Hashable, Sendable {
+    /// A large chat waits twice: with each member's receipts, and with its summary.
+    private struct Key: Hashable, Sendable {
         let chat: ChatID
-        let user: UserID
-        let thread: SequenceNumber?
+        let isSummary: Bool
     }
 
-    private static let smallChatMembersMaximum = 256
-    private static let smallChatDelay: Duration = .milliseconds(50)
-    private static let largeChatDelay: Duration = .seconds(1)
-    /// A batch ends with the receipt that reaches this number of recipients.
-    private static let batchRecipientsMaximum = 1_024
-    /// Beyond this number of waiting recipients, receipts are dropped.
-    private static let recipientsMaximum = 1 << 18
+    /// The marks of one node reach several groups at about the same time, and share a question.
+    private static let gatheringDelay: Duration = .milliseconds(3)
+    /// Limits the questions of a node on which receipts keep arriving.
+    private static let questionInterval: Duration = .milliseconds(20)
+    /// Beyond this number of waiting marks and readers, receipts are dropped. Large chats may take
+    /// half of it.
+    private static let sizeMaximum = 1 << 19
 
-    /// Only used for look-ups.
-    private var waiting: [Reader: Waiting] = [:]
-    private var recipientsCount = 0
-    private var deadlines = DeadlineQueue<Reader>()
-    private var batch: [Waiting] = []
+    var sessions = ReceiptSessions()
+    /// Only used for look-ups. Each of these chats has a deadline, or a part in the batch.
+    private var chats: [Key: ChatReceipts] = [:]
+    private var size = 0
+    private var deadlines = DeadlineQueue<Key>()
+    /// When the chats that have begun to wait lately are due.
+    private var sharedDeadline = Instant(nanoseconds: 0)
+    private var batch: [(key: Key, receipts: [PendingReceipt])] = []
 
     var nextDeadline: Instant? {
         batch.isEmpty ? deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) : nil
     }
 
-    mutating func add(_ mark: Mark, for recipients: [UserID], membersCount: Int, at now: Instant) {
-        let reader = Reader(chat: mark.chat, user: mark.user, thread: mark.thread)
-        let earlier = waiting[reader]
-        let count = recipientsCount + recipients.count - (earlier?.recipients.count ?? 0)
-        guard !recipients.isEmpty, count <= Self.recipientsMaximum else { return }
-        recipientsCount = count
-        waiting[reader] = Waiting(
-            mark: earlier.map { mark.merged(with: $0.mark) } ?? mark, recipients: recipients)
-        guard earlier == nil else { return }
-        let isSmall = membersCount <= Self.smallChatMembersMaximum
-        let delay = (isSmall ? Self.smallChatDelay : Self.largeChatDelay).nanoseconds
-        // At a multiple of the delay, so that receipts share a batch.
-        deadlines.set(reader, atNanoseconds: (now.nanoseconds / delay + 1) * delay)
+    /// - Parameter marks: all of one chat.
+    /// - Parameter readers: its members on this node. They replace those of earlier marks.
+    mutating func add(_ marks: [Mark], for readers: [UserID], membersCount: Int, at now: Instant) {
+        let isSmall = membersCount <= ReceiptLimits.smallChatMaximum
+        guard let chat = marks.first?.chat, size < Self.sizeMaximum / (isSmall ? 1 : 2) else {
+            return
+        }
+        func add(isSummary: Bool) {
+            let key = Key(chat: chat, isSummary: isSummary)
+            let earlierSize = chats[key]?.size
+            chats[key, default: ChatReceipts(isSummary: isSummary)]
+                .add(marks, for: readers, membersCount: membersCount)
+            size += (chats[key]?.size ?? 0) - (earlierSize ?? 0)
+            if earlierSize == nil { schedule(key, at: now) }
+        }
+        if !isSmall { add(isSummary: true) }
+        if membersCount <= ReceiptLimits.audienceMaximum { add(isSummary: false) }
     }
 
-    /// Begins a batch if one is due.
-    mutating func beginBatch(at now: Instant) -> [SignOfLife]? {
-        guard let due = nextDeadline, due <= now else { return nil }
-        var count = 0
-        while count < Self.batchRecipientsMaximum,
-            let reader = deadlines.popDue(atNanoseconds: now.nanoseconds),
-            let next = waiting.removeValue(forKey: reader)
+    /// Begins a batch if one is due. Pass the answer to this query to `endBatch`.
+    mutating func beginBatch(for table: SessionTable, at now: Instant) -> MembershipQuery? {
+        guard batch.isEmpty else { return nil }
+        var (signs, count) = ([SignOfLife](), 0)
+        while count < ChatReceipts.turnRecipientsMaximum,
+            let key = deadlines.popDue(atNanoseconds: now.nanoseconds),
+            var chat = chats.removeValue(forKey: key)
         {
-            batch.append(next)
-            count += next.recipients.count
+            size -= chat.size
+            guard chat.beginRound(at: now) else { continue }
+            let receipts = chat.takeTurn(for: sessions, in: table)
+            size += chat.size
+            chats[key] = chat
+            // Looking for recipients takes time too, even if there are none.
+            count += max(chat.readers.count, receipts.reduce(0) { $0 + $1.recipients.count })
+            signs += receipts.map(\.sign)
+            if receipts.isEmpty { schedule(key, at: now) } else { batch.append((key, receipts)) }
         }
-        recipientsCount -= count
-        return batch.map {
-            SignOfLife(.receipt, of: $0.mark.user, in: $0.mark.chat, to: $0.recipients)
-        }
+        return signs.isEmpty ? nil : .privacy(.withheld(signs))
     }
 
-    mutating func endBatch() -> [Waiting] {
-        defer { batch = [] }
-        return batch
+    /// Returns the frames of the batch: none without `rights`, since anybody may be blocked.
+    mutating func endBatch(
+        under rights: ReceiptRights?, for table: SessionTable, at now: Instant
+    ) -> [ReceiptFrame] {
+        var (frames, number) = ([ReceiptFrame](), 0)
+        for (key, receipts) in batch {
+            schedule(key, at: now)
+            guard let rights else { continue }
+            for receipt in receipts {
+                let allowed = rights.recipients(of: number, among: receipt.recipients)
+                frames += receipt.frames(for: allowed, under: rights, &sessions, in: table)
+                number += 1
+            }
+        }
+        batch = []
+        return frames
+    }
+
+    /// Gives a chat its next turn, or forgets it.
+    private mutating func schedule(_ key: Key, at now: Instant) {
+        guard let chat = chats[key] else { return }
+        if chat.isInRound || now < chat.pausedUntil {
+            let due = chat.isInRound ? now : chat.pausedUntil
+            deadlines.set(key, atNanoseconds: due.nanoseconds)
+        } else if chat.hasWaiting {
+            if sharedDeadline <= now {
+                sharedDeadline = max(
+                    now + Self.gatheringDelay, sharedDeadline + Self.questionInterval)
+            }
+            deadlines.set(key, atNanoseconds: sharedDeadline.nanoseconds)
+        } else {
+            size -= chat.size
+            chats[key] = nil
+        }
     }
 }

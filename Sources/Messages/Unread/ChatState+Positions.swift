@@ -75,10 +75,12 @@ extension ChatState {
         _ moved: Mark, of member: Int, under rules: MessageRules,
         into effects: inout [AppliedChange]
     ) {
+        let hasReceipt = streamsReceiptsSingly(under: rules)
         guard moved.read != nil || moved.threadRead != nil else {
-            return effects.append(.marked(moved, left: UnreadCounts()))
+            return effects.append(.marked(moved, left: UnreadCounts(), hasReceipt: hasReceipt))
         }
-        effects.append(.marked(moved, left: concerns(of: member, under: rules).unread.counts))
+        let left = concerns(of: member, under: rules).unread.counts
+        effects.append(.marked(moved, left: left, hasReceipt: hasReceipt))
         guard moved.threadRead != nil, moved.threads != .likeRead else { return }
         announce(moved.thread, to: [member], isAfterReading: true, under: rules, into: &effects)
     }

@@ -9,7 +9,9 @@ import { applyAppearance } from "./page/preferences.js";
 import { currentRoute, fullAddress, takeArrival } from "./page/routes.js";
 import { pageLanguage, t } from "./page/texts.js";
 
-const CLIENT_OPTIONS = { cookie: true, app: { name: describeBrowser(), version: "1" } };
+const CLIENT_OPTIONS = {
+  cookie: true, receipts: "summary", app: { name: describeBrowser(), version: "1" },
+};
 
 /** Such as "Firefox on Linux". User agents also name other browsers, so the order counts. */
 function describeBrowser() {

@@ -101,19 +101,20 @@ const MESSAGE_FILES_MAXIMUM = 16;
  * @param {?string} [options.storage] Names the local database, which holds one user. Tabs with
  *     the same name share a connection. `null` keeps everything in memory.
  * @param {{name: string, version: string}} [options.app] Appears in the list of devices.
+ * @param {"each" | "summary"} [options.receipts] Which `receipt` frames come in large chats.
  * @returns {Promise<?Client>} `null` if there are neither credentials nor a stored log-in.
  */
 export async function connect(options = {}) {
   // Bundlers take `new URL(".", import.meta.url)` for a file that they must include.
   const origin = String(import.meta.url ?? "file:/").replace(/[^/?#]*([?#].*)?$/, "");
-  const { urls, storage, cookie, logsIn } = readOptions(options, origin);
+  const { urls, storage, cookie, logsIn, hello } = readOptions(options, origin);
   const store = await openStore(storage);
   const account = new Account({ urls, store, cookie });
   let client = null;
   try {
     if (logsIn) await account.logIn(options);
     else await account.restore(options);
-    if (account.user) client = await Client.start(account, store, options.app);
+    if (account.user) client = await Client.start(account, store, hello);
     return client;
   } finally {
     if (!client) store.close();
@@ -128,8 +129,8 @@ class Client {
   #history;
   #closed = null;
 
-  static async start(account, store, app) {
-    const client = new Client(account, store, app);
+  static async start(account, store, hello) {
+    const client = new Client(account, store, hello);
     const { chats, people, drafts, outbox } = client;
     const { expiry, events } = client.#context;
     // The store answers in order, so the chats are judged by the cluster's time.
@@ -139,12 +140,12 @@ class Client {
     return client;
   }
 
-  constructor(account, store, app) {
+  constructor(account, store, hello) {
     const events = new Events();
     const link = new SharedConnection({
       name: store.name && `${store.name} ${account.user}`,
       events,
-      createConnection: (report) => new Connection({ account, app, report }),
+      createConnection: (report) => new Connection({ account, hello, report }),
     });
     const [server, features] = [new Requests(link, events), new Features(events)];
     const expiry = new Expiry({ events, link, store });

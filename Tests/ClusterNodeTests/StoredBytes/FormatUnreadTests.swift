@@ -105,6 +105,7 @@ struct FormatUnreadTests {
             .threadChanged(
                 ThreadUpdate(
                     chat: chat, thread: Self.first, isAfterReading: true, members: [member])),
+            .receipts([FormatValues.mark], readers: [anna, Self.ben], membersCount: 33),
         ]
         var account = UserChatList(
             position: 25, count: 26, partitions: [],

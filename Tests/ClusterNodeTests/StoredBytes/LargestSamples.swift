@@ -504,6 +504,9 @@ enum LargestSamples {
                         left: FormatValues.with(UnreadCounts()) { $0.hasMore = true },
                         state: threadState)
                 })),
+        .receipts(
+            members.map { Mark(chat: chat, user: $0.user, delivered: seq, read: seq) },
+            readers: members.map(\.user), membersCount: .max),
     ]
 
     // MARK: The coordination tree

@@ -20,7 +20,8 @@ const CLOSE_ACCOUNT_DISABLED = 4009;
  */
 export class Connection {
   #account;
-  #app;
+  /** The fields of `hello` that the app has chosen. */
+  #hello;
   #report;
   /** `{session, transport, url, since}` */
   #current = null;
@@ -31,9 +32,9 @@ export class Connection {
   #timer = null;
   #lifetime = new AbortController();
 
-  constructor({ account, app, report }) {
+  constructor({ account, hello, report }) {
     this.#account = account;
-    this.#app = app;
+    this.#hello = hello;
     this.#report = report;
   }
 
@@ -115,7 +116,7 @@ export class Connection {
       closed: (code) => this.#closed(session, code),
     });
     try {
-      const hello = { token: this.#account.token, client: this.#app };
+      const hello = { token: this.#account.token, ...this.#hello };
       return this.#adopt(session, transport, url, await session.open(transport, url, hello));
     } catch (error) {
       const isTokenRefused = ["token_expired", "unauthenticated"].includes(error.code);

@@ -1,5 +1,7 @@
 const LOG_IN_OPTIONS = /** @type {const} */ (["name", "assertion", "exchange", "key"]);
-const OTHER_OPTIONS = ["password", "otp", "register", "url", "cookie", "storage", "app", "resume"];
+const OTHER_OPTIONS = [
+  "password", "otp", "register", "url", "cookie", "storage", "app", "resume", "receipts",
+];
 const OPTIONS = [...LOG_IN_OPTIONS, ...OTHER_OPTIONS];
 
 /**
@@ -9,7 +11,7 @@ const OPTIONS = [...LOG_IN_OPTIONS, ...OTHER_OPTIONS];
  * @param {string} origin Where the library came from.
  */
 export function readOptions(options, origin) {
-  const { key, assertion, exchange, cookie = false } = options;
+  const { key, assertion, exchange, cookie = false, receipts = "each" } = options;
   const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
   demand(!unknown, `unknown option "${unknown}"; the options are ${OPTIONS.join(", ")}`);
   const ways = LOG_IN_OPTIONS.filter((name) => options[name] !== undefined);
@@ -29,8 +31,9 @@ export function readOptions(options, origin) {
   const logsIn = ways.length > 0;
   const hasNode = urls.length > 0 && !(logsIn && urls[0].startsWith("file:"));
   demand(hasNode, '"url" must be the address of a node, or a list of them');
+  demand(receipts === "each" || receipts === "summary", '"receipts" must be "each" or "summary"');
   const { storage = key ? null : `rookery ${urls[0]}` } = options;
-  return { urls, storage, cookie, logsIn };
+  return { urls, storage, cookie, logsIn, hello: { client: options.app, receipts } };
 }
 
 /** @type {(isMet: boolean, rule: string) => void} */

@@ -1,0 +1,126 @@
+import Base
+import MessageWire
+
+/// The receipts that wait in one chat: those of each member, or the candidates for a summary.
+///
+/// They leave in rounds. A round has the marks that waited when it began, and takes as many turns
+/// in `ReceiptQueue` as it needs. In a large chat, at most one round begins in a second.
+struct ChatReceipts: Sendable {
+    /// A turn ends with the receipt that reaches this number of recipients.
+    static let turnRecipientsMaximum = 1_024
+    /// Up to this size, a chat sends each member's receipts without a pause between its rounds.
+    private static let promptMembersMaximum = 256
+    private static let pause: Duration = .seconds(1)
+    /// Beyond this number of waiting marks, those of further members or threads are dropped.
+    private static let marksMaximum = 4_096
+    /// A summary falls back through so many holders of one kind of position.
+    private static let holdersMaximum = 64
+    /// Two usually end a round in one turn: the second is for the holder of the first.
+    private static let turnHoldersMaximum = 2
+
+    private let isSummary: Bool
+    private(set) var readers: [UserID] = []
+    private var membersCount = 0
+    /// For a summary, each mark is a `Mark.parts`, and they are ordered by `SummaryPosition.precedes`.
+    private var waiting: [Mark] = []
+    private var round: [Mark] = []
+    private(set) var pausedUntil = Instant(nanoseconds: 0)
+
+    init(isSummary: Bool) { self.isSummary = isSummary }
+
+    var size: Int { readers.count + waiting.count + round.count }
+    var hasWaiting: Bool { !waiting.isEmpty }
+    var isInRound: Bool { !round.isEmpty }
+
+    mutating func add(_ marks: [Mark], for readers: [UserID], membersCount: Int) {
+        (self.readers, self.membersCount) = (readers, membersCount)
+        for mark in marks {
+            if isSummary {
+                for part in mark.parts { rank(part) }
+            } else {
+                merge(mark)
+            }
+        }
+    }
+
+    /// Keeps one mark for each member and thread.
+    private mutating func merge(_ mark: Mark) {
+        var isMerged = false
+        for index in waiting.indices where waiting[index].user == mark.user {
+            if waiting[index].thread == mark.thread {
+                (waiting[index], isMerged) = (mark.merged(with: waiting[index]), true)
+            } else if waiting[index].delivered != nil, mark.delivered != nil {
+                // That mark may leave after this one, and positions must never decrease.
+                waiting[index].delivered = mark.delivered
+            }
+        }
+        if !isMerged, waiting.count < Self.marksMaximum { waiting.append(mark) }
+    }
+
+    /// Keeps the highest positions of each kind, one for each holder.
+    private mutating func rank(_ part: Mark) {
+        let position = SummaryPosition(part)
+        let start = waiting.indices.lowerBound { SummaryPosition(waiting[$0]).kind < position.kind }
+        let place = waiting.indices.lowerBound { !position.precedes(SummaryPosition(waiting[$0])) }
+        guard place - start < Self.holdersMaximum, waiting.count < Self.marksMaximum else { return }
+        waiting.insert(part, at: place)
+        let end = waiting.indices.lowerBound { SummaryPosition(waiting[$0]).kind <= position.kind }
+        if let earlier = (place + 1..<end).first(where: { waiting[$0].user == part.user }) {
+            waiting.remove(at: earlier)
+        } else if end - start > Self.holdersMaximum {
+            waiting.remove(at: end - 1)
+        }
+    }
+
+    /// Begins a round unless one goes on. Returns false if the chat has nothing to send.
+    mutating func beginRound(at now: Instant) -> Bool {
+        guard round.isEmpty else { return true }
+        swap(&round, &waiting)
+        if isSummary || membersCount > Self.promptMembersMaximum { pausedUntil = now + Self.pause }
+        return isInRound
+    }
+
+    /// Takes the next receipts out of the round. Returns none only if the round is over.
+    mutating func takeTurn(for sessions: ReceiptSessions, in table: SessionTable)
+        -> [PendingReceipt]
+    {
+        if isSummary { return takeHighest(for: sessions, in: table) }
+        let audience: ReceiptSessions.Audience =
+            membersCount <= ReceiptLimits.smallChatMaximum ? .all : .withoutSummaries
+        let users = readers.filter { sessions.hasSession($0, of: audience, in: table) }
+        var (receipts, taken, count) = ([PendingReceipt](), 0, 0)
+        for mark in round where count < Self.turnRecipientsMaximum {
+            let others = users.filter { $0 != mark.user }
+            (taken, count) = (taken + 1, count + others.count)
+            if !others.isEmpty { receipts.append(PendingReceipt(mark, to: others, audience)) }
+        }
+        round.removeFirst(taken)
+        return receipts
+    }
+
+    /// The next holders of each kind of position, for the sessions that know only lower ones. If
+    /// these holders are withheld from a session, the next turn finds that it still lacks one.
+    private mutating func takeHighest(for sessions: ReceiptSessions, in table: SessionTable)
+        -> [PendingReceipt]
+    {
+        var (receipts, rest, count) = ([PendingReceipt](), [Mark](), 0)
+        var (kind, taken, isKnownToAll) = (SummaryPosition.Kind?.none, 0, false)
+        for part in round {
+            let position = SummaryPosition(part)
+            if position.kind != kind { (kind, taken, isKnownToAll) = (position.kind, 0, false) }
+            guard !isKnownToAll else { continue }
+            guard taken < Self.turnHoldersMaximum, count < Self.turnRecipientsMaximum else {
+                rest.append(part)
+                continue
+            }
+            let users = readers.filter { sessions.lacks(position, $0, in: table) }
+            let others = users.filter { $0 != part.user }
+            isKnownToAll = users.isEmpty
+            guard !others.isEmpty else { continue }
+            receipts.append(PendingReceipt(part, to: others, .withSummaries))
+            (taken, count) = (taken + 1, count + others.count)
+        }
+        round = rest
+        return receipts
+    }
+}

@@ -1,0 +1,73 @@
+import Base
+import MessageWire
+
+/// Which sessions have asked for summaries, and the highest positions that each of them was told.
+struct ReceiptSessions: Sendable {
+    /// The sessions of a user that a receipt is for.
+    enum Audience: Sendable {
+        case all
+        case withoutSummaries
+        case withSummaries
+    }
+
+    /// Of one session. The one that rose longest ago is forgotten, and may be told again.
+    private static let positionsMaximum = 96
+
+    /// Only used for look-ups.
+    private var told = HashTable<ConnectionID, [SummaryPosition]>()
+
+    mutating func beginSummaries(on connection: ConnectionID) { told[connection] = [] }
+
+    mutating func closed(_ connection: ConnectionID) { told[connection] = nil }
+
+    func hasSession(_ user: UserID, of audience: Audience, in table: SessionTable) -> Bool {
+        table.connections(of: user).contains {
+            belongs($0, to: audience) && !table.suspended.contains($0)
+        }
+    }
+
+    /// Whether one of the user's sessions with summaries knows only a lower position of this kind.
+    func lacks(_ position: SummaryPosition, _ user: UserID, in table: SessionTable) -> Bool {
+        table.connections(of: user).contains { connection in
+            told[connection]?.allSatisfy { !$0.covers(position) } == true
+        }
+    }
+
+    /// The sessions of these users that get a mark. Those with summaries count as told.
+    mutating func select(
+        _ audience: Audience, of users: [UserID], for mark: Mark, in table: SessionTable
+    ) -> [ConnectionID] {
+        let positions = audience == .withSummaries ? mark.parts.map(SummaryPosition.init) : []
+        var selected: [ConnectionID] = []
+        for user in users {
+            for connection in table.connections(of: user) where belongs(connection, to: audience) {
+                if let first = positions.first, !raise(first, of: connection) { continue }
+                for further in positions.dropFirst() { _ = raise(further, of: connection) }
+                selected.append(connection)
+            }
+        }
+        return selected
+    }
+
+    private func belongs(_ connection: ConnectionID, to audience: Audience) -> Bool {
+        audience == .all || (told[connection] != nil) == (audience == .withSummaries)
+    }
+
+    /// Returns false if the session knows this position or a higher one.
+    private mutating func raise(_ position: SummaryPosition, of connection: ConnectionID) -> Bool {
+        let hasRisen = told.update(connection) { known in
+            guard !known.contains(where: { $0.covers(position) }) else { return false }
+            known.removeAll(where: position.covers)
+            if known.count == Self.positionsMaximum { known.removeFirst() }
+            known.append(position)
+            return true
+        }
+        return hasRisen == true
+    }
+}
+
+extension SummaryPosition {
+    fileprivate func covers(_ other: SummaryPosition) -> Bool {
+        chat == other.chat && kind == other.kind && seq >= other.seq
+    }
+}
