@@ -51,7 +51,8 @@ struct ReceiptRig {
             let id = ClientMessageID(time: rig.now.wall, random: (index, index))
             apply(
                 .post(
-                    Post(chat: chat, sender: users[0], clientID: id, body: MessageBody(text: "hi"))))
+                    Post(chat: chat, sender: users[0], clientID: id, body: MessageBody(text: "hi")))
+            )
         }
     }
 

@@ -62,7 +62,9 @@ struct ReceiptTests {
     ) throws {
         var group = ReceiptRig(format: format)
         group.create(chat, of: users)
-        let (each, summary) = (try group.connect(author, .each), try group.connect(author, .summary))
+        let (each, summary) = (
+            try group.connect(author, .each), try group.connect(author, .summary)
+        )
         group.mark(chat, by: Array(users.dropFirst()), read: 4)
         group.pass(milliseconds: 5)
         let receipts = try group.receipts(on: each)
