@@ -105,7 +105,9 @@ struct FormatUnreadTests {
             .threadChanged(
                 ThreadUpdate(
                     chat: chat, thread: Self.first, isAfterReading: true, members: [member])),
-            .receipts([FormatValues.mark], readers: [anna, Self.ben], membersCount: 33),
+            .receipts(
+                [Mark(chat: chat, user: anna, delivered: seq)], readers: [anna, Self.ben],
+                membersCount: 33),
         ]
         var account = UserChatList(
             position: 25, count: 26, partitions: [],
