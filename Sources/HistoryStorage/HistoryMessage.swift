@@ -15,6 +15,8 @@ public struct HistoryMessage: Hashable, Sendable {
         case nothing
         /// The attachment of the part has ended.
         case gone
+        /// Users search the group, so its runs need indexes. It has no answer. Since format 4.
+        case searched
     }
 
     public static let pieceBytesMaximum = 1 << 20
@@ -61,6 +63,7 @@ extension HistoryMessage: ByteCodable {
             writer.writeCounted(bytes)
         case .nothing: writer.write(UInt8(6))
         case .gone: writer.write(UInt8(8))
+        case .searched: writer.write(UInt8(9))
         }
     }
 
@@ -84,6 +87,7 @@ extension HistoryMessage: ByteCodable {
             case 6: .nothing
             case 7: .wantChunks(SealedPlace(try reader.read(AttachmentPart.self)))
             case 8: .gone
+            case 9: .searched
             case let tag: throw reader.unknown("message about runs", tag: tag)
             }
     }

@@ -48,7 +48,7 @@ struct IndexTests {
 
     /// Ten runs, which are not merged yet. The first search has scanned them.
     private func indexed(by indexer: Indexer = Indexer()) -> TestStore {
-        var store = TestStore { $0.stepBytes = 1_000 }
+        var store = TestStore(indexer: indexer) { $0.stepBytes = 1_000 }
         store.entryBytes = 2_000
         store.write(1...10)
         #expect(store.files.count == 10)
@@ -78,7 +78,33 @@ struct IndexTests {
         files[try indexFile(4...4)] = nil
         var store = TestStore(files: files, seals: 10) { $0.runsMerged = 16 }
         #expect(search(9...9, in: &store) == [1, 2, 3, 4, 9])
+    }
+
+    @Test func `are completed after a restart, before the first search`() throws {
+        var files = indexed().files
+        files[try indexFile(4...4)] = nil
+        var store = TestStore(files: files, seals: 10, indexer: Indexer()) { $0.runsMerged = 16 }
         #expect(search(9...9, in: &store) == [9])
+    }
+
+    @Test func `are announced every ten seconds, and written by a replica that hears of them`()
+        throws
+    {
+        var (leader, follower) = (indexed(), TestStore(indexer: Indexer()))
+        follower.entryBytes = 2_000
+        follower.write(1...10)
+        for _ in 1...25 {
+            leader.pass(.seconds(1))
+            leader.measure()
+            follower.measure()
+        }
+        #expect(leader.announcements.count == 3)
+        #expect(follower.announcements.isEmpty && follower.files.count == 10)
+        let peer = RunPeer(node: NodeID(2), replica: ReplicaID(2))
+        let announcement = try #require(leader.announcements.last)
+        follower.store.receive(announcement, of: TestStore.group, from: peer, at: follower.now)
+        follower.settle()
+        #expect(search(9...9, in: &follower) == [9])
     }
 
     @Test func `a start removes those without a run, and unfinished ones`() throws {
@@ -102,9 +128,12 @@ struct IndexTests {
     }
 
     @Test func `those of another version are replaced`() {
-        var store = TestStore(files: indexed().files, seals: 10) { $0.runsMerged = 16 }
-        for _ in 1...10 { #expect(search(5...5, in: &store, by: Indexer(version: 2)) == Self.all) }
-        #expect(search(5...5, in: &store, by: Indexer(version: 2)) == [5])
+        let newer = Indexer(version: 2)
+        var store = TestStore(files: indexed().files, seals: 10, indexer: newer) {
+            $0.runsMerged = 16
+        }
+        for _ in 1...10 { #expect(search(5...5, in: &store, by: newer) == Self.all) }
+        #expect(search(5...5, in: &store, by: newer) == [5])
     }
 
     @Test func `take a third of their runs at most, however many words these have`() throws {

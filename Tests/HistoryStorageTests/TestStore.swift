@@ -44,13 +44,15 @@ struct TestStore: ListedRunFiles {
     private(set) var ignoredRuns: Set<RunName> = []
     /// How often the store has asked and then waited.
     private(set) var roundsCount = 0
+    /// For all other replicas.
+    private(set) var announcements: [HistoryMessage] = []
     private var answers: [HistoryMessage] = []
     private var answer: Bytes?
 
     init(
         files: SortedMap<FileName, Bytes> = SortedMap(), seals: UInt64 = 0, cluster: UInt64 = 1,
         transfer: ReplicaSettings = ReplicaSettings(), contents: SealedContents = SealedContents(),
-        _ change: (inout HistorySettings) -> Void = { _ in }
+        indexer: (any ChunkIndexer)? = nil, _ change: (inout HistorySettings) -> Void = { _ in }
     ) {
         var settings = HistorySettings()
         settings.blockBytes = 24
@@ -60,7 +62,7 @@ struct TestStore: ListedRunFiles {
         worker = HistoryWorker(settings: settings)
         store = HistoryStore(
             files: StoredFiles(files), cluster: cluster, settings: settings,
-            transfer: transfer, random: SeededRandom(seed: 1))
+            transfer: transfer, indexer: indexer, random: SeededRandom(seed: 1))
         store.open(Self.group, at: Self.seal(seals), contents)
         store.begin(at: now)
         settle()
@@ -158,6 +160,7 @@ struct TestStore: ListedRunFiles {
                     store.completed(job, with: worker.run(work, on: files), at: now)
                 case .ask(_, let message, let attempt): ask(message, attempt: attempt)
                 case .answer(_, let message, _): answers.append(message)
+                case .announce(_, let message): announcements.append(message)
                 case .read(_, let bytes, _): answer = bytes
                 case .wantLogCheck: store.scrub(nil, at: now)
                 case .observe(let observation): observations.append(observation)

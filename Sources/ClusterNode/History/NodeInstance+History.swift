@@ -29,9 +29,12 @@ extension NodeInstance {
                 }
                 sendBulk(.history, question, of: group, to: sources[attempt % sources.count])
             case .answer(let group, let answer, let peer):
-                sendBulk(
-                    .history, answer, of: group,
-                    to: RaftMember(node: peer.node, replica: peer.replica))
+                let member = RaftMember(node: peer.node, replica: peer.replica)
+                sendBulk(.history, answer, of: group, to: member)
+            case .announce(let group, let message):
+                for member in replicas.runSources(of: group) where tables.format >= .fourth {
+                    sendBulk(.history, message, of: group, to: member)
+                }
             case .read(let ticket, let bytes, let isRefusal):
                 readingEnded(WorkID(ticket), with: bytes, isRefusal: isRefusal, at: moment)
             case .sealed(let group, let seal, let rows):

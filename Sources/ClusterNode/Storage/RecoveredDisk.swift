@@ -1,6 +1,7 @@
 import Base
 import HistoryStorage
 import LogStorage
+import Messages
 import Settings
 
 /// A data directory as a start has read it, and the components that begin with it.
@@ -70,6 +71,7 @@ struct RecoveredDisk {
     func history(random: SeededRandom) -> HistoryStore {
         HistoryStore(
             files: files, cluster: LogIdentity.hash(ofClusterName: plan.cluster),
-            settings: plan.settings.history, transfer: plan.settings.replica, random: random)
+            settings: plan.settings.history, transfer: plan.settings.replica,
+            indexer: MessageMachine.indexer, random: random)
     }
 }

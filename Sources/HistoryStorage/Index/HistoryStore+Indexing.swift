@@ -2,40 +2,95 @@ import Base
 import LogStorage
 import Settings
 
-/// Once a replica has served a search, its runs get search indexes, the newest first. An index is
-/// derived data: no node fetches one, and nothing waits for it.
+/// Once users search a group, its runs get search indexes on all replicas, the newest first. So a
+/// new leader has them. An index is derived data: no node fetches one, and nothing waits for it.
 extension HistoryStore {
+    /// What a replica keeps about the searches of its group.
+    struct Searches: Sendable {
+        /// Whether one has met a run without an index, since the indexes were last complete.
+        var missesIndex = false
+        var nextAnnouncement = Instant(nanoseconds: 0)
+    }
+
     struct Indexing: Sendable {
         var output: RunOutput
         /// Nil while a worker has it.
         var writer: IndexWriter?
     }
 
+    /// Announcements are repeated for replicas that are new, or were down.
+    private static var announcementInterval: Duration { .seconds(10) }
+
+    // MARK: Which groups are searched
+
+    /// This replica serves a search.
+    mutating func noteSearch(of group: ReplicaGroupID, at now: Instant) {
+        guard let state = groups[group], state.isOpen else { return }
+        let missesIndex = unindexedRun(of: state) != nil
+        guard state.searches?.missesIndex != missesIndex else { return }
+        groups.update(group) {
+            $0.searches = $0.searches ?? Searches()
+            $0.searches?.missesIndex = missesIndex
+        }
+        proceed(at: now)
+    }
+
+    /// Another replica has announced searches.
+    mutating func beginIndexing(of group: ReplicaGroupID, at now: Instant) {
+        guard let state = groups[group], state.isOpen, state.searches == nil else { return }
+        groups.update(group) { $0.searches = Searches() }
+        proceed(at: now)
+    }
+
+    /// An index shows that users have searched before the node started, or before a split.
+    mutating func resumeIndexing(of group: ReplicaGroupID) {
+        guard let runs = groups[group]?.runs.all, !indexes(of: runs).isEmpty else { return }
+        groups.update(group) { $0.searches = $0.searches ?? Searches() }
+    }
+
+    /// It needs no deadline, since the store proceeds whenever the disk was measured.
+    mutating func announceSearchesIfDue(_ group: ReplicaGroupID, at now: Instant) {
+        guard let due = groups[group]?.searches?.nextAnnouncement, due <= now else { return }
+        groups.update(group) { $0.searches?.nextAnnouncement = now + Self.announcementInterval }
+        directives.append(.announce(group, HistoryMessage(job: HistoryJob(0), .searched)))
+    }
+
+    // MARK: Writing indexes
+
     /// Those of the runs that have an index, each with the size of that.
     func indexes(of runs: [Run]) -> [Run] {
         runs.compactMap { run in indexBytes[run.name].map { Run(run.name, bytes: $0) } }
     }
 
-    mutating func indexIfDue() {
-        guard indexing == nil, space.isAmple else { return }
-        for state in groups.values {
-            guard let indexer = state.indexer,
-                let run = state.runs.intact.last(where: { indexBytes[$0.name] == nil }),
-                run.bytes < space.freeBytes
-            else { continue }
-            let (job, file) = (nextJob(), RunFile(run, cluster: cluster))
-            indexing = job
-            jobs[job] = .indexing(
-                Indexing(output: RunOutput(run.name, as: run.name.indexFile, by: job)))
-            let writer = IndexWriter(of: file, indexer: indexer, settings: settings)
-            return beginStep(of: job, with: writer)
-        }
-        isIndexMissed = false
+    private func unindexedRun(of state: Group) -> Run? {
+        state.runs.intact.last { indexBytes[$0.name] == nil }
     }
 
-    /// Searches that scan leave upkeep no processor time, and would so keep themselves slow.
+    /// Groups whose searches scan come before those in which this node only follows.
+    mutating func indexIfDue() {
+        guard let indexer, indexing == nil, space.isAmple else { return }
+        var due: [(run: Run, isMissed: Bool)] = []
+        for (group, state) in groups {
+            guard let searches = state.searches else { continue }
+            if let run = unindexedRun(of: state), run.bytes < space.freeBytes {
+                due.append((run, searches.missesIndex))
+            } else if searches.missesIndex {
+                groups.update(group) { $0.searches?.missesIndex = false }
+            }
+        }
+        guard let run = (due.first(where: \.isMissed) ?? due.first)?.run else { return }
+        let (job, file) = (nextJob(), RunFile(run, cluster: cluster))
+        indexing = job
+        jobs[job] = .indexing(
+            Indexing(output: RunOutput(run.name, as: run.name.indexFile, by: job)))
+        beginStep(of: job, with: IndexWriter(of: file, indexer: indexer, settings: settings))
+    }
+
+    /// Searches that scan leave upkeep no processor time, and would so keep themselves slow. They
+    /// also wait for the index of another group, since only one is written at a time.
     private mutating func beginStep(of job: HistoryJob, with writer: IndexWriter) {
-        work(job, .index(writer), isIndexMissed ? .sealing : .upkeep)
+        let isAwaited = groups.values.contains { $0.searches?.missesIndex == true }
+        work(job, .index(writer), isAwaited ? .sealing : .upkeep)
     }
 
     mutating func continueIndexing(

@@ -30,9 +30,7 @@ extension HistoryStore {
         _ reading: any HistoryReading, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
     ) {
         begin(reading, of: group, for: .node(ticket: ticket), at: now)
-        guard let indexer = reading.indexer, groups[group]?.indexer == nil else { return }
-        groups.update(group) { $0.indexer = indexer }
-        proceed(at: now)
+        if reading.indexer != nil { noteSearch(of: group, at: now) }
     }
 
     mutating func begin(
@@ -51,7 +49,6 @@ extension HistoryStore {
         reading.runs = groups[reading.group]?.runs.readable ?? []
         if reading.sealed.reading.indexer != nil {
             reading.sealed.indexes = indexes(of: reading.runs)
-            if reading.sealed.indexes.count < reading.runs.count { isIndexMissed = true }
         }
         jobs[job] = .reading(reading)
         work(job, .read(reading.sealed, in: reading.runs, cluster: cluster), .reading)

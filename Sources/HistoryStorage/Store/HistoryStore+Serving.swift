@@ -47,7 +47,8 @@ extension HistoryStore {
         case .wantChunks(let place):
             return begin(
                 ChunkReading(place: place), of: group, for: .peer(peer, question.job), at: now)
-        case .run, .piece, .chunks, .nothing, .gone: unreachable("\(question) asks nothing")
+        case .run, .piece, .chunks, .nothing, .gone, .searched:
+            unreachable("\(question) asks nothing")
         }
         directives.append(.answer(group, HistoryMessage(job: question.job, answer), to: peer))
     }

@@ -24,6 +24,8 @@ public struct HistoryStore: Sendable {
         /// Send it to one of the group's other replicas: the same for the same `attempt`.
         case ask(ReplicaGroupID, HistoryMessage, attempt: Int)
         case answer(ReplicaGroupID, HistoryMessage, to: RunPeer)
+        /// Send it to all other replicas of the group, if the cluster has format 4.
+        case announce(ReplicaGroupID, HistoryMessage)
         /// The result of `read`. If `isRefusal`, nobody could read the entries.
         case read(ticket: UInt64, Bytes, isRefusal: Bool)
         /// The run of a seal is durable.
@@ -66,8 +68,8 @@ public struct HistoryStore: Sendable {
         var runs = RunSet()
         var parts = PartSet()
         var purge: (any HistoryPurge)?
-        /// Nil until the replica serves a search.
-        var indexer: (any ChunkIndexer)?
+        /// Nil until the replica knows that users search the group.
+        var searches: Searches?
         /// Nil also for a successor that has not received a snapshot with a seal yet.
         var descent: Descent?
         /// Of the awaited snapshot.
@@ -102,6 +104,7 @@ public struct HistoryStore: Sendable {
     let cluster: UInt64
     let settings: HistorySettings
     let transfer: ReplicaSettings
+    let indexer: (any ChunkIndexer)?
     var random: SeededRandom
     var groups: SortedMap<ReplicaGroupID, Group> = SortedMap()
     var jobs: SortedMap<HistoryJob, Job> = SortedMap()
@@ -113,8 +116,6 @@ public struct HistoryStore: Sendable {
     var merging: HistoryJob?
     var indexing: HistoryJob?
     var supplying: HistoryJob?
-    /// Whether a search has met a run without an index since all indexes were last complete.
-    var isIndexMissed = false
     /// The size of each search index. Only used for look-ups.
     var indexBytes: [RunName: Int] = [:]
     /// Whether a purge has come or a run was purged, and the end was not reported yet.
@@ -137,13 +138,16 @@ public struct HistoryStore: Sendable {
     public private(set) var nextDeadline: Instant?
 
     /// Takes the names and sizes of the files. It changes none of them before `begin`.
+    ///
+    /// - Parameter indexer: nil if the store shall write no search indexes.
     public init(
         files: StoredFiles, cluster: UInt64, settings: HistorySettings, transfer: ReplicaSettings,
-        random: SeededRandom
+        indexer: (any ChunkIndexer)? = nil, random: SeededRandom
     ) {
         self.cluster = cluster
         self.settings = settings
         self.transfer = transfer
+        self.indexer = indexer
         self.random = random
         let names = files.contents.keys.filter(RunName.isHistory)
         leftovers = []
@@ -206,6 +210,7 @@ public struct HistoryStore: Sendable {
             $0.parts.replace(with: contents.parts, at: seal.number)
             $0.purge = contents.purge
         }
+        resumeIndexing(of: group)
     }
 
     /// The replica was removed. Its readings still get an answer.
@@ -316,6 +321,7 @@ public struct HistoryStore: Sendable {
     ) {
         switch message.content {
         case .wantRun, .wantPiece, .wantChunks: serve(message, of: group, to: peer, at: now)
+        case .searched: beginIndexing(of: group, at: now)
         case .run, .piece, .chunks, .nothing, .gone:
             guard timers[message.job]?.isAsking == true else { return }
             if case .fetching(let fetching)? = jobs[message.job], !fetching.awaits(message.content)
@@ -376,6 +382,7 @@ public struct HistoryStore: Sendable {
             sealIfDue(group, at: now)
             fetchIfDue(group, at: now)
             fetchPartIfDue(group, at: now)
+            announceSearchesIfDue(group, at: now)
         }
         mergeIfDue()
         indexIfDue()

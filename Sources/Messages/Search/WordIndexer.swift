@@ -1,4 +1,4 @@
-internal import Base
+public import Base
 internal import ChatTypes
 internal import MessageWire
 
@@ -55,6 +55,11 @@ struct WordIndexer: ChunkIndexer {
             }
         }
     }
+}
+
+extension MessageMachine {
+    /// For the store that writes the search indexes of this machine's runs.
+    public static var indexer: any ChunkIndexer { WordIndexer() }
 }
 
 extension ChatEntry {

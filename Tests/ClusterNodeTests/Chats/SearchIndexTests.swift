@@ -34,15 +34,18 @@ struct SearchIndexTests {
         var chats: [ChatID] = []
         var messages: [Message] = []
 
-        init(seed: UInt64, formats: ClosedRange<ClusterFormat> = ClusterFormat.supported) throws {
-            var plans = Cluster.plans(1, shards: 1) {
+        init(
+            seed: UInt64, nodesCount: Int = 1,
+            formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
+        ) throws {
+            var plans = Cluster.plans(nodesCount, shards: 1) {
                 $0.replica.sealBytes = 12_000
                 $0.history.runsMerged = 2
                 $0.history.stepBytes = 2_000
                 $0.history.pageBlocks = 2
                 $0.gateway.messagesPerSecond = 0
             }
-            plans[0].formats = formats
+            for node in plans.indices { plans[node].formats = formats }
             (cluster, random) = (try Cluster(plans: plans), SeededRandom(seed: seed))
             anna = try cluster.register("anna")
             bert = try cluster.register("bert")
@@ -119,8 +122,8 @@ struct SearchIndexTests {
         }
 
         /// Without the prefix.
-        func files(_ prefix: String) -> [Substring] {
-            cluster.nodes[0].files.keys.filter { $0.text.hasPrefix(prefix) }
+        func files(_ prefix: String, at node: Int = 0) -> [Substring] {
+            cluster.nodes[node].files.keys.filter { $0.text.hasPrefix(prefix) }
                 .map { $0.text.dropFirst(prefix.count) }
         }
     }
@@ -150,6 +153,32 @@ struct SearchIndexTests {
             #expect(!story.files("search-").isEmpty)
             #expect(story.files("search-") == story.files("history-"))
         }
+    }
+
+    @Test func `a new leader has its indexes before its first search`() throws {
+        var story = try Story(seed: 1, nodesCount: 3)
+        let group = story.cluster.group(of: story.chats[0])
+        try story.write(30)
+        story.cluster.tend(seconds: 2)
+        for node in 0..<3 { #expect(story.files("search-", at: node).isEmpty) }
+
+        try story.expectHits(of: ["ferry"])
+        try story.write(20)
+        let old = try #require(story.cluster.leader(of: group))
+        story.cluster.kill(old)
+        story.cluster.tend(seconds: 5)
+        let new = try #require(story.cluster.leader(of: group))
+        #expect(new != old && !story.files("history-", at: new).isEmpty)
+        #expect(story.files("search-", at: new) == story.files("history-", at: new))
+    }
+
+    @Test func `only the leader indexes in format 3, whose programs know no announcement`() throws {
+        var story = try Story(seed: 1, nodesCount: 3, formats: ClusterFormat.first...(.third))
+        try story.write(30)
+        try story.expectHits(of: ["ferry"])
+        story.cluster.tend(seconds: 2)
+        let indexing = (0..<3).filter { !story.files("search-", at: $0).isEmpty }
+        #expect(indexing == [story.cluster.leader(of: story.cluster.group(of: story.chats[0]))])
     }
 
     @Test func `writes no index before format 3`() throws {
