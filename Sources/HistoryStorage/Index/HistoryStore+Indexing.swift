@@ -66,31 +66,43 @@ extension HistoryStore {
         state.runs.intact.last { indexBytes[$0.name] == nil }
     }
 
-    /// Groups whose searches scan come before those in which this node only follows.
+    /// One index is written at a time. But one that searches miss does not wait for one that nobody
+    /// needs yet, which may be large and gets only idle time.
     mutating func indexIfDue() {
-        guard let indexer, indexing == nil, space.isAmple else { return }
-        var due: [(run: Run, isMissed: Bool)] = []
-        for (group, state) in groups {
-            guard let searches = state.searches else { continue }
-            if let run = unindexedRun(of: state), run.bytes < space.freeBytes {
-                due.append((run, searches.missesIndex))
-            } else if searches.missesIndex {
+        guard let indexer, space.isAmple else { return }
+        var due: [Run] = []
+        for (group, state) in groups where state.searches != nil {
+            guard let run = unindexedRun(of: state), run.bytes < space.freeBytes else {
                 groups.update(group) { $0.searches?.missesIndex = false }
+                continue
             }
+            due.append(run)
         }
-        guard let run = (due.first(where: \.isMissed) ?? due.first)?.run else { return }
+        let running = indexing.compactMap(indexOutput).map { $0.name }
+        guard running.count < 2, !running.contains(where: isMissed),
+            let run = due.first(where: { isMissed($0.name) }) ?? (running.isEmpty ? due.first : nil)
+        else { return }
         let (job, file) = (nextJob(), RunFile(run, cluster: cluster))
-        indexing = job
+        indexing.append(job)
         jobs[job] = .indexing(
             Indexing(output: RunOutput(run.name, as: run.name.indexFile, by: job)))
-        beginStep(of: job, with: IndexWriter(of: file, indexer: indexer, settings: settings))
+        let writer = IndexWriter(of: file, indexer: indexer, settings: settings)
+        beginStep(of: job, on: run.name, with: writer)
     }
 
-    /// Searches that scan leave upkeep no processor time, and would so keep themselves slow. They
-    /// also wait for the index of another group, since only one is written at a time.
-    private mutating func beginStep(of job: HistoryJob, with writer: IndexWriter) {
-        let isAwaited = groups.values.contains { $0.searches?.missesIndex == true }
-        work(job, .index(writer), isAwaited ? .sealing : .upkeep)
+    private func indexOutput(of job: HistoryJob) -> RunOutput? {
+        if case .indexing(let state)? = jobs[job] { state.output } else { nil }
+    }
+
+    /// Whether searches scan the run for lack of its index.
+    private func isMissed(_ name: RunName) -> Bool {
+        groups.values.contains { $0.searches?.missesIndex == true && $0.runs.lists(name) }
+    }
+
+    /// Searches that scan leave upkeep no processor time, and would so keep themselves slow.
+    private mutating func beginStep(of job: HistoryJob, on name: RunName, with writer: IndexWriter)
+    {
+        work(job, .index(writer), isMissed(name) ? .sealing : .upkeep)
     }
 
     mutating func continueIndexing(
@@ -110,7 +122,7 @@ extension HistoryStore {
             guard space.isAmple, let writer = indexing.writer.take() else {
                 return dropIndex(of: name)
             }
-            beginStep(of: job, with: writer)
+            beginStep(of: job, on: name, with: writer)
         case .worked(.damaged(let damage)):
             dropIndex(of: name)
             if !noteDamage(damage, at: now) { indexIfDue() }
@@ -132,9 +144,10 @@ extension HistoryStore {
     /// Removes the run's index, also one that is being written.
     mutating func dropIndex(of name: RunName) {
         if indexBytes.removeValue(forKey: name) != nil { remove([name.indexFile]) }
-        guard let job = indexing, case .indexing(let state)? = jobs[job], state.output.name == name
-        else { return }
-        remove([state.output.file, name.indexFile])
-        end(job)
+        for job in indexing {
+            guard let output = indexOutput(of: job), output.name == name else { continue }
+            remove([output.file, name.indexFile])
+            end(job)
+        }
     }
 }

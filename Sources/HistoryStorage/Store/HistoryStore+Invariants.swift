@@ -9,7 +9,7 @@ import Base
 extension HistoryStore {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {
-        var awaited = [merging, indexing, supplying, scrub?.job]
+        var awaited = [merging, supplying, scrub?.job] + indexing.map(Optional.some)
         for (id, group) in groups {
             let own = [group.sealing, group.fetching, group.partFetching, group.searching]
             invariant(group.isOpen || own.allSatisfy { $0 == nil }, "the closed \(id) has a job")

@@ -114,7 +114,8 @@ public struct HistoryStore: Sendable {
     /// What earlier processes left unfinished; nil once the store has begun.
     private var leftovers: [FileName]?
     var merging: HistoryJob?
-    var indexing: HistoryJob?
+    /// Two at most; see `indexIfDue`.
+    var indexing: [HistoryJob] = []
     var supplying: HistoryJob?
     /// The size of each search index. Only used for look-ups.
     var indexBytes: [RunName: Int] = [:]
@@ -455,7 +456,7 @@ public struct HistoryStore: Sendable {
         jobs[job] = nil
         timers[job] = nil
         if merging == job { merging = nil }
-        if indexing == job { indexing = nil }
+        indexing.removeAll { $0 == job }
     }
 
     mutating func work(_ job: HistoryJob, _ step: HistoryWork.Step, _ urgency: HistoryWork.Urgency)
