@@ -170,7 +170,8 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         if open.missingCount > 0 {
             running[step.call] = open
         } else {
-            let outcomes = open.steps.compactMap(\.outcome)
+            // A key path into a generic type would be built at run time, for each call.
+            let outcomes = open.steps.compactMap { $0.outcome }
             advance(&open, as: step.call, with: outcomes, at: now)
         }
     }

@@ -1,23 +1,25 @@
-import Synchronization
+public import Synchronization
 
 /// Messages from any thread to one thread. Threads share nothing else.
 ///
 /// Messages of one sender keep their order. The mailbox is unbounded, so senders must limit
 /// themselves, for example to one pending batch. A message costs one lock, and one system call if
-/// it wakes the receiver.
+/// it wakes the receiver. The methods are inlinable, since generic code would look up the types of
+/// the messages in each call.
 public final class Mailbox<Message: Sendable>: Sendable {
-    private struct State {
-        var messages = ContiguousArray<Message>()
+    @usableFromInline struct State {
+        @usableFromInline var messages = ContiguousArray<Message>()
         /// Whether the receiver has been woken since it last emptied the mailbox.
-        var hasSignaled = false
+        @usableFromInline var hasSignaled = false
     }
 
     /// Signaled by the first message after the receiver has emptied the mailbox.
     public let wakeUp: WakeUp
-    private let state = Mutex(State())
+    @usableFromInline let state = Mutex(State())
 
     public init() throws(SystemCallFailure) { wakeUp = try WakeUp() }
 
+    @inlinable
     public func post(_ message: Message) {
         let mustSignal = state.withLock { state in
             state.messages.append(message)
@@ -30,6 +32,7 @@ public final class Mailbox<Message: Sendable>: Sendable {
     /// Takes all messages without waiting.
     ///
     /// - Parameter messages: replaced by the messages. Reuse the array to avoid allocations.
+    @inlinable
     public func drain(into messages: inout ContiguousArray<Message>) {
         messages.removeAll(keepingCapacity: true)
         // Clear the signal first. A message that arrives in between is taken now, and only causes a
@@ -42,6 +45,7 @@ public final class Mailbox<Message: Sendable>: Sendable {
     }
 
     /// Blocks this thread until there are messages, then takes all of them.
+    @inlinable
     public func receive(into messages: inout ContiguousArray<Message>) {
         repeat {
             wakeUp.wait()
