@@ -13,6 +13,7 @@ extension MessageMachine {
 
     public mutating func serve(_ query: Bytes) -> MachineResponse {
         let decoded = Self.decode(query)
+        if case .success(.search) = decoded { return serve(search: decoded) }
         guard case .success(.shownList(let shown, let since, let before, let limit)) = decoded
         else {
             return respond(to: decoded)
@@ -22,6 +23,15 @@ extension MessageMachine {
         guard let answer = reading.answerFromMemory else { return .reading(reading) }
         keepRows(in: answer, of: reading)
         return .now(answer.encoded())
+    }
+
+    private mutating func serve(search: Result<MessageQuery, DecodeFailure>) -> MachineResponse {
+        let response = respond(to: search)
+        // Before format 3, a seal would give the entries no index.
+        if rules.isThirdFormat, case .reading(let reading as SearchReading) = response {
+            openScans.add(bytes: reading.openBytes)
+        }
+        return response
     }
 
     public func respond(to query: Bytes) -> MachineResponse { respond(to: Self.decode(query)) }

@@ -52,6 +52,8 @@ public struct MessageMachine: ReplicatedMachine {
     private(set) var newestSealedID = WallTime.zero
     /// Of all chats.
     private(set) var newestEntryTime = WallTime.distantPast
+    /// Since the last seal. Only leaders count, so it is no replicated state.
+    var openScans = OpenScans()
 
     public init(group: ReplicaGroupID) {
         self.group = group
@@ -168,7 +170,7 @@ public struct MessageMachine: ReplicatedMachine {
     public var wantsSeal: Bool {
         // A leader makes no lookups before the first seal.
         chats.erasures.isPurgeOrdered || !attachments.removed.isEmpty
-            || lastSeal.number == 0 && needsDates
+            || lastSeal.number == 0 && needsDates || openScans.justifySeal
     }
 
     public var sealedContents: SealedContents {
@@ -222,7 +224,7 @@ public struct MessageMachine: ReplicatedMachine {
         var changes = attachments.seal(seal.number)
         changes.purge = purge
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
-        (totals.openMessages, totals.openBytes) = (0, 0)
+        (totals.openMessages, totals.openBytes, openScans) = (0, 0, OpenScans())
         if isPlanted(.sealedIDsForgotten) { return MessageOutcome(.marked) }
         newestSealedID = newestID
         return MessageOutcome(.marked)

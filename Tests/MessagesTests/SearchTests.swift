@@ -50,6 +50,24 @@ struct SearchTests {
         #expect(try pages(words, in: group).map(\.count) == [isFound ? 1 : 0])
     }
 
+    @Test(arguments: [(30, ClusterFormat.third, false), (80, .third, true), (80, .rules, false)])
+    func `wants a seal when it has often scanned many open entries`(
+        count: Int, format: ClusterFormat, wantsSeal: Bool
+    ) throws {
+        var group = try TestGroup(users: [1])
+        group.rules.version = MachineRules.newestVersion(in: format)
+        let text = Bytes(Array(repeating: UInt8(ascii: "a"), count: 4_000))
+        for _ in 0..<count { _ = try group.post(text, by: 1) }
+        let search = MessageQuery.search(
+            Search(user: UserID(1), words: "ferry", chat: nil, before: nil, limit: 30))
+        for _ in 0..<100 { _ = group.machine.serve(search.encoded()) }
+        #expect(!group.machine.wantsSeal)
+        for _ in 0..<1_200 { _ = group.machine.serve(search.encoded()) }
+        #expect(group.machine.wantsSeal == wantsSeal)
+        group.seal()
+        #expect(!group.machine.wantsSeal)
+    }
+
     @Test(arguments: ["x", "FERRY", "Férry", "Donaudampfschifffahrt"])
     func `finds a word at each place of a text`(word: String) throws {
         var group = try TestGroup(users: [1])

@@ -75,9 +75,7 @@ struct EntryCursor {
         }
         let copy = copies.indices.lowerBound { copies[$0].seq < seq }
         if copy < copies.count, copies[copy].seq == seq { return copies[copy] }
-        let place = SealedPlace(chat: history.chat, seq: seq, seal: history.sealedEnd.seal)
-        if !block.contains(where: { $0.contains(seq) }) { block = try load(place) }
-        guard let chunk = block.first(where: { $0.contains(seq) }) else { throw place }
+        let chunk = try chunk(with: seq, load)
         do throws(DecodeFailure) {
             // A chat list needs only the last entry.
             if seq == history.head, unpacked.isEmpty {
@@ -85,14 +83,35 @@ struct EntryCursor {
             }
             unpacked = try UnpackedChunk(chunk)
         } catch {
-            throw place
+            throw place(of: seq)
         }
         return unpacked.entry(at: seq)
     }
 
+    /// It unpacks no chunk, since a search needs many more times than entries.
     mutating func time(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace) -> WallTime
     {
-        try stored(at: seq, load).time
+        guard seq <= history.sealedEnd.head, !unpacked.contains(seq) else {
+            return try stored(at: seq, load).time
+        }
+        let chunk = try chunk(with: seq, load)
+        do throws(DecodeFailure) {
+            return try chunk.time(at: seq)
+        } catch {
+            throw place(of: seq)
+        }
+    }
+
+    private mutating func chunk(
+        with seq: SequenceNumber, _ load: ChunkLoader
+    ) throws(SealedPlace) -> EntryChunk {
+        if !block.contains(where: { $0.contains(seq) }) { block = try load(place(of: seq)) }
+        guard let chunk = block.first(where: { $0.contains(seq) }) else { throw place(of: seq) }
+        return chunk
+    }
+
+    private func place(of seq: SequenceNumber) -> SealedPlace {
+        SealedPlace(chat: history.chat, seq: seq, seal: history.sealedEnd.seal)
     }
 
     /// The first position in `range` whose entry `isBefore` rejects, or the end of the range.

@@ -96,6 +96,13 @@ extension EntryChunk {
         return entry
     }
 
+    /// - Precondition: the chunk contains `seq`.
+    func time(at seq: SequenceNumber) throws(DecodeFailure) -> WallTime {
+        var scanner = try ChunkScanner(self)
+        while scanner.seq < seq, try scanner.advance() {}
+        return WallTime(milliseconds: scanner.milliseconds)
+    }
+
     /// The same entries with the same digests, but some with less content.
     ///
     /// - Parameter purged: what remains of an entry; nil if all of it does.

@@ -66,17 +66,23 @@ struct SearchReading: EntryReading {
     private let chats: [ChatID]
     /// Those of them that are open. The worker looks up the others, if they have candidates.
     private var open = HashTable<ChatID, ReadableChat>()
+    /// The size of the open entries in these chats.
+    private(set) var openBytes = 0
     private let sealed: ChatTable
     /// Programs of earlier formats would keep an index, and its words, after a purge.
     private let mayIndex: Bool
     /// What the indexes say of the entries up to a seal.
     private var indexed: (seal: UInt64, answer: IndexAnswer)?
+    /// The one that `narrow` has made.
+    private var matcher: WordMatcher?
 
     init(_ search: Search, in chats: [ChatID], of table: borrowing ChatTable, mayIndex: Bool) {
         (self.search, self.chats, self.mayIndex) = (search, chats, mayIndex)
         sealed = table.sealedPart
         for chat in chats where table.isOpen(chat) {
-            open[chat] = table.readable(chat, by: search.user)
+            let readable = table.readable(chat, by: search.user)
+            openBytes += readable?.history.newest.bytesCount ?? 0
+            open[chat] = readable
         }
     }
 
@@ -85,7 +91,8 @@ struct SearchReading: EntryReading {
     var indexer: (any ChunkIndexer)? { mayIndex ? WordIndexer() : nil }
 
     mutating func narrow(through lastIndexed: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {
-        guard let words = WordMatcher(search.words)?.keys else { return }
+        matcher = WordMatcher(search.words)
+        guard let words = matcher?.keys else { return }
         // Held entries without an index are scanned in memory.
         let last = sealed.lastSeal.number
         let seal = max(min(lastIndexed, last), last - UInt64(sealed.held.count))
@@ -109,7 +116,9 @@ struct SearchReading: EntryReading {
     }
 
     func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
-        guard var matcher = WordMatcher(search.words) else { return .refused(.invalidField("q")) }
+        guard var matcher = matcher ?? WordMatcher(search.words) else {
+            return .refused(.invalidField("q"))
+        }
         // A binary heap with the newest entry on top. A sorted array is one.
         var (heap, walks) = ([Next](), [Walk]())
         for index in chats.indices {

@@ -49,8 +49,11 @@ struct WordMatcher {
     init?(_ search: Bytes) {
         guard search.count <= Search.bytesMaximum, let text = search.text else { return nil }
         var parts: [[UInt8]] = []
-        for word in text.split(whereSeparator: \.isWhitespace) {
-            Bytes(String(word)).withUnsafeBytes { folded.replace(with: $0) }
+        // Most searches are one word of ASCII, for which Unicode's tables are not needed.
+        let isOneWord = search.withUnsafeBytes { $0.allSatisfy { $0 > 0x20 && $0 < 0x80 } }
+        let given = isOneWord ? [search] : text.split { $0.isWhitespace }.map { Bytes(String($0)) }
+        for word in given {
+            word.withUnsafeBytes { folded.replace(with: $0) }
             if folded.bytes.count > 1 { parts.append(Array(folded.bytes)) }
         }
         guard parts.count <= Search.wordsMaximum, let last = parts.last else { return nil }
