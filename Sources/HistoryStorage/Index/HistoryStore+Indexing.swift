@@ -2,40 +2,107 @@ import Base
 import LogStorage
 import Settings
 
-/// Once a replica has served a search, its runs get search indexes, the newest first. An index is
-/// derived data: no node fetches one, and nothing waits for it.
+/// Once users search a group, its runs get search indexes on all replicas, the newest first. So a
+/// new leader has them. An index is derived data: no node fetches one, and nothing waits for it.
 extension HistoryStore {
+    /// What a replica keeps about the searches of its group.
+    struct Searches: Sendable {
+        /// Whether one has met a run without an index, since the indexes were last complete.
+        var missesIndex = false
+        var nextAnnouncement = Instant(nanoseconds: 0)
+    }
+
     struct Indexing: Sendable {
         var output: RunOutput
         /// Nil while a worker has it.
         var writer: IndexWriter?
     }
 
+    /// Announcements are repeated for replicas that are new, or were down.
+    private static var announcementInterval: Duration { .seconds(10) }
+
+    // MARK: Which groups are searched
+
+    /// This replica serves a search.
+    mutating func noteSearch(of group: ReplicaGroupID, at now: Instant) {
+        guard let state = groups[group], state.isOpen else { return }
+        let missesIndex = unindexedRun(of: state) != nil
+        guard state.searches?.missesIndex != missesIndex else { return }
+        groups.update(group) {
+            $0.searches = $0.searches ?? Searches()
+            $0.searches?.missesIndex = missesIndex
+        }
+        proceed(at: now)
+    }
+
+    /// Another replica has announced searches.
+    mutating func beginIndexing(of group: ReplicaGroupID, at now: Instant) {
+        guard let state = groups[group], state.isOpen, state.searches == nil else { return }
+        groups.update(group) { $0.searches = Searches() }
+        proceed(at: now)
+    }
+
+    /// An index shows that users have searched before the node started, or before a split.
+    mutating func resumeIndexing(of group: ReplicaGroupID) {
+        guard let runs = groups[group]?.runs.all, !indexes(of: runs).isEmpty else { return }
+        groups.update(group) { $0.searches = $0.searches ?? Searches() }
+    }
+
+    /// It needs no deadline, since the store proceeds whenever the disk was measured.
+    mutating func announceSearchesIfDue(_ group: ReplicaGroupID, at now: Instant) {
+        guard let due = groups[group]?.searches?.nextAnnouncement, due <= now else { return }
+        groups.update(group) { $0.searches?.nextAnnouncement = now + Self.announcementInterval }
+        directives.append(.announce(group, HistoryMessage(job: HistoryJob(0), .searched)))
+    }
+
+    // MARK: Writing indexes
+
     /// Those of the runs that have an index, each with the size of that.
     func indexes(of runs: [Run]) -> [Run] {
         runs.compactMap { run in indexBytes[run.name].map { Run(run.name, bytes: $0) } }
     }
 
+    private func unindexedRun(of state: Group) -> Run? {
+        state.runs.intact.last { indexBytes[$0.name] == nil }
+    }
+
+    /// One index is written at a time. But one that searches miss does not wait for one that nobody
+    /// needs yet, which may be large and gets only idle time.
     mutating func indexIfDue() {
-        guard indexing == nil, space.isAmple else { return }
-        for state in groups.values {
-            guard let indexer = state.indexer,
-                let run = state.runs.intact.last(where: { indexBytes[$0.name] == nil }),
-                run.bytes < space.freeBytes
-            else { continue }
-            let (job, file) = (nextJob(), RunFile(run, cluster: cluster))
-            indexing = job
-            jobs[job] = .indexing(
-                Indexing(output: RunOutput(run.name, as: run.name.indexFile, by: job)))
-            let writer = IndexWriter(of: file, indexer: indexer, settings: settings)
-            return beginStep(of: job, with: writer)
+        guard let indexer, space.isAmple else { return }
+        var due: [Run] = []
+        for (group, state) in groups where state.searches != nil {
+            guard let run = unindexedRun(of: state), run.bytes < space.freeBytes else {
+                groups.update(group) { $0.searches?.missesIndex = false }
+                continue
+            }
+            due.append(run)
         }
-        isIndexMissed = false
+        let running = indexing.compactMap(indexOutput).map { $0.name }
+        guard running.count < 2, !running.contains(where: isMissed),
+            let run = due.first(where: { isMissed($0.name) }) ?? (running.isEmpty ? due.first : nil)
+        else { return }
+        let (job, file) = (nextJob(), RunFile(run, cluster: cluster))
+        indexing.append(job)
+        jobs[job] = .indexing(
+            Indexing(output: RunOutput(run.name, as: run.name.indexFile, by: job)))
+        let writer = IndexWriter(of: file, indexer: indexer, settings: settings)
+        beginStep(of: job, on: run.name, with: writer)
+    }
+
+    private func indexOutput(of job: HistoryJob) -> RunOutput? {
+        if case .indexing(let state)? = jobs[job] { state.output } else { nil }
+    }
+
+    /// Whether searches scan the run for lack of its index.
+    private func isMissed(_ name: RunName) -> Bool {
+        groups.values.contains { $0.searches?.missesIndex == true && $0.runs.lists(name) }
     }
 
     /// Searches that scan leave upkeep no processor time, and would so keep themselves slow.
-    private mutating func beginStep(of job: HistoryJob, with writer: IndexWriter) {
-        work(job, .index(writer), isIndexMissed ? .sealing : .upkeep)
+    private mutating func beginStep(of job: HistoryJob, on name: RunName, with writer: IndexWriter)
+    {
+        work(job, .index(writer), isMissed(name) ? .sealing : .upkeep)
     }
 
     mutating func continueIndexing(
@@ -55,7 +122,7 @@ extension HistoryStore {
             guard space.isAmple, let writer = indexing.writer.take() else {
                 return dropIndex(of: name)
             }
-            beginStep(of: job, with: writer)
+            beginStep(of: job, on: name, with: writer)
         case .worked(.damaged(let damage)):
             dropIndex(of: name)
             if !noteDamage(damage, at: now) { indexIfDue() }
@@ -77,9 +144,10 @@ extension HistoryStore {
     /// Removes the run's index, also one that is being written.
     mutating func dropIndex(of name: RunName) {
         if indexBytes.removeValue(forKey: name) != nil { remove([name.indexFile]) }
-        guard let job = indexing, case .indexing(let state)? = jobs[job], state.output.name == name
-        else { return }
-        remove([state.output.file, name.indexFile])
-        end(job)
+        for job in indexing {
+            guard let output = indexOutput(of: job), output.name == name else { continue }
+            remove([output.file, name.indexFile])
+            end(job)
+        }
     }
 }
