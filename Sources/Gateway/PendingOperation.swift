@@ -39,13 +39,4 @@ enum PendingOperation: Sendable {
     indirect case audience(PendingSignal, [UserID])
     /// Who gets which part of a batch of receipts.
     case receipts
-
-    /// Whether the request is about typing or receipts, which may be a little late. Signals may
-    /// not: they set up calls.
-    var isDeferrable: Bool {
-        if case .signal(let signal) = self { return signal.isTyping }
-        if case .audience(let signal, _) = self { return signal.isTyping }
-        if case .receipts = self { return true }
-        return false
-    }
 }

@@ -35,7 +35,7 @@ extension MessageMachine {
             if hasRead, isHere(mark.user) { events.append(.marked(mark, left: left)) }
         case .receipts(let chat, let marks):
             let found = chats.withChat(chat) { state, _ in
-                (state.receiptReaders(where: isHere), UInt16(state.members.count))
+                (state.receiptReaders(where: isHere), UInt16(clamping: state.members.count))
             }
             guard let (readers, count) = found, !readers.isEmpty else { return }
             events.append(.receipts(marks, readers: readers, membersCount: count))

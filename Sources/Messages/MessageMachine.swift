@@ -236,10 +236,12 @@ public struct MessageMachine: ReplicatedMachine {
         of command: Bytes, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
         let start = effects.count
-        defer { effects.addReceipts(from: start) }
         let plain = command.withUnsafeBytes { bytes in
             PlainPost(bytes).flatMap { carryOut($0, into: &effects) }
         }
+        // The only effect of most messages is their entry.
+        if let plain, effects.count == start + 1 { return plain }
+        defer { effects.addReceipts(from: start) }
         return plain ?? outcome(decoding: command, into: &effects)
     }
 

@@ -21,7 +21,7 @@ struct ChatReceipts: Sendable {
     private let isSummary: Bool
     private(set) var readers: [UserID] = []
     private var membersCount = 0
-    /// For a summary, each mark is a `Mark.parts`, and they are ordered by `SummaryPosition.precedes`.
+    /// For a summary, each is one of `Mark.parts`, in the order of `SummaryPosition.precedes`.
     private var waiting: [Mark] = []
     private var round: [Mark] = []
     private(set) var pausedUntil = Instant(nanoseconds: 0)
@@ -62,7 +62,8 @@ struct ChatReceipts: Sendable {
         let position = SummaryPosition(part)
         let start = waiting.indices.lowerBound { SummaryPosition(waiting[$0]).kind < position.kind }
         let place = waiting.indices.lowerBound { !position.precedes(SummaryPosition(waiting[$0])) }
-        guard place - start < Self.holdersMaximum, waiting.count < Self.marksMaximum else { return }
+        let hasRoom = part.thread == nil || waiting.count < Self.marksMaximum
+        guard place - start < Self.holdersMaximum, hasRoom else { return }
         waiting.insert(part, at: place)
         let end = waiting.indices.lowerBound { SummaryPosition(waiting[$0]).kind <= position.kind }
         if let earlier = (place + 1..<end).first(where: { waiting[$0].user == part.user }) {

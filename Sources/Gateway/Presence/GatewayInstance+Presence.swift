@@ -41,8 +41,12 @@ extension GatewayInstance {
             if format < .fourth { (frame.receipt.thread, frame.receipt.threadRead) = (nil, nil) }
             guard frame.receipt.hasPositions else { continue }
             let text = ServerFrame.receipt(frame.receipt).encoded()
-            for connection in frame.connections where canSendNow(connection) {
-                sendText(text, to: connection)
+            for connection in frame.connections {
+                if canSendNow(connection) {
+                    sendText(text, to: connection)
+                } else {
+                    receipts.sessions.missedReceipt(on: connection)
+                }
             }
         }
     }

@@ -32,6 +32,8 @@ struct ReceiptQueue: Sendable {
     /// When the chats that have begun to wait lately are due.
     private var sharedDeadline = Instant(nanoseconds: 0)
     private var batch: [(key: Key, receipts: [PendingReceipt])] = []
+    /// Whether the last batch was full. More receipts then wait for it, so it must not be deferred.
+    private(set) var isBehind = false
 
     var nextDeadline: Instant? {
         batch.isEmpty ? deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) : nil
@@ -74,6 +76,7 @@ struct ReceiptQueue: Sendable {
             signs += receipts.map(\.sign)
             if receipts.isEmpty { schedule(key, at: now) } else { batch.append((key, receipts)) }
         }
+        isBehind = count >= ChatReceipts.turnRecipientsMaximum
         return signs.isEmpty ? nil : .privacy(.withheld(signs))
     }
 

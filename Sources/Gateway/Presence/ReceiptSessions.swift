@@ -18,6 +18,9 @@ struct ReceiptSessions: Sendable {
 
     mutating func beginSummaries(on connection: ConnectionID) { told[connection] = [] }
 
+    /// Forgets what a session was told, so that the next holder of a position is not suppressed.
+    mutating func missedReceipt(on connection: ConnectionID) { told.update(connection) { $0 = [] } }
+
     mutating func closed(_ connection: ConnectionID) { told[connection] = nil }
 
     func hasSession(_ user: UserID, of audience: Audience, in table: SessionTable) -> Bool {

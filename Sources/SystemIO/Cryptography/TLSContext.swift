@@ -77,7 +77,7 @@ public struct TLSIdentity: @unchecked Sendable {
     public init(_ library: OpenSSL, certificate: String, key: String) throws(TLSFailure) {
         context = try TLSContext(library)
         try context.expect(library.setCiphers(context.object, Self.ciphers), "TLS")
-        guard TicketCalls.loaded?.install(in: context.object) != false else {
+        guard try TicketCalls.loaded.get().install(in: context.object) else {
             throw library.takeFailure()
         }
         try Self.useKey(in: key, for: context)

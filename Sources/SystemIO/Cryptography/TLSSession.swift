@@ -48,7 +48,7 @@ public final class TLSSession {
         try self.init(identity.context)
         library.beServer(session)
         self.tickets = tickets
-        guard TicketCalls.loaded?.use(tickets, in: session) != false else {
+        guard try TicketCalls.loaded.get().use(tickets, in: session) else {
             throw library.takeFailure()
         }
     }

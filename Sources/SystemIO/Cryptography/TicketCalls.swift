@@ -36,9 +36,8 @@ struct TicketCalls: Sendable {
     /// Of AES.
     private static let vectorBytes = 16
 
-    /// Global, because the callback has no argument of ours. Nil if the library lacks a call:
-    /// OpenSSL then makes keys of its own.
-    static let loaded = TicketCalls()
+    /// Global, because the callback has no argument of ours.
+    static let loaded = Result { () throws(TLSFailure) in try TicketCalls() }
 
     private let setCallback: @convention(c) (Object, Int32, Callback) -> Int
     private let setLifetime: @convention(c) (Object, Int) -> Int
@@ -51,27 +50,25 @@ struct TicketCalls: Sendable {
     private let aes256CBC: @convention(c) () -> Object
     private let sha256: @convention(c) () -> Object
 
-    private init?() {
-        guard let library = SharedLibrary("libssl.so.3") else { return nil }
+    private init() throws(TLSFailure) {
+        guard let library = SharedLibrary("libssl.so.3") else {
+            throw TLSFailure(description: "cannot load libssl.so.3")
+        }
         func find<Call>(_ symbol: String) throws(TLSFailure) -> Call {
             guard let call: Call = library.find(symbol) else {
                 throw TLSFailure(description: "OpenSSL lacks \(symbol)")
             }
             return call
         }
-        do throws(TLSFailure) {
-            setCallback = try find("SSL_CTX_callback_ctrl")
-            setLifetime = try find("SSL_CTX_set_timeout")
-            setData = try find("SSL_set_ex_data")
-            data = try find("SSL_get_ex_data")
-            version = try find("SSL_version")
-            beginCipher = try find("EVP_CipherInit_ex")
-            beginCode = try find("HMAC_Init_ex")
-            aes256CBC = try find("EVP_aes_256_cbc")
-            sha256 = try find("EVP_sha256")
-        } catch {
-            return nil
-        }
+        setCallback = try find("SSL_CTX_callback_ctrl")
+        setLifetime = try find("SSL_CTX_set_timeout")
+        setData = try find("SSL_set_ex_data")
+        data = try find("SSL_get_ex_data")
+        version = try find("SSL_version")
+        beginCipher = try find("EVP_CipherInit_ex")
+        beginCode = try find("HMAC_Init_ex")
+        aes256CBC = try find("EVP_aes_256_cbc")
+        sha256 = try find("EVP_sha256")
     }
 
     /// Each session of this context must get its keys with `use`. Returns whether it worked.
@@ -82,7 +79,10 @@ struct TicketCalls: Sendable {
             let ticket = Ticket(
                 session: session, name: name, vector: vector, cipher: cipher, code: code,
                 isNew: isNew == 1)
-            return (TicketCalls.loaded?.setKeys(for: ticket) ?? .failed).rawValue
+            guard case .success(let calls) = TicketCalls.loaded else {
+                return Verdict.failed.rawValue
+            }
+            return calls.setKeys(for: ticket).rawValue
         }
         return setCallback(context, Self.ticketCallback, callback) == 1
     }

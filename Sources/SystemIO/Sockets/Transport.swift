@@ -10,6 +10,8 @@ public final class Transport: @unchecked Sendable {
     public var tls: TLSSession?
     /// For the socket, so encrypted if there is TLS.
     private var queue = SendQueue()
+    /// Whether `flush` has written anything.
+    public private(set) var hasWritten = false
 
     public init(_ socket: consuming StreamSocket) { self.socket = socket }
 
@@ -47,7 +49,9 @@ public final class Transport: @unchecked Sendable {
     public func flush(using buffer: borrowing ReadBuffer, isLast: Bool = false) throws -> Int {
         if let tls { queue.append(try tls.takeOutgoing(using: buffer)) }
         // What still waits for the handshake comes later.
-        return try queue.flush(to: socket, isLast: isLast && tls?.hasUnsent != true)
+        let count = try queue.flush(to: socket, isLast: isLast && tls?.hasUnsent != true)
+        if count > 0 { hasWritten = true }
+        return count
     }
 
     /// The caller closes the connection next, so the alert gets one try.

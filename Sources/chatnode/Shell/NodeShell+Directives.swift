@@ -64,6 +64,7 @@ extension NodeShell {
             printer.print(ShellObservation.halted(reason: "\(refusal)"))
             exit(78)
         case .restart:
+            awaitWrites()
             printer.print(ShellObservation.restarting)
             StandardError.flush()
             let failure = ProcessRestart.restart()

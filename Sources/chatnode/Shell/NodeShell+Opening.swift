@@ -10,7 +10,7 @@ extension NodeShell {
     private static var silenceMaximum: Duration { .seconds(3) }
 
     func accept(from listener: Listener) {
-        guard acceptsAgainAt == nil else { return }
+        if listener.port == .client, threads.isBackedUp { return pauseAccepting(on: .client) }
         // A limit, so that many new connections do not delay the turn.
         for _ in 0..<(waiting.isEmpty ? 64 : 8) {
             do throws(SystemCallFailure) {
@@ -27,7 +27,7 @@ extension NodeShell {
                 }
             } catch {
                 printer.print(ShellObservation.acceptFailed(error))
-                if error.isOutOfDescriptors { pauseAccepting() }
+                if error.isOutOfDescriptors { pauseAccepting(on: listener.port) }
                 return
             }
         }
@@ -68,20 +68,20 @@ extension NodeShell {
         counts.change(connection.port, of: connection.host, by: 1)
     }
 
-    /// Without free descriptors the listeners stay readable, and the loop would spin.
-    private func pauseAccepting() {
-        acceptsAgainAt = SystemClock.instant() + .milliseconds(100)
-        listen(for: [])
+    /// A listener that is not served stays readable, and the loop would spin.
+    private func pauseAccepting(on port: NodePort) {
+        acceptsAgainAt = acceptsAgainAt ?? SystemClock.instant() + .milliseconds(100)
+        listen(for: []) { $0 == port }
     }
 
     func acceptAgain() {
         acceptsAgainAt = nil
-        listen(for: .reading)
+        listen(for: .reading) { _ in true }
     }
 
-    private func listen(for interest: EventPoll.Interest) {
+    private func listen(for interest: EventPoll.Interest, on isChosen: (NodePort) -> Bool) {
         do throws(SystemCallFailure) {
-            for (key, listener) in zip(Key.lowest..., listeners) {
+            for (key, listener) in zip(Key.lowest..., listeners) where isChosen(listener.port) {
                 try poll.change(listener.socket, key: key, to: interest)
             }
         } catch {

@@ -50,11 +50,10 @@ extension NodeShell {
 
     private func receive(_ bytes: Bytes, _ connection: ShellConnection) throws(TLSFailure) {
         connection.wasRead = true
-        let isFirst = connection.awaitsFirstByte
-        if isFirst, try !acceptFirstByte(bytes[0], of: connection) { return }
+        if connection.awaitsFirstByte, try !acceptFirstByte(bytes[0], of: connection) { return }
         if connection.canHandOverHandshake {
             var task = connection.handOver()
-            (task.received, task.isFirst) = (bytes, isFirst)
+            (task.received, task.isFirst) = (bytes, !task.transport.hasWritten)
             return threads.begin(handshake: task)
         }
         if connection.transport.tls != nil { markDirty(connection) }

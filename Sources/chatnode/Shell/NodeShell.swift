@@ -92,7 +92,7 @@ final class NodeShell {
     var refusals = RefusalPace()
     private var pace = TurnPace()
     var lastAccepted: UInt64 = 1
-    /// There was no free descriptor: nothing is accepted before then.
+    /// Until then some listeners pause, for want of descriptors or of time for handshakes.
     var acceptsAgainAt: Instant?
     var isFinished = false
     /// `nextDeadline` of the node at the end of the last turn.

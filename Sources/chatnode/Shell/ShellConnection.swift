@@ -148,7 +148,10 @@ final class ShellConnection: Pollable {
             && !isQueued && transport.hasUnsent
     }
 
-    var canHandOverHandshake: Bool { port != .peer && queuedBytes == 0 && transport.isInHandshake }
+    /// Operators and peers must not wait behind a storm of clients.
+    var canHandOverHandshake: Bool {
+        port == .client && queuedBytes == 0 && transport.isInHandshake
+    }
 
     func handOver() -> ConnectionWorker.Task {
         defer { isHandedOver = true }

@@ -18,6 +18,9 @@ struct ConnectionThreads {
         var descriptorsCount: Int { 2 * count }
     }
 
+    /// About a second of work for one thread.
+    private static let handshakesMaximum = 1_000
+
     private let writesMinimum: Int
     private var writers: [ConnectionWorker] = []
     private var handshakers: [ConnectionWorker] = []
@@ -25,6 +28,7 @@ struct ConnectionThreads {
     private var nextHandshaker = 0
     /// Handed over, and not back yet.
     private(set) var writesCount = 0
+    private var handshakesCount = 0
 
     init(_ options: Options, results: Mailbox<ShellMessage>) throws(SystemCallFailure) {
         writesMinimum = options.writesMinimum
@@ -38,6 +42,9 @@ struct ConnectionThreads {
         for worker in writers { _ = try WorkerThread.start(name: "writing", worker) }
         for worker in handshakers { _ = try WorkerThread.start(name: "handshakes", worker) }
     }
+
+    /// Whether new clients should wait in the kernel, where one that gives up costs nothing.
+    var isBackedUp: Bool { handshakesCount >= Self.handshakesMaximum * handshakers.count }
 
     func isWorthHandingOver(writes count: Int) -> Bool { count >= writesMinimum }
 
@@ -55,9 +62,10 @@ struct ConnectionThreads {
     mutating func begin(handshake: ConnectionWorker.Task) {
         handshakers[nextHandshaker].batches.post([handshake])
         nextHandshaker = (nextHandshaker + 1) % handshakers.count
+        handshakesCount += 1
     }
 
     mutating func finished(_ outcome: ConnectionWorker.Outcome) {
-        if !outcome.wasHandshake { writesCount -= 1 }
+        if outcome.wasHandshake { handshakesCount -= 1 } else { writesCount -= 1 }
     }
 }

@@ -9,7 +9,7 @@ final class ConnectionWorker: ThreadBody {
         let connection: ConnectionID
         let transport: Transport
         var received: Bytes?
-        /// Whether `received` begins the handshake.
+        /// Whether the server has not answered the client's hello yet, which is the costly step.
         var isFirst = false
     }
 
