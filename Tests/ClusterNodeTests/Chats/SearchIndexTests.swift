@@ -178,7 +178,9 @@ struct SearchIndexTests {
         try story.expectHits(of: ["ferry"])
         story.cluster.tend(seconds: 2)
         let indexing = (0..<3).filter { !story.files("search-", at: $0).isEmpty }
-        #expect(indexing == [story.cluster.leader(of: story.cluster.group(of: story.chats[0]))])
+        let group = story.cluster.group(of: story.chats[0])
+        let leader = try #require(story.cluster.leader(of: group))
+        #expect(indexing == [leader])
     }
 
     @Test func `writes no index before format 3`() throws {
