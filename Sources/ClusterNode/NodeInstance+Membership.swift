@@ -74,9 +74,3 @@ extension NodeInstance {
         notes.stop(group)
     }
 }
-
-extension ClusterTables {
-    var forReconciler: ChatReconciler.Tables {
-        ChatReconciler.Tables(accounts: accounts, partitions: partitions, recoveries: recoveries)
-    }
-}

@@ -123,11 +123,9 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// If the group ends, the result is `ended`.
     public mutating func submit(
         _ payload: Bytes, to group: ReplicaGroupID, as kind: RoutedRequest.Kind,
-        _ repetition: Repetition, isDeferrable: Bool = false, for purpose: Purpose, at now: Instant
+        _ repetition: Repetition, for purpose: Purpose, at now: Instant
     ) {
-        submit(
-            payload, to: (group, nil), as: kind, repetition, isDeferrable: isDeferrable,
-            for: purpose, at: now)
+        submit(payload, to: (group, nil), as: kind, repetition, for: purpose, at: now)
     }
 
     /// The same for a request about one partition. If the group ends, it goes on to a successor.

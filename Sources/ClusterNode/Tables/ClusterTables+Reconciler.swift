@@ -1,0 +1,7 @@
+import CrossGroup
+
+extension ClusterTables {
+    var forReconciler: ChatReconciler.Tables {
+        ChatReconciler.Tables(accounts: accounts, partitions: partitions, recoveries: recoveries)
+    }
+}
