@@ -42,6 +42,7 @@ enum BenchProgram {
         case .lists(let settings): return try run(ReadingRuns.measureLists, settings, invocation)
         case .search(let settings): return try run(ReadingRuns.measureSearch, settings, invocation)
         case .crowd(let settings): return try run(CrowdRun.measure, settings, invocation)
+        case .messenger(let settings): return try run(MessengerRun.measure, settings, invocation)
         case .planCosts(let settings): return try run(PlanCostsRun.measure, settings, invocation)
         case .history(let settings):
             try raiseDescriptorLimit()
@@ -73,15 +74,15 @@ enum BenchProgram {
         return report.isGood
     }
 
-    /// Prints the figures of a measurement that throws if a check fails.
-    private static func run(
-        _ measure: (LoadSettings, BenchCluster) throws(BenchFailure) -> FigureLine,
-        _ settings: LoadSettings, _ invocation: Invocation
+    /// Prints the figures of a measurement. It throws if a check fails, or counts its losses.
+    private static func run<Settings>(
+        _ measure: (Settings, BenchCluster) throws(BenchFailure) -> FigureLine,
+        _ settings: Settings, _ invocation: Invocation
     ) throws(BenchFailure) -> Bool {
         try raiseDescriptorLimit()
         let line = try measure(settings, try BenchCluster(config: invocation.config))
         print(invocation.isJSON ? line.encoded().text ?? "" : line.text)
-        return true
+        return line.isComplete
     }
 
     private static func measure(

@@ -94,14 +94,47 @@ extension HelpTopic {
 
         """
 
+    static let messengerText = """
+        usage: chatbench [--config FILE] [--json] messenger CASE [OPTIONS]
+
+        Each user has one socket and one chat. Random users write at random times, however fast the
+        servers answer, and every other member must get each message once. With typing, a sender
+        types for a second first. With receipts, a receiver marks a message as delivered at once,
+        and as read 0.5 to 1.5 s later. The cases are:
+
+        \(MessengerSettings.cases.map(line).joined(separator: "\n"))
+
+          --connections N      users; a multiple of the members
+          --members N          of each chat; 2 makes direct chats
+          --rate N             messages a second, of all users together
+          --receipts WHICH     off: no marks; each: sessions get each member's receipt; summary:
+                               they ask for summaries, as in the cases with receipts
+          --tls                sockets use TLS. The configuration needs a section tls that
+                               requires it neither on the client port nor on the admin port
+          --seconds S          length of the measured load (10)
+          --warm-up S          length of the load before it (2)
+
+        """
+
+    private static func line(of load: MessengerSettings) -> String {
+        let rate = Int(exactly: load.rate).map { "\($0)" } ?? "\(load.rate)"
+        let parts = [
+            "\(load.connections) sockets", load.members > 2 ? "groups of \(load.members)" : nil,
+            load.rate > 0 ? "\(rate)/s" : nil, load.hasTyping ? "typing" : nil,
+            load.receipts == .off ? nil : "receipts", load.usesTLS ? "TLS" : nil,
+        ]
+        return "  " + load.name + String(repeating: " ", count: 21 - load.name.count)
+            + parts.compactMap { $0 }.joined(separator: ", ")
+    }
+
     static let planCostsText = """
         usage: chatbench [--config FILE] [--json] plan-costs [OPTIONS]
 
-        Measures what an account, a chat, a connection, a message, a delivery and a log-in cost.
-        "clusterctl plan --costs FILE" reads the JSON. Use a new cluster on this machine, and run
-        nothing else: all traffic on the loopback interface counts.
+        Measures what an account, a chat, a connection, a message, a delivery, receipts and a log-in
+        cost. "clusterctl plan --costs FILE" reads the JSON. Use a new cluster on this machine, and
+        run nothing else: all traffic on the loopback interface counts. It opens 18,000 sockets.
 
-          --seconds S          messages are sent for 4 times S (10); the rest takes about a minute
+          --seconds S          messages are sent for 8 times S (10); the rest takes about 3 minutes
 
         """
 

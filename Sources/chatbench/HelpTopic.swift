@@ -10,6 +10,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case lists
     case search
     case crowd
+    case messenger
     case planCosts
     case history
     case ceiling
@@ -28,6 +29,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .lists: "lists"
         case .search: "search"
         case .crowd: "crowd"
+        case .messenger: "messenger"
         case .planCosts: "plan-costs"
         case .history: "history"
         case .ceiling: "ceiling"
@@ -45,7 +47,9 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .search: ["--chats", "--count", "--seconds"]
         case .crowd: ["--at", "--connections", "--kill", "--meet", "--seconds"]
         case .planCosts: ["--seconds"]
-        case .program, .send, .latency, .deliver, .history, .ceiling, .failover, .compare: nil
+        case .program, .send, .latency, .deliver, .messenger, .history, .ceiling, .failover,
+            .compare:
+            nil
         }
     }
 
@@ -62,6 +66,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .lists: Self.listsText
         case .search: Self.searchText
         case .crowd: Self.crowdText
+        case .messenger: Self.messengerText
         case .planCosts: Self.planCostsText
         case .history: Self.historyText
         case .ceiling: Self.ceilingText
@@ -85,6 +90,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           lists      one user's chat list, again and again: lists a second
           search     look for a word that no message has: how long that takes
           crowd      many idle sockets: their cost, and how they fare when a node dies
+          messenger  thousands of users at a fixed rate, with typing and receipts: cost and delay
           plan-costs what accounts, sockets and messages cost, for "clusterctl plan"
           history    a large history on nodes of its own: writing, pages, restarts, a new replica
           ceiling    the machine itself, without a cluster: writing to many sockets, syncing

@@ -14,6 +14,7 @@ public struct Invocation: Hashable, Sendable {
         case lists(LoadSettings)
         case search(LoadSettings)
         case crowd(LoadSettings)
+        case messenger(MessengerSettings)
         case planCosts(LoadSettings)
         case history(HistoryRunSettings)
         case ceiling(CeilingSettings)
@@ -33,6 +34,7 @@ public struct Invocation: Hashable, Sendable {
         var topic = HelpTopic.program
         var settings = LoadSettings()
         var history = HistoryRunSettings()
+        var messenger = MessengerSettings()
         var ceiling = CeilingSettings()
         var failover = FailoverSettings()
         var compare = CompareSettings()
@@ -49,6 +51,7 @@ public struct Invocation: Hashable, Sendable {
             case "--config": config = try Self.value(of: argument, &rest)
             case _ where topic == .compare: try compare.take(argument)
             case _ where topic == .history: try history.take(argument, &rest)
+            case _ where topic == .messenger: try messenger.take(argument, &rest)
             case _ where topic == .ceiling: try ceiling.take(argument, &rest)
             case _ where topic == .failover: try failover.take(argument, &rest)
             case _ where argument.hasPrefix("-"):
@@ -76,6 +79,7 @@ public struct Invocation: Hashable, Sendable {
         case .lists: command = .lists(settings)
         case .search: command = .search(settings)
         case .crowd: command = .crowd(settings)
+        case .messenger: command = .messenger(try messenger.checked())
         case .planCosts: command = .planCosts(settings)
         case .history: command = .history(history)
         case .ceiling: command = .ceiling(ceiling)

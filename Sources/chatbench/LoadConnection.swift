@@ -22,6 +22,8 @@ final class LoadConnection {
     let conversations: [Int]
     let transport: LoadSettings.Transport
     var server: SocketAddress
+    /// For a WebSocket with TLS: the name that the server's certificate must have.
+    var tls: (host: String, trust: TLSTrust)?
     var phase: Phase
     var link: LoadLink?
     /// Number of links so far. The poll's key contains it, so events of earlier links are ignored.
@@ -75,12 +77,27 @@ final class LoadLink {
     /// Numbers of the messages whose HTTP responses are outstanding, in the order of the responses.
     var pendingNumbers: [UInt64] = []
     var awaitsWriting = true
+    var tls: TLSSession?
+    private var encrypted = OutgoingBytes()
 
-    init(key: UInt64, socket: consuming StreamSocket, nonce: Bytes, isReceiver: Bool) {
+    init(key: UInt64, socket: consuming StreamSocket, nonce: Bytes, readsClientIDs: Bool) {
         self.key = key
         self.socket = socket
         self.nonce = nonce
         frames = SocketScanner(
-            readsClientIDs: isReceiver, messageBytesMaximum: Self.messageBytesMaximum)
+            readsClientIDs: readsClientIDs, messageBytesMaximum: Self.messageBytesMaximum)
+    }
+
+    /// Writes as much as the kernel takes now, and returns whether that was all.
+    func flush(using buffer: borrowing ReadBuffer) throws -> Bool {
+        guard let tls else {
+            if !out.isEmpty { try out.flush(to: socket) }
+            return out.isEmpty
+        }
+        tls.send(out.withBytes { Bytes(Array($0)) })
+        out = OutgoingBytes()
+        encrypted.append(try tls.takeOutgoing(using: buffer))
+        if !encrypted.isEmpty { try encrypted.flush(to: socket) }
+        return encrypted.isEmpty
     }
 }

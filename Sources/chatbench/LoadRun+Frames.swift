@@ -6,7 +6,14 @@ import SystemIO
 /// Frames that clients and servers exchange over WebSockets.
 extension LoadRun {
     mutating func sendHello(on connection: LoadConnection) {
-        write(.hello(Hello(id: .number(0), token: connection.token)), on: connection)
+        var json = JSONWriter()
+        json.beginObject()
+        json.member("op", "hello")
+        json.member("id", Int64(0))
+        json.member("token", connection.token)
+        if asksForSummaries { json.member("receipts", "summary") }
+        json.endObject()
+        connection.link?.out.append(WebSocketEncoder.text(json.take(), mask: mask()))
     }
 
     mutating func ping(_ connection: LoadConnection) {
@@ -33,7 +40,7 @@ extension LoadRun {
             number, clientID: ledger.clientID(of: number), mask: mask(), into: &link.out)
     }
 
-    private mutating func write(_ frame: ClientFrame, on connection: LoadConnection) {
+    mutating func write(_ frame: ClientFrame, on connection: LoadConnection) {
         guard let link = connection.link else { return }
         var text = ByteWriter(reserving: 320)
         frame.encode(into: &text)
@@ -55,7 +62,9 @@ extension LoadRun {
             switch found {
             case .acknowledged(let id, let seq):
                 acknowledged(id &- SendTemplate.idBase, seq: seq, on: connection, at: now)
-            case .entry(let push, let id):
+                note(.acknowledgement, on: connection, at: now)
+            case .entry(let push, let id, let seq):
+                note(.pushed(id, seq: seq ?? 0), on: connection, at: now)
                 connection.lastPush = push
                 delivered(id, at: now)
             case .message(.text(let frame)): try receiveWhole(frame, on: connection, at: now)
@@ -66,6 +75,12 @@ extension LoadRun {
             case nil: return
             }
         }
+    }
+
+    private mutating func note(
+        _ found: Arrival.Found, on connection: LoadConnection, at now: Instant
+    ) {
+        arrivals?.append(Arrival(connection: connection.index, time: now, found: found))
     }
 
     mutating func acknowledged(
@@ -88,6 +103,7 @@ extension LoadRun {
         } catch {
             throw .answer("cannot decode a server's frame: \(error)")
         }
+        note(.frame(frame), on: connection, at: now)
         if let push = frame.push { connection.lastPush = push }
         switch frame {
         case .welcome:

@@ -23,7 +23,7 @@ extension LoadRun {
         do throws(SystemCallFailure) {
             let link = LoadLink(
                 key: key, socket: try StreamSocket.connect(to: connection.server),
-                nonce: nonce.take(), isReceiver: connection.isReceiver)
+                nonce: nonce.take(), readsClientIDs: connection.isReceiver || arrivals != nil)
             try poll.add(link.socket, key: key, for: [.reading, .writing])
             connection.link = link
             connection.phase = .connecting
@@ -35,11 +35,14 @@ extension LoadRun {
         }
     }
 
-    mutating func connected(_ connection: LoadConnection, _ link: LoadLink) {
+    mutating func connected(_ connection: LoadConnection, _ link: LoadLink) throws(BenchFailure) {
         do throws(SystemCallFailure) {
             try link.socket.finishConnecting()
         } catch {
             return lost(connection)
+        }
+        if let (host, trust) = connection.tls {
+            link.tls = try BenchFailure.catching { try TLSSession(to: host, trusting: trust) }
         }
         switch connection.transport {
         case .http: opened(connection)
@@ -77,15 +80,25 @@ extension LoadRun {
             return lost(connection)
         }
         let now = SystemClock.instant()
+        let plain: Bytes?
+        do throws(TLSFailure) {
+            plain = try link.tls?.receive(buffer.bytes(count), using: buffer)
+        } catch {
+            throw .answer("TLS with \(connection.server): \(error)")
+        }
         switch connection.phase {
         case .open where connection.transport == .http:
             buffer.withBytes(count) { link.answers.append($0) }
             try readAnswers(connection, link, at: now)
         case .upgrading:
-            try upgrade(connection, link, by: buffer.bytes(count))
+            try upgrade(connection, link, by: plain ?? buffer.bytes(count))
             try readFrames(connection, link, at: now)
         case .waiting, .connecting, .greeting, .open:
-            buffer.withBytes(count) { link.frames.append($0) }
+            if let plain {
+                plain.withUnsafeBytes { link.frames.append($0) }
+            } else {
+                buffer.withBytes(count) { link.frames.append($0) }
+            }
             try readFrames(connection, link, at: now)
         }
     }
@@ -125,9 +138,8 @@ extension LoadRun {
     mutating func flush(_ connection: LoadConnection) {
         guard let link = connection.link else { return }
         if case .connecting = connection.phase { return }
-        do throws(SystemCallFailure) {
-            if !link.out.isEmpty { try link.out.flush(to: link.socket) }
-            guard link.awaitsWriting == link.out.isEmpty else { return }
+        do {
+            guard try link.flush(using: buffer) == link.awaitsWriting else { return }
             link.awaitsWriting.toggle()
             try poll.change(
                 link.socket, key: link.key,

@@ -5,6 +5,20 @@ import SystemIO
 
 /// Connects a run's clients and keeps them sending, with one thread and one poll.
 struct LoadRun: ~Copyable {
+    /// A frame that a client has received.
+    struct Arrival {
+        enum Found {
+            case acknowledgement
+            case pushed(ClientMessageID?, seq: UInt64)
+            /// Any frame that the scanner has not recognized.
+            case frame(ServerFrame)
+        }
+
+        let connection: Int
+        let time: Instant
+        let found: Found
+    }
+
     private static let connectTimeout: Duration = .seconds(30)
     private static let drainTimeout: Duration = .seconds(15)
     /// Clients that may be connecting at the same time.
@@ -33,7 +47,11 @@ struct LoadRun: ~Copyable {
     var outstandingCount = 0
     /// Messages that were rejected for now, and when to send them again.
     var repeats: [(number: UInt64, at: Instant)] = []
-    private var pingAt: Instant
+    /// When all clients ping next; nil if the caller makes them ping.
+    var pingAt: Instant?
+    /// The frames since the caller has last emptied this; nil if it wants none.
+    var arrivals: [Arrival]?
+    var asksForSummaries = false
 
     private init(
         _ settings: LoadSettings, _ population: Population, connections: [LoadConnection],
@@ -114,9 +132,16 @@ struct LoadRun: ~Copyable {
     // MARK: Phases of a run
 
     /// Connects all clients and waits until each has received its `welcome`.
-    mutating func connect() throws(BenchFailure) {
-        let deadline = SystemClock.instant() + Self.connectTimeout
-        while openCount < connections.count {
+    ///
+    /// - Parameter count: wait only for so many.
+    mutating func connect(atLeast count: Int? = nil) throws(BenchFailure) {
+        var deadline = SystemClock.instant() + Self.connectTimeout
+        var mostOpenCount = openCount
+        while openCount < count ?? connections.count {
+            // Thousands of TLS handshakes may take longer than the timeout.
+            if openCount > mostOpenCount {
+                (mostOpenCount, deadline) = (openCount, SystemClock.instant() + Self.connectTimeout)
+            }
             guard SystemClock.instant() < deadline else {
                 throw .unreachable(
                     "only \(openCount) of \(connections.count) clients connected in time")
@@ -165,7 +190,7 @@ struct LoadRun: ~Copyable {
 
     // MARK: One turn of the loop
 
-    private mutating func turn(timeout: Duration = .milliseconds(50)) throws(BenchFailure) {
+    mutating func turn(timeout: Duration = .milliseconds(50)) throws(BenchFailure) {
         do throws(SystemCallFailure) {
             let isWaiting = waitingCount > 0 || !repeats.isEmpty
             try poll.wait(
@@ -177,7 +202,7 @@ struct LoadRun: ~Copyable {
         let now = SystemClock.instant()
         if waitingCount > 0 { dialWaiting(at: now) }
         if !repeats.isEmpty { sendRepeats(at: now) }
-        if now >= pingAt {
+        if let due = pingAt, now >= due {
             pingAt = now + Self.pingInterval
             for connection in connections where connection.transport == .socket {
                 if connection.isOpen { ping(connection) }
@@ -189,7 +214,7 @@ struct LoadRun: ~Copyable {
         let connection = connections[Int(event.key & 0xFFFF_FFFF)]
         guard let link = connection.link, link.key == event.key else { return }
         if case .connecting = connection.phase {
-            connected(connection, link)
+            try connected(connection, link)
         } else if event.isReadable || event.isBroken {
             try read(connection, link)
         }

@@ -11,7 +11,7 @@ struct Population {
         let home: NodeID
     }
 
-    /// A chat with one sender.
+    /// A chat, and the sender who has created it.
     struct Conversation {
         let chat: ChatID
         /// The sender's index in `senders`.
@@ -24,9 +24,12 @@ struct Population {
     /// Empty when receivers are offline.
     var receivers: [Person] = []
     var conversations: [Conversation] = []
+    /// So many senders in a row write in each chat; nil if only its creator does.
+    var sendersPerChat: Int?
 
     /// Indices of the conversations in which a sender writes.
     func conversations(ofSender sender: Int) -> [Int] {
-        conversations.indices.filter { conversations[$0].sender == sender }
+        if let sendersPerChat { return [sender / sendersPerChat] }
+        return conversations.indices.filter { conversations[$0].sender == sender }
     }
 }

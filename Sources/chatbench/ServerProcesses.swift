@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import Glibc
 import SystemIO
 
 /// The nodes' processes, if they run on this machine.
@@ -9,6 +10,15 @@ struct ServerProcesses {
         var processorTime: Duration = .zero
         var residentBytes = 0
         var residentBytesPeak = 0
+    }
+
+    /// Processor time, to the nanosecond. That of `Usage` counts in ticks of the kernel.
+    struct ThreadTimes {
+        var microseconds = 0.0
+        /// Of each node's first thread, which runs its logic.
+        var firstThreadMicroseconds = 0.0
+
+        var firstThreadPercent: Double { 100 * firstThreadMicroseconds / max(1, microseconds) }
     }
 
     let processes: [Int32]
@@ -29,5 +39,26 @@ struct ServerProcesses {
             return nil
         }
         return usage
+    }
+
+    /// Nil if one of the processes has ended or runs on another machine, or if `start` is nil.
+    func threadTimes(since start: ThreadTimes? = ThreadTimes()) -> ThreadTimes? {
+        guard let start else { return nil }
+        var times = ThreadTimes(
+            microseconds: -start.microseconds,
+            firstThreadMicroseconds: -start.firstThreadMicroseconds)
+        for process in processes {
+            var (clock, time) = (clockid_t(), timespec())
+            guard clock_getcpuclockid(process, &clock) == 0, clock_gettime(clock, &time) == 0
+            else { return nil }
+            times.microseconds += Double(time.tv_sec) * 1e6 + Double(time.tv_nsec) / 1e3
+            do throws(SystemCallFailure) {
+                let text = try ProcessUsage.text(of: "schedstat", in: Folder("/proc/\(process)"))
+                times.firstThreadMicroseconds += (Double(text.prefix { $0 != " " }) ?? 0) / 1e3
+            } catch {
+                return nil
+            }
+        }
+        return times
     }
 }

@@ -69,6 +69,14 @@ struct ComparisonTests {
             ])
     }
 
+    @Test("has a table for the cases of a messenger")
+    func messenger() {
+        let line = "peer=rookery case=direct message_cpu_us=441 p50_us=1200 message_frames=7"
+        #expect(
+            ComparisonReport(Self.table(line)).markdown.contains(
+                "| direct | rookery | 441 us | - | - | 1.20 ms | - | - | 7.00 | - | - | - |"))
+    }
+
     @Test("takes the mean of the two in the middle of an even number")
     func even() {
         let lines = [4, 1, 3, 2].map { "peer=a case=b ops_s=\($0)" }

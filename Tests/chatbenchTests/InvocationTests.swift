@@ -138,6 +138,11 @@ struct InvocationTests {
             ("deliver --receivers online", "unknown option \"--receivers\""),
             ("deliver --audience 0", "a number from 1 to 9999"),
             ("send --audience 5", "unknown option \"--audience\""),
+            ("messenger", "needs a case"), ("messenger chess", "no case is called \"chess\""),
+            ("messenger direct --rate nan", "not \"nan\""),
+            ("messenger direct --receipts some", "off, each or summary"),
+            ("messenger group1000 --connections 1500", "do not fill chats of 1000"),
+            ("messenger group10000 --rate 100000", "more than 200000 messages"),
             ("compare", "compare needs files"), ("compare --fast a", "unknown option \"--fast\""),
             ("ceiling dome", "unknown ceiling \"dome\""), ("ceiling --bytes", "needs a value"),
             ("ceiling sync --connections 5", "unknown option \"--connections\""),
@@ -157,7 +162,7 @@ struct InvocationTests {
             (["--help"], HelpTopic.program), (["-h"], .program), (["send", "--help"], .send),
             (["--help", "latency"], .latency), (["deliver", "--help"], .deliver),
             (["ceiling", "-h"], .ceiling), (["compare", "--help"], .compare),
-            (["history", "--help"], .history),
+            (["history", "--help"], .history), (["messenger", "--help"], .messenger),
         ])
     func help(_ arguments: [String], _ topic: HelpTopic) throws {
         #expect(try Invocation(arguments).command == .help(topic))

@@ -25,6 +25,8 @@ struct SocketScannerTests {
         return bytes(.entry(push: push, entry))
     }
 
+    static let seq = QuickFrameTests.entry.seq.rawValue
+
     static let refusal = ServerFrame.error(
         id: .number(7), ErrorReport(.overloaded, "later", afterMilliseconds: 5))
 
@@ -33,13 +35,13 @@ struct SocketScannerTests {
     /// A message of every kind: quick frames, long ones, control frames, fragments, an error.
     static let stream: [(bytes: Bytes, found: SocketScanner.Found)] = [
         (ok(1), .acknowledged(id: 1, seq: 2)),
-        (entry(3), .entry(push: 3, clientID: clientID)),
+        (entry(3), .entry(push: 3, clientID: clientID, seq: seq)),
         (bytes(refusal), .message(.text(QuickFrameTests.encode(refusal)))),
-        (entry(4, textBytes: 5_000), .entry(push: 4, clientID: clientID)),
+        (entry(4, textBytes: 5_000), .entry(push: 4, clientID: clientID, seq: seq)),
         (WebSocketEncoder.ping("hm"), .message(.ping("hm"))),
         (ok(99_999_999), .acknowledged(id: 99_999_999, seq: 100_000_000)),
         (fragments, .message(.text("in two pieces"))),
-        (entry(5), .entry(push: 5, clientID: clientID)),
+        (entry(5), .entry(push: 5, clientID: clientID, seq: seq)),
         (longText, .message(.text(Bytes([UInt8](repeating: 0x61, count: 70_000))))),
         (bytes(pong), .message(.text(#"{"op":"pong","time":1}"#))),
         (ok(8), .acknowledged(id: 8, seq: 9)),
@@ -107,7 +109,7 @@ struct SocketScannerTests {
     func clientIDs() throws {
         var scanner = SocketScanner(readsClientIDs: false, messageBytesMaximum: 1 << 20)
         Self.entry(3).withUnsafeBytes { scanner.append($0) }
-        #expect(try scanner.next() == .entry(push: 3, clientID: nil))
+        #expect(try scanner.next() == .entry(push: 3, clientID: nil, seq: nil))
         #expect(try scanner.next() == nil)
     }
 

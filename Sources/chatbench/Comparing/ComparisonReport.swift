@@ -39,7 +39,8 @@ public struct ComparisonReport: Sendable {
         if !lines.isEmpty { lines.append("") }
         lines +=
             PairReport(table)?.markdown
-            ?? comparisonLines + [""] + ownLines + [""] + TargetReport(table).markdown
+            ?? comparisonLines + [""] + ownLines + [""] + messengerLines
+            + TargetReport(table).markdown
         return lines.joined(separator: "\n") + "\n"
     }
 
@@ -95,7 +96,7 @@ public struct ComparisonReport: Sendable {
                 + " | servers' peak memory | longest turn |",
             "| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |",
         ]
-        for caseName in table.cases(of: Comparison.ourName) {
+        for caseName in table.cases(of: Comparison.ourName) where !Self.isMessenger(caseName) {
             let ours = Self.ours(caseName)
             lines.append(
                 Self.line([
@@ -108,6 +109,34 @@ public struct ComparisonReport: Sendable {
                 ]))
         }
         return lines.count > 2 ? lines : []
+    }
+
+    private static func isMessenger(_ caseName: String) -> Bool {
+        MessengerSettings.cases.contains { $0.name == caseName }
+    }
+
+    /// The cases of `chatbench messenger`, also those of other systems, and an empty line.
+    private var messengerLines: [String] {
+        let percent = { (value: Double) in "\(Figure.hundredths(value)) %" }
+        let columns: [(title: String, figure: String, text: (Double) -> String)] = [
+            ("CPU for a message", "message_cpu_us", Self.time),
+            ("for a delivery, us", "delivery_cpu_us", Figure.hundredths),
+            ("first thread", "first_thread_pct", percent), ("p50", "p50_us", Self.time),
+            ("p99", "p99_us", Self.time), ("first receipt", "receipt_p50_us", Self.time),
+            ("frames for a message", "message_frames", Figure.hundredths),
+            ("CPU for a connect", "connect_cpu_us", Self.time),
+            ("KiB for a socket", "socket_kb", Figure.hundredths),
+            ("CPU, of a core", "srv_cpu_pct", percent),
+        ]
+        let rows = table.measured.filter { Self.isMessenger($0.caseName) }.map { peer, caseName in
+            [caseName, peer]
+                + columns.map { table.median($0.figure, peer, caseName).map($0.text) ?? "-" }
+        }
+        let head = [
+            ["case", "system"] + columns.map(\.title),
+            ["---", "---"] + columns.map { _ in "---:" },
+        ]
+        return rows.isEmpty ? [] : (head + rows).map(Self.line) + [""]
     }
 
     private func rate(_ figure: String, _ of: Other) -> String {

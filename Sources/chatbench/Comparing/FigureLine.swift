@@ -31,6 +31,9 @@ public struct FigureLine: Hashable, Sendable {
         self.init(peer: peer, caseName: caseName, values: values)
     }
 
+    /// Whether no message was lost or doubled.
+    var isComplete: Bool { ["lost", "doubled"].allSatisfy { values[$0, default: 0] == 0 } }
+
     /// The line itself, with the figures in the order of their names.
     public var text: String {
         let figures = sortedValues.map { "\($0.key)=\(Figure.hundredths($0.value))" }

@@ -29,6 +29,12 @@ public enum QuickFrame: Hashable, Sendable {
         }
     }
 
+    /// The position of an entry; nil if there is none before the text.
+    static func seq(inEntry frame: UnsafeRawBufferPointer) -> UInt64? {
+        var scan = ByteScan(frame)
+        return scan.skip(through: #""seq":"#, within: clientIDPlaceMaximum) ? scan.member() : nil
+    }
+
     /// The client id of an entry; nil if there is none before the text.
     public static func clientID(inEntry frame: UnsafeRawBufferPointer) -> ClientMessageID? {
         var scan = ByteScan(frame)

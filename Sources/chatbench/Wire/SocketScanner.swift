@@ -9,8 +9,8 @@ public import HTTPWire
 public struct SocketScanner: Sendable {
     public enum Found: Hashable, Sendable {
         case acknowledged(id: UInt64, seq: UInt64)
-        /// `clientID` is nil unless requested and found where servers write it.
-        case entry(push: UInt64, clientID: ClientMessageID?)
+        /// `clientID` and `seq` are nil unless requested and found where servers write them.
+        case entry(push: UInt64, clientID: ClientMessageID?, seq: UInt64?)
         /// Any other message.
         case message(WebSocketMessage)
     }
@@ -29,7 +29,7 @@ public struct SocketScanner: Sendable {
     private var isStrict = false
 
     /// - Parameters:
-    ///   - readsClientIDs: whether to read the client ids of entries.
+    ///   - readsClientIDs: whether to read the client ids and positions of entries.
     ///   - messageBytesMaximum: limit for messages that the strict decoder reads.
     public init(readsClientIDs: Bool, messageBytesMaximum: Int) {
         self.readsClientIDs = readsClientIDs
@@ -82,9 +82,11 @@ public struct SocketScanner: Sendable {
     ) -> Found? {
         switch QuickFrame(scanning: text) {
         case .acknowledged(let id, let seq): .acknowledged(id: id, seq: seq)
-        case .entry(let push):
+        case .entry(let push) where readsClientIDs:
             .entry(
-                push: push, clientID: readsClientIDs ? QuickFrame.clientID(inEntry: text) : nil)
+                push: push, clientID: QuickFrame.clientID(inEntry: text),
+                seq: QuickFrame.seq(inEntry: text))
+        case .entry(let push): .entry(push: push, clientID: nil, seq: nil)
         case nil: nil
         }
     }

@@ -1,0 +1,41 @@
+import Base
+
+/// What the members of chats have received of some consecutive messages, and when.
+struct DeliveryTally {
+    private let numbers: Range<Int>
+    private let members: Int
+    /// A bit for each message and member.
+    private var arrived: [UInt64]
+    /// From the moment at which a message was due to its arrival at another member.
+    private(set) var deliveries = Histogram()
+    private(set) var doubledCount = 0
+    /// From the moment at which a message was due to its sender's first receipt for it.
+    var receipts = Histogram()
+    var framesCount = 0
+
+    /// - Parameter numbers: those of the messages in the `MessageLedger`.
+    init(numbers: Range<Int>, members: Int) {
+        self.numbers = numbers
+        self.members = members
+        arrived = [UInt64](repeating: 0, count: numbers.count * members / 64 + 1)
+    }
+
+    var messagesCount: Int { numbers.count }
+    var expectedCount: Int { numbers.count * (members - 1) }
+    var missingCount: Int { expectedCount - Int(deliveries.count) }
+
+    /// Records that a message has reached a member other than its sender.
+    ///
+    /// - Parameter isFetched: a page that follows a gap may repeat what the member has.
+    mutating func record(_ number: Int, at member: Int, after time: Duration, isFetched: Bool) {
+        guard numbers.contains(number) else { return }
+        let bit = (number - numbers.lowerBound) * members + member
+        let mask: UInt64 = 1 << UInt64(bit % 64)
+        if arrived[bit / 64] & mask == 0 {
+            arrived[bit / 64] |= mask
+            deliveries.record(microseconds: LoadRun.microseconds(time))
+        } else if !isFetched {
+            doubledCount += 1
+        }
+    }
+}

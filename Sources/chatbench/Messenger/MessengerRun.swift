@@ -1,0 +1,146 @@
+import Base
+import Configuration
+import SystemIO
+
+/// Measures what the work of a messenger costs: many sockets, small chats, typing and receipts.
+struct MessengerRun: ~Copyable {
+    /// Descriptors for other things than the users' sockets.
+    private static let spareDescriptorsCount = 200
+    /// Chats that get their first message in a second.
+    private static let openingRate = 1_500.0
+
+    private let settings: MessengerSettings
+    private let servers: ServerProcesses
+    private var users: MessengerUsers
+    private var figures: [String: Double]
+    /// The servers' memory, and the sockets that were opened after it was read.
+    private let baseline: (usage: ServerProcesses.Usage?, socketsCount: Int)
+
+    static func measure(
+        _ settings: MessengerSettings, _ cluster: BenchCluster
+    ) throws(BenchFailure) -> FigureLine {
+        var run = try connect(settings, cluster)
+        if settings.rate == 0 { try run.measureIdling() } else { try run.measureMessages() }
+        run.figures["sockets"] = Double(settings.connections)
+        run.figures["retries"] = Double(run.users.load.tally.retriesCount)
+        run.figures["reconnects"] = Double(run.users.load.tally.reconnectsCount)
+        return FigureLine(peer: Comparison.ourName, caseName: settings.name, values: run.figures)
+    }
+
+    /// Creates the users and their chats, and connects them to all nodes in turn.
+    private static func connect(
+        _ settings: MessengerSettings, _ cluster: BenchCluster
+    ) throws(BenchFailure) -> MessengerRun {
+        let needed = settings.connections + Self.spareDescriptorsCount
+        guard try BenchFailure.catching({ try DescriptorLimit.raise() }) >= needed else {
+            throw .usage("\(settings.name) needs \(needed) file descriptors: raise ulimit -Hn")
+        }
+        let trust = settings.usesTLS ? try Self.trust(cluster.configuration) : nil
+        var shape = LoadSettings()
+        (shape.connections, shape.place) = (settings.connections, .any)
+        let (seed, nodes) = (SystemRandom.seed(), cluster.configuration.nodes)
+        var builder = try PopulationBuilder(cluster, shape, seed: seed)
+        let servers = ServerProcesses(try builder.nodeStatuses())
+        guard servers.processes.count == nodes.count else {
+            throw .unreachable("not every node responds. Is the cluster running?")
+        }
+        var population = try builder.populateUsers(settings.connections)
+        if settings.rate > 0 { try builder.makeChats(of: settings.members, in: &population) }
+        var load = try LoadRun.prepare(cluster, shape, population, seed: seed)
+        load.arrivals = []
+        load.asksForSummaries = settings.receipts == .summary
+        for connection in load.connections {
+            connection.tls = trust.map { (nodes[connection.index % nodes.count].host, $0) }
+        }
+
+        // The first third fills the memory that the nodes have freed before.
+        try load.connect(atLeast: settings.connections / 3)
+        let baseline = (
+            usage: servers.usage(), socketsCount: max(1, settings.connections - load.openCount)
+        )
+        let before = servers.threadTimes()
+        try load.connect()
+        var figures: [String: Double] = [:]
+        if let used = servers.threadTimes(since: before) {
+            figures["connect_cpu_us"] = used.microseconds / Double(baseline.socketsCount)
+            figures["connect_first_thread_pct"] = used.firstThreadPercent
+        }
+        return MessengerRun(
+            settings: settings, servers: servers, users: MessengerUsers(settings, load),
+            figures: figures, baseline: baseline)
+    }
+
+    private static func trust(
+        _ configuration: ClusterConfiguration
+    ) throws(BenchFailure) -> TLSTrust {
+        guard let tls = configuration.tls else {
+            throw .usage("this load uses TLS, but the configuration has no section tls")
+        }
+        do throws(TLSFailure) { return try TLSTrust(OpenSSL(), file: tls.authority) } catch {
+            throw .usage("\(error)")
+        }
+    }
+
+    private mutating func measureIdling() throws(BenchFailure) {
+        try users.pass(until: SystemClock.instant() + .seconds(settings.warmUpSeconds))
+        let before = servers.threadTimes()
+        try users.pass(until: SystemClock.instant() + .seconds(settings.seconds))
+        guard let used = servers.threadTimes(since: before), let after = servers.usage(),
+            let first = baseline.usage
+        else { throw .unreachable("not every node runs on this machine") }
+        figures["srv_cpu_pct"] = used.microseconds / Double(settings.seconds) / 10_000
+        figures["socket_kb"] =
+            max(0, Double(after.residentBytes - first.residentBytes))
+            / Double(baseline.socketsCount) / 1_024
+    }
+
+    private mutating func measureMessages() throws(BenchFailure) {
+        try warmUp()
+        let senders = randomSenders(forSeconds: settings.seconds)
+        let (before, ownBefore) = (servers.threadTimes(), ProcessorClock.ofThisProcess())
+        let tally = try users.talk(senders)
+        let (messages, deliveries) = (Double(tally.messagesCount), Double(tally.expectedCount))
+        if let used = servers.threadTimes(since: before) {
+            figures["message_cpu_us"] = used.microseconds / messages
+            figures["delivery_cpu_us"] = used.microseconds / deliveries
+            figures["srv_cpu_s_100k"] = used.microseconds / deliveries / 10
+            figures["first_thread_pct"] = used.firstThreadPercent
+        }
+        let own = BenchProgram.seconds(ProcessorClock.ofThisProcess() - ownBefore)
+        figures["gen_cpu_s_100k"] = own * 100_000 / deliveries
+        figures["messages_s"] = settings.rate
+        figures["ops_s"] = settings.rate * Double(tally.deliveries.count) / messages
+        figures["message_frames"] = Double(tally.framesCount) / messages
+        figures["lost"] = Double(tally.missingCount)
+        figures["doubled"] = Double(tally.doubledCount)
+        let times =
+            BenchReport.percentiles(of: tally.deliveries, named: "")
+            + BenchReport.percentiles(of: tally.receipts, named: "receipt_")
+        for (name, value) in times { figures[name] = value }
+    }
+
+    /// A member's first message or read accepts the chat, which costs a second commit. So each
+    /// chat first gets one message that all members read, and then the load itself runs.
+    private mutating func warmUp() throws(BenchFailure) {
+        users.settings = settings.with(\.rate, Self.openingRate).with(\.hasTyping, false)
+        users.settings.receipts = .summary
+        try warmUp(Array(stride(from: 0, to: settings.connections, by: settings.members)))
+        users.settings = settings
+        try warmUp(randomSenders(forSeconds: settings.warmUpSeconds))
+    }
+
+    private mutating func warmUp(_ senders: [Int]) throws(BenchFailure) {
+        let tally = try users.talk(senders)
+        guard tally.missingCount + tally.doubledCount == 0 else {
+            throw .answer(
+                "in the warm-up \(tally.missingCount) deliveries were lost, and"
+                    + " \(tally.doubledCount) doubled")
+        }
+    }
+
+    private mutating func randomSenders(forSeconds seconds: Int) -> [Int] {
+        var random = SeededRandom(seed: users.load.random.next())
+        let count = settings.connections
+        return (0..<settings.messagesCount(inSeconds: seconds)).map { _ in random.below(count) }
+    }
+}

@@ -1,0 +1,195 @@
+import Base
+import ChatWire
+import Glibc
+import SystemIO
+
+/// Connected users who type, write, read and ping by a timetable, however fast the servers answer.
+struct MessengerUsers: ~Copyable {
+    private enum Step: Hashable {
+        /// `message` keeps the steps of one user apart.
+        case type(user: Int, message: Int)
+        case send(user: Int, message: Int)
+        case read(user: Int)
+        case ping(user: Int)
+    }
+
+    private struct User {
+        /// The highest `seq` that the user has.
+        var head: UInt64 = 0
+        /// The number of the user's message for which no receipt has come yet.
+        var awaitedMessage: UInt64?
+    }
+
+    private static let typingTime: Duration = .seconds(1)
+    private static let pingInterval: Duration = .seconds(30)
+    /// The poll waits whole milliseconds. So much of this program's delay is not the servers'.
+    private static let pollResolution: Duration = .milliseconds(1)
+    /// Steps are planned so much ahead, and a turn waits at most half as long.
+    private static let planningLead: Duration = .milliseconds(50)
+    private static let settlingTimeout: Duration = .seconds(60)
+
+    var settings: MessengerSettings
+    var load: LoadRun
+    private var users: [User]
+    private var timetable = DeadlineQueue<Step>()
+    private var tally: DeliveryTally
+    private var lastFrameAt = SystemClock.instant()
+
+    /// - Parameter load: with all its clients connected.
+    init(_ settings: MessengerSettings, _ load: consuming LoadRun) {
+        self.settings = settings
+        self.load = load
+        users = [User](repeating: User(), count: settings.connections)
+        tally = DeliveryTally(numbers: 0..<0, members: settings.members)
+        self.load.pingAt = nil
+        for user in users.indices {
+            plan(.ping(user: user), at: lastFrameAt + Self.pingInterval * fraction())
+        }
+    }
+
+    /// Lets each of `senders` write one message, at the times of a Poisson process. Returns when
+    /// all that these messages have caused is over.
+    mutating func talk(_ senders: [Int]) throws(BenchFailure) -> DeliveryTally {
+        let first = load.ledger.count + 1
+        tally = DeliveryTally(numbers: first..<first + senders.count, members: settings.members)
+        var time = SystemClock.instant()
+        for (message, user) in senders.enumerated() {
+            try pass(until: time)
+            let start = time + Self.planningLead
+            if settings.hasTyping { plan(.type(user: user, message: message), at: start) }
+            let due = settings.hasTyping ? start + Self.typingTime : start
+            plan(.send(user: user, message: message), at: due)
+            time = time + .seconds(-log(1 - fraction()) / settings.rate)
+        }
+        let end = SystemClock.instant() + Self.settlingTimeout
+        while !isQuiet, SystemClock.instant() < end { try takeTurn() }
+        return tally
+    }
+
+    mutating func pass(until end: Instant) throws(BenchFailure) {
+        while SystemClock.instant() < end { try takeTurn() }
+    }
+
+    private var isQuiet: Bool {
+        // Nodes hold receipts and `chat` frames back for up to a second.
+        let silence = Duration.milliseconds(settings.receipts == .off ? 300 : 1_200)
+        let hasOnlyPings = timetable.count == users.count
+        return hasOnlyPings && tally.missingCount == 0 && load.outstandingCount == 0
+            && SystemClock.instant() - lastFrameAt > silence
+    }
+
+    private mutating func takeTurn() throws(BenchFailure) {
+        let now = SystemClock.instant()
+        var next = now + Self.planningLead / 2
+        while let due = timetable.earliestNanoseconds.map(Instant.init(nanoseconds:)) {
+            guard let step = timetable.popDue(atNanoseconds: now.nanoseconds) else {
+                next = min(next, due)
+                break
+            }
+            perform(step, due: min(now, due + Self.pollResolution))
+        }
+        try load.turn(timeout: next - SystemClock.instant())
+        let arrivals = load.arrivals ?? []
+        load.arrivals = []
+        for arrival in arrivals { try handle(arrival) }
+    }
+
+    // MARK: What users do
+
+    private mutating func perform(_ step: Step, due: Instant) {
+        switch step {
+        case .type(let user, _): write(.typing(chat: chat(of: user), isOn: true), by: user)
+        case .send(let user, _):
+            load.sendNext(on: load.connections[user], at: due)
+            load.flush(load.connections[user])
+            // A member who is still reading marks this message only with the next `read`.
+            let neighbor = user.isMultiple(of: settings.members) ? user + 1 : user - 1
+            guard !timetable.contains(.read(user: neighbor)) else { return }
+            users[user].awaitedMessage = UInt64(load.ledger.count)
+        case .read(let user):
+            let head = SequenceNumber(users[user].head)
+            write(.mark(MarkFrame(chat: chat(of: user), read: head)), by: user)
+        case .ping(let user):
+            if load.connections[user].isOpen { load.ping(load.connections[user]) }
+            plan(step, at: due + Self.pingInterval)
+        }
+    }
+
+    private mutating func write(_ frame: ClientFrame, by user: Int) {
+        let connection = load.connections[user]
+        guard connection.isOpen else { return }
+        load.write(frame, on: connection)
+        load.flush(connection)
+    }
+
+    private mutating func fetch(after seq: UInt64, by user: Int) {
+        let frame = GetFrame(
+            id: .number(1), chat: chat(of: user), position: .after(SequenceNumber(seq)),
+            limit: Page.limitMaximum)
+        write(.get(frame), by: user)
+    }
+
+    // MARK: What users receive
+
+    private mutating func handle(_ arrival: LoadRun.Arrival) throws(BenchFailure) {
+        let user = arrival.connection
+        switch arrival.found {
+        case .pushed(let id, let seq): try receive(id, seq: seq, in: arrival)
+        case .acknowledgement: break
+        case .frame(.pong): return
+        case .frame(.receipt(let receipt)): receive(receipt, in: arrival)
+        case .frame(.gap): fetch(after: users[user].head, by: user)
+        case .frame(.entry(_, let entry)):
+            try receive(entry.clientID, seq: entry.seq.rawValue, in: arrival)
+        case .frame(.ok(_, .page(let page))):
+            for entry in page.entries {
+                try receive(entry.clientID, seq: entry.seq.rawValue, in: arrival)
+            }
+            if let last = page.entries.last?.seq, last < page.head {
+                fetch(after: last.rawValue, by: user)
+            }
+        case .frame: break
+        }
+        tally.framesCount += 1
+        lastFrameAt = arrival.time
+    }
+
+    private mutating func receive(
+        _ id: ClientMessageID?, seq: UInt64, in arrival: LoadRun.Arrival
+    ) throws(BenchFailure) {
+        let user = arrival.connection
+        users[user].head = max(users[user].head, seq)
+        guard let id, let number = load.ledger.number(of: id),
+            let record = load.ledger.record(number), record.connection != user
+        else { return }
+        guard record.conversation == user / settings.members else {
+            throw .answer("a user got a message of another chat")
+        }
+        let isFetched = if case .frame(.ok) = arrival.found { true } else { false }
+        tally.record(
+            Int(number), at: user % settings.members, after: arrival.time - record.sentAt,
+            isFetched: isFetched)
+        guard settings.receipts != .off, !timetable.contains(.read(user: user)) else { return }
+        write(.mark(MarkFrame(chat: chat(of: user), delivered: SequenceNumber(seq))), by: user)
+        plan(.read(user: user), at: arrival.time + .seconds(0.5 + fraction()))
+    }
+
+    private mutating func receive(_ receipt: Receipt, in arrival: LoadRun.Arrival) {
+        guard let number = users[arrival.connection].awaitedMessage,
+            let record = load.ledger.record(number), record.seq > 0,
+            let position = receipt.delivered ?? receipt.read, position.rawValue >= record.seq
+        else { return }
+        users[arrival.connection].awaitedMessage = nil
+        tally.receipts.record(microseconds: LoadRun.microseconds(arrival.time - record.sentAt))
+    }
+
+    private func chat(of user: Int) -> ChatID {
+        load.population.conversations[user / settings.members].chat
+    }
+
+    private mutating func plan(_ step: Step, at time: Instant) {
+        timetable.set(step, atNanoseconds: time.nanoseconds)
+    }
+
+    private mutating func fraction() -> Double { Double.random(in: 0..<1, using: &load.random) }
+}
