@@ -6,18 +6,34 @@ public struct PlanCosts: AdminShape {
     public enum Cost: String, CaseIterable, Sendable {
         case accountMemory = "account_memory_bytes"
         case chatMemory = "chat_memory_bytes"
+        /// Opening a session, without TLS.
+        case connectTime = "connect_cpu_us"
         case connectionMemory = "connection_memory_bytes"
         /// In each second of an idle connection.
         case connectionTime = "connection_cpu_us"
         case deliveryNetwork = "delivery_network_bytes"
         case deliveryTime = "delivery_cpu_us"
+        /// The share of all time, besides TLS and log-ins, that a node's first thread takes.
+        case firstThreadPercent = "first_thread_percent"
         case logInTime = "log_in_cpu_us"
         case messageDisk = "message_disk_bytes"
         case messageNetwork = "message_network_bytes"
         case messageTime = "message_cpu_us"
+        /// The typing and the receipts of a message, for each device that receives it from another.
+        case receiptTime = "receipt_cpu_us"
+        /// These three are what TLS adds to a connect, a connection and a delivery.
+        case tlsConnectTime = "tls_connect_cpu_us"
+        case tlsConnectionMemory = "tls_connection_memory_bytes"
+        case tlsDeliveryTime = "tls_delivery_cpu_us"
     }
 
-    private var values: [Cost: Double]
+    /// Files of earlier releases lack these, and `plan-costs` does not measure TLS.
+    private static let optionalCosts: Set<Cost> = [
+        .connectTime, .firstThreadPercent, .receiptTime, .tlsConnectTime, .tlsConnectionMemory,
+        .tlsDeliveryTime,
+    ]
+
+    public private(set) var values: [Cost: Double]
 
     public init(_ values: [Cost: Double] = [:]) { self.values = values }
 
@@ -27,15 +43,37 @@ public struct PlanCosts: AdminShape {
         set { values[cost] = max(0, newValue) }
     }
 
+    /// Takes the costs that these lack from `others`.
+    public func completed(by others: PlanCosts) -> PlanCosts {
+        PlanCosts(values.merging(others.values) { own, _ in own })
+    }
+
+    /// Divides the time of a direct message among its replicas, its two deliveries (to the sender
+    /// and the receiver), and its typing and receipts. Set `deliveryTime` first.
+    ///
+    /// - Parameters:
+    ///   - microseconds: of all nodes together, with typing and receipts.
+    ///   - plainShare: the part of this that remains without typing and receipts.
+    public mutating func divideDirectMessage(
+        microseconds: Double, plainShare: Double, replicas: Double
+    ) {
+        self[.receiptTime] = microseconds * (1 - plainShare)
+        self[.messageTime] =
+            (microseconds - self[.receiptTime] - 2 * self[.deliveryTime]) / replicas
+    }
+
     public func write(into json: inout JSONWriter) {
         var object = JSONObject()
-        for cost in Cost.allCases { object.set(cost.rawValue, to: .number(self[cost])) }
+        for cost in Cost.allCases where values[cost] != nil || !Self.optionalCosts.contains(cost) {
+            object.set(cost.rawValue, to: .number(self[cost]))
+        }
         json.value(JSONValue.object(object))
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         self.init()
         for cost in Cost.allCases {
+            if Self.optionalCosts.contains(cost), value.object?[cost.rawValue] == nil { continue }
             guard let number = value.object?[cost.rawValue]?.double, 0...1e7 ~= number else {
                 throw .invalidField(cost.rawValue, expected: "a number from 0 to 10000000")
             }

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import clusterctl
+import Glibc
 import SystemIO
 import Testing
 
@@ -14,6 +15,19 @@ struct PlanCommandTests {
 
     private func plan(_ line: String) throws -> JSONValue {
         try JSONValue.parse(Bytes(run(line + " --json")))
+    }
+
+    /// With these costs, and 0 for all others.
+    private func plan(_ line: String, costs: [PlanCosts.Cost: Double]) throws -> JSONValue {
+        let cluster = try TestCluster([nil])
+        var all = PlanCosts()
+        for cost in PlanCosts.Cost.allCases { all[cost] = costs[cost] ?? 0 }
+        try cluster.folder.replace("costs", by: all.encoded())
+        return try plan("\(line) --costs \(cluster.folder.path(of: "costs"))")
+    }
+
+    private func costs(_ line: String) throws -> PlanCosts {
+        try PlanCosts(from: try #require(try plan(line)["costs"]))
     }
 
     @Test("500 million users write 2 TB a day, which no cluster holds for five years")
@@ -41,7 +55,8 @@ struct PlanCommandTests {
 
     @Test("accounts need not fit on one machine, but each partition must")
     func partitions() throws {
-        #expect(try plan("--users 100M --messages 0 --chats 1 --online 1")["fits"] == true)
+        let accounts = "--users 100M --messages 0 --connects 0 --chats 1 --online 1"
+        #expect(try plan(accounts)["fits"] == true)
         #expect(run("--users 1B --memory 2").contains("of accounts and members, and cannot be"))
         #expect(run("--users 1B --disk 32").contains("of history, and cannot be split"))
     }
@@ -59,12 +74,50 @@ struct PlanCommandTests {
             ("--users 1M --online 70 --years 0", "connections", 7),
         ])
     func limits(line: String, limit: String, nodes: Int64) throws {
-        let cluster = try TestCluster([nil])
-        let costs = PlanCosts([.accountMemory: 1_000, .messageDisk: 100, .messageTime: 20])
-        try cluster.folder.replace("costs", by: costs.encoded())
-        let plan = try plan("\(line) --costs \(cluster.folder.path(of: "costs"))")
+        let plan = try plan(
+            line,
+            costs: [
+                .accountMemory: 1_000, .messageDisk: 100, .messageTime: 20,
+                .firstThreadPercent: 100,
+            ])
         #expect(plan["limit"]?.string == limit)
         #expect(plan["nodes"]?.integer == nodes)
+    }
+
+    @Test(
+        "receipts, TLS and cores count",
+        arguments: [
+            // 100,000 messages a second take 6 cores, half of that on first threads.
+            ("--receipts 0 --tls 0", 6, 6, 6),
+            // Receipts add 10 cores for each reader.
+            ("--tls 0", 16, 16, 16), ("--tls 0 --deliveries 3 --receipts 50", 16, 16, 16),
+            // TLS adds 4 cores for deliveries and 10 for connects, on two threads of each node.
+            ("--receipts 0 --connects 864", 20, 17, 17),
+            ("--receipts 0 --connects 864 --cores 2", 20, 34, 34),
+            ("--tls 0 --cores 32", 16, 16, 4),
+        ])
+    func processors(line: String, cores: Int64, nodes: Int64, machines: Int64) throws {
+        let plan = try plan(
+            "--users 1M --messages 8640 --peak 1 --years 0 " + line,
+            costs: [
+                .messageTime: 20, .receiptTime: 100, .tlsDeliveryTime: 20, .tlsConnectTime: 1_000,
+                .firstThreadPercent: 50,
+            ])
+        #expect(plan["peak_cores"]?.integer == cores)
+        #expect(plan["nodes"]?.integer == nodes)
+        #expect(plan["machines"]?.integer == machines)
+    }
+
+    @Test("a file of an earlier release gets the built-in costs that it lacks")
+    func earlierCosts() throws {
+        let cluster = try TestCluster([nil])
+        let file = PlanCosts([.messageTime: 20]).encoded()
+        #expect(try JSONValue.parse(file)["receipt_cpu_us"] == nil)
+        try cluster.folder.replace("costs", by: file)
+        let used = try costs("--costs \(cluster.folder.path(of: "costs"))")
+        #expect(used[.messageTime] == 20)
+        #expect(used[.receiptTime] == (try costs(""))[.receiptTime])
+        #expect(used[.receiptTime] > 0)
     }
 
     @Test(
@@ -85,20 +138,56 @@ struct PlanCommandTests {
         try cluster.folder.replace("costs", by: costs.encoded())
         let line =
             "--users 10B --messages 10k --years 100 --peak 100 --text-bytes 100k --deliveries 10k"
-            + " --chats 10k --replicas 7 --memory 1 --disk 32"
+            + " --chats 10k --connects 10k --replicas 7 --memory 1 --disk 32"
             + " --costs \(cluster.folder.path(of: "costs"))"
         #expect(run(line).contains("cannot serve"))
     }
 
-    @Test("the manual shows what the program prints, and its costs")
+    @Test("the manual shows what the program prints, and its costs; REWRITE=1 updates it")
     func manual() throws {
-        let root = Folder(#filePath).parent.parent.parent
-        let page = try #require(try root.read("Sources/Manual/sizing.md").text)
-        #expect(page.contains(run("--users 1B --messages 100 --years 5")))
-        let costs = try PlanCosts(from: try #require(try plan("")["costs"]))
+        let folder = Folder(Folder(#filePath).parent.parent.parent.path(of: "Sources/Manual"))
+        let page = try #require(try folder.read("sizing.md").text)
+        var lines = page.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+
+        /// Replaces the cells that follow the first one, in the row that begins with it.
+        func setRow(_ cells: [String]) throws {
+            let row = try #require(lines.firstIndex { $0.hasPrefix("| \(cells[0]) |") })
+            let kept = lines[row].split(separator: "|").dropFirst(cells.count)
+            lines[row] = "| \(cells.joined(separator: " | ")) |" + kept.map { $0 + "|" }.joined()
+        }
+        for users in [1_000, 10_000, 100_000, 1_000_000, 10_000_000] {
+            try setRow([users.groupedDigits] + sizes(users: users))
+        }
+        let costs = try costs("")
         for cost in PlanCosts.Cost.allCases {
             let value = Int(exactly: costs[cost])?.groupedDigits ?? "\(costs[cost])"
-            #expect(page.contains("| `\(cost.rawValue)` | \(value) |"))
+            try setRow(["`\(cost.rawValue)`", value])
+        }
+        let example = "--users 1B --messages 100 --years 5"
+        let start = try #require(lines.firstIndex(of: "$ clusterctl plan \(example)")) + 1
+        let end = try #require(lines[start...].firstIndex(of: "```"))
+        lines[start..<end] = [String(run(example).dropLast())]
+        let millions = try stride(from: 5, to: 200, by: 5).filter {
+            try plan("--users \($0)M")["fits"] == true
+        }
+        let opening = "With the default inputs, 100 nodes serve about"
+        let sentence = try #require(lines.firstIndex { $0.hasPrefix(opening) })
+        lines[sentence] = "\(opening) \(try #require(millions.last)) million users for one year."
+
+        let expected = lines.joined(separator: "\n")
+        if getenv("REWRITE") != nil { try folder.replace("sizing.md", by: Bytes(expected)) }
+        #expect(try folder.read("sizing.md").text == expected)
+    }
+
+    /// Messages a day, machines, both kinds of groups, and the memory and disk of each machine.
+    private func sizes(users: Int) -> [String] {
+        let facts = run("--users \(users)").split(separator: "\n").map { $0.split(separator: " ") }
+        let places = [
+            ("messages", 1), ("machines", 1), ("shards", 1), ("accounts", 1), ("memory", 2),
+            ("disks", 2),
+        ]
+        return places.map { name, place in
+            String(facts.first { $0.first == name[...] }?[place] ?? "")
         }
     }
 }

@@ -7,12 +7,6 @@ import SystemIO
 
 /// Measures the costs for `clusterctl plan`, one kind of load after the other.
 struct PlanCostsRun {
-    /// What the cluster used for one message, with all its replicas and deliveries.
-    private struct MessageUsage {
-        let microseconds: Double
-        let networkBytes: Double
-    }
-
     private let cluster: BenchCluster
     private let settings: LoadSettings
     private let servers: ServerProcesses
@@ -28,9 +22,10 @@ struct PlanCostsRun {
         // Small things first: they would fit into the memory that a large load has freed.
         try run.measureConnections()
         try run.measureMembership()
-        try run.measureMessages()
+        try run.measureBytes()
+        try run.measureTimes()
         try run.measureLogIns()
-        let values = PlanCosts.Cost.allCases.map { ($0.rawValue, run.costs[$0]) }
+        let values = run.costs.values.map { ($0.key.rawValue, $0.value) }
         return FigureLine(
             peer: Comparison.ourName, caseName: "plan_costs",
             values: Dictionary(uniqueKeysWithValues: values))
@@ -75,24 +70,42 @@ struct PlanCostsRun {
         costs[.chatMemory] = grown / Double(rounds * shape.chats) - costs[.accountMemory]
     }
 
-    private mutating func measureMessages() throws(BenchFailure) {
+    private mutating func measureBytes() throws(BenchFailure) {
         var shape = settings
         shape.warmUpSeconds = 1
-        let single = try send(shape)
-        costs[.messageTime] = single.microseconds / replicas
-        costs[.messageNetwork] = single.networkBytes / replicas - textBytes
+        let single = try networkBytes(shape)
+        costs[.messageNetwork] = single / replicas - textBytes
 
         var fanOut = shape
         fanOut.prepareFanOut()
         fanOut.connections = fanOut.chats
-        let (all, audience) = (try send(fanOut), Double(fanOut.audience))
-        costs[.deliveryTime] = (all.microseconds - single.microseconds) / audience
-        costs[.deliveryNetwork] = (all.networkBytes - single.networkBytes) / audience - textBytes
+        let (all, audience) = (try networkBytes(fanOut), Double(fanOut.audience))
+        costs[.deliveryNetwork] = (all - single) / audience - textBytes
 
         // As many messages as possible, so that nearly all of them are in runs.
         (shape.connections, shape.inFlight, shape.seconds) = (8, 32, 2 * settings.seconds)
-        _ = try send(shape)
+        _ = try networkBytes(shape)
         costs[.messageDisk] = try storedBytesPerEntry() - textBytes
+    }
+
+    /// A closed loop into a few chats makes larger batches than users do, so it would promise too
+    /// little time.
+    private mutating func measureTimes() throws(BenchFailure) {
+        let (group, busy) = (try talk(.group), try talk(.directBusy))
+        costs[.deliveryTime] = try Self.figure("delivery_cpu_us", of: group)
+        costs[.connectTime] = try Self.figure("connect_cpu_us", of: busy)
+        costs[.firstThreadPercent] = try Self.figure("first_thread_pct", of: busy)
+        let time = { (line) throws(BenchFailure) in try Self.figure("message_cpu_us", of: line) }
+        let plainShare = try time(try talk(.directPlain)) / time(try talk(.direct))
+        costs.divideDirectMessage(
+            microseconds: try time(busy), plainShare: plainShare, replicas: replicas)
+    }
+
+    private func talk(_ load: MessengerSettings) throws(BenchFailure) -> FigureLine {
+        let line = try MessengerRun.measure(
+            try load.with(\.seconds, settings.seconds).checked(), cluster)
+        guard line.isComplete else { throw .answer("messages were lost or doubled: \(line.text)") }
+        return line
     }
 
     /// Hashing is nearly all of a log-in.
@@ -103,22 +116,21 @@ struct PlanCostsRun {
         costs[.logInTime] = time / .microseconds(count)
     }
 
-    private func send(_ shape: LoadSettings) throws(BenchFailure) -> MessageUsage {
+    /// The traffic for one message of this load, with all its replicas and deliveries.
+    private func networkBytes(_ shape: LoadSettings) throws(BenchFailure) -> Double {
         let seed = SystemRandom.seed()
         var builder = try PopulationBuilder(cluster, shape, seed: seed)
         var run = try LoadRun.prepare(cluster, shape, try builder.populate(), seed: seed)
         try run.connect()
         try run.load(
             until: SystemClock.instant() + .seconds(shape.warmUpSeconds), isMeasured: false)
-        let (before, sentBefore) = (try usage(), try Self.loopbackBytes())
+        let sentBefore = try Self.loopbackBytes()
         try run.load(until: SystemClock.instant() + .seconds(shape.seconds), isMeasured: true)
-        let (after, sent) = (try usage(), try Self.loopbackBytes())
+        let sent = try Self.loopbackBytes()
         try run.drain()
         let count = Double(run.tally.latencies.count)
         guard count > 0 else { throw .answer("the cluster acknowledged no message") }
-        return MessageUsage(
-            microseconds: (after.processorTime - before.processorTime) / .microseconds(1) / count,
-            networkBytes: (sent - sentBefore) / count)
+        return (sent - sentBefore) / count
     }
 
     /// Nearly every log entry of a message group is one message.

@@ -21,8 +21,8 @@ struct PlanCommand: Command {
     private let plan: CapacityPlan
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
-        let costs = try arguments.options["--costs"].map(Self.costs) ?? .measured
-        plan = CapacityPlan(load: try Workload(arguments), costs: costs)
+        let costs = try arguments.options["--costs"].map(Self.costs) ?? PlanCosts()
+        plan = CapacityPlan(load: try Workload(arguments), costs: costs.completed(by: .measured))
     }
 
     func run(_ options: GlobalOptions, _ console: inout some Console) -> ControlStatus {

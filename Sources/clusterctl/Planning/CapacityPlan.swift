@@ -9,8 +9,9 @@ struct CapacityPlan {
 
     /// Half of memory and of processor time stays free, for snapshots and for the loss of a node.
     private static let reserveFactor = 2.0
-    /// The node's own thread, and its workers.
-    private static let coresPerNode = 2.0
+    /// A node cannot use more, because its logic runs on one thread.
+    private static let coresPerNode = 8.0
+    private static let coresPerConnectionThread = 4.0
     private static let daysBetweenLogIns = 30.0
     /// An allowance for a socket in the kernel, which a node's resident memory does not show.
     private static let socketBytes = 4_096.0
@@ -46,7 +47,7 @@ struct CapacityPlan {
                 + load[.deliveriesPerMessage] * withText(.deliveryNetwork))
     }
 
-    var busyCores: Double { nodeCores + logInCores }
+    var busyCores: Double { plainCores + tlsCores + logInCores }
 
     /// Of one replica. A part of each chat is in a message group, so this is an upper bound.
     private var membershipBytes: Double {
@@ -59,6 +60,7 @@ struct CapacityPlan {
     private var stateBytes: Double {
         membershipBytes * load[.replicas]
             + connections * (costs[.connectionMemory] + Self.socketBytes)
+            + connections * tlsShare * costs[.tlsConnectionMemory]
     }
 
     /// A new snapshot is written beside the old one.
@@ -66,11 +68,35 @@ struct CapacityPlan {
         (historyBytes + 2 * membershipBytes) * load[.replicas]
     }
 
-    private var nodeCores: Double {
+    private var tlsShare: Double { load[.tlsPercent] / 100 }
+
+    private var connectsPerSecond: Double {
+        load[.users] * load[.connectsPerUserAndDay] / 86_400 * load[.peakFactor]
+    }
+
+    /// Messages and connections, without TLS.
+    private var plainCores: Double {
+        // One delivery goes to the sender, who marks nothing.
+        let readers = max(0, load[.deliveriesPerMessage] - 1) * load[.receiptsPercent] / 100
         let message =
             load[.replicas] * costs[.messageTime]
-            + load[.deliveriesPerMessage] * costs[.deliveryTime]
-        return (messagesPerSecond * message + connections * costs[.connectionTime]) / 1e6
+            + load[.deliveriesPerMessage] * costs[.deliveryTime] + readers * costs[.receiptTime]
+        let sockets =
+            connections * costs[.connectionTime] + connectsPerSecond * costs[.connectTime]
+        return (messagesPerSecond * message + sockets) / 1e6
+    }
+
+    private var tlsCores: Double {
+        let deliveries = messagesPerSecond * load[.deliveriesPerMessage] * costs[.tlsDeliveryTime]
+        return tlsShare * (deliveries + connectsPerSecond * costs[.tlsConnectTime]) / 1e6
+    }
+
+    /// The nodes whose first threads, or else whose other threads, would be fully used.
+    private var busyNodes: Double {
+        let first = plainCores * min(1, costs[.firstThreadPercent] / 100)
+        let cores = min(load[.machineCores], Self.coresPerNode)
+        let others = max(1, (cores / Self.coresPerConnectionThread).rounded(.down))
+        return max(first, (busyCores - first) / others)
     }
 
     private var logInCores: Double {
@@ -87,7 +113,7 @@ struct CapacityPlan {
             case .replicas: load[.replicas]
             case .memory: stateBytes / usableBytes
             case .disks: storedBytes / usableDiskBytes
-            case .processors: busyCores * Self.reserveFactor
+            case .processors: busyNodes * Self.reserveFactor
             case .connections: connections / Double(NewCluster.connectionsMaximum)
             }
         return count.rounded(.up)
@@ -97,7 +123,7 @@ struct CapacityPlan {
     var nodes: Double { nodes(for: limit) }
 
     var machines: Double {
-        let nodesPerMachine = (load[.machineCores] / Self.coresPerNode).rounded(.down)
+        let nodesPerMachine = max(1, (load[.machineCores] / Self.coresPerNode).rounded(.down))
         let filled = max(memoryBytes / machineBytes, diskBytes / machineDiskBytes)
         return max(load[.replicas], filled, nodes / nodesPerMachine).rounded(.up)
     }

@@ -1,12 +1,43 @@
 import AdminWire
 
-// The manual's page on sizing says how each cost was measured, and on which machine.
+// The manual's page on sizing says how each cost was measured, and on which machine. After a
+// change, `REWRITE=1 scripts/test clusterctl` updates the figures of that page.
 extension PlanCosts {
-    static let measured = PlanCosts([
-        .accountMemory: 699, .chatMemory: 2_045, .connectionMemory: 1_488, .connectionTime: 4.3,
-        .deliveryNetwork: 308, .deliveryTime: 26, .logInTime: 71_000, .messageDisk: 17,
-        .messageNetwork: 376, .messageTime: 44,
-    ])
+    /// The figures of `scripts/bench --messenger` on three nodes, each named by case and figure.
+    private enum Messenger {
+        /// `idle`: `srv_cpu_pct` and `socket_kb`.
+        static let idle = (percent: 8.9, socketKibibytes: 1.5)
+        /// `idle_tls`: `connect_cpu_us` and `socket_kb`.
+        static let idleTLS = (connect: 1_200.0, socketKibibytes: 18.0)
+        /// `direct_plain`, `direct` and `direct_tls`: `message_cpu_us`. Only their ratios count,
+        /// because a message costs more at their low rate than on a node that is half used.
+        static let direct = (plain: 1_055.0, full: 1_720.0, tls: 1_790.0)
+        /// `direct_busy`: `message_cpu_us`, `connect_cpu_us` and `first_thread_pct`.
+        static let directBusy = (message: 441.0, connect: 110.0, firstThreadPercent: 71.0)
+        /// `group1000`: `delivery_cpu_us`.
+        static let groupDelivery = 18.0
+    }
+
+    static var measured: PlanCosts {
+        var costs = PlanCosts([
+            .accountMemory: 699, .chatMemory: 2_045, .deliveryNetwork: 308, .logInTime: 71_000,
+            .messageDisk: 17, .messageNetwork: 376,
+        ])
+        let (idle, idleTLS) = (Messenger.idle, Messenger.idleTLS)
+        let (direct, busy) = (Messenger.direct, Messenger.directBusy)
+        costs[.connectionMemory] = idle.socketKibibytes * 1_024
+        costs[.connectionTime] = idle.percent * 10_000 / 18_000
+        costs[.connectTime] = busy.connect
+        costs[.deliveryTime] = Messenger.groupDelivery
+        costs[.firstThreadPercent] = busy.firstThreadPercent
+        costs.divideDirectMessage(
+            microseconds: busy.message, plainShare: direct.plain / direct.full, replicas: 3)
+        costs[.tlsConnectTime] = idleTLS.connect - busy.connect
+        costs[.tlsConnectionMemory] = (idleTLS.socketKibibytes - idle.socketKibibytes) * 1_024
+        costs[.tlsDeliveryTime] = busy.message * (direct.tls / direct.full - 1) / 2
+        return PlanCosts(
+            costs.values.mapValues { $0 < 10 ? ($0 * 10).rounded() / 10 : $0.rounded() })
+    }
 
     /// Bytes in snapshots. They do not depend on the machine, so no file of costs has them.
     enum Snapshot {

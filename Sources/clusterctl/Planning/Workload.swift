@@ -8,6 +8,9 @@ struct Workload {
         case peakFactor = "--peak"
         case textBytes = "--text-bytes"
         case deliveriesPerMessage = "--deliveries"
+        case receiptsPercent = "--receipts"
+        case connectsPerUserAndDay = "--connects"
+        case tlsPercent = "--tls"
         case chatsPerUser = "--chats"
         case replicas = "--replicas"
         case machineGibibytes = "--memory"
@@ -23,6 +26,9 @@ struct Workload {
             case .peakFactor: (5, 1...100, "the highest rate, as a multiple of the average")
             case .textBytes: (100, 1...1e5, "bytes of an average text")
             case .deliveriesPerMessage: (2, 0...1e4, "connected devices that receive a message")
+            case .receiptsPercent: (100, 0...100, "percent of messages with typing and receipts")
+            case .connectsPerUserAndDay: (20, 0...1e4, "connections that each user opens in a day")
+            case .tlsPercent: (100, 0...100, "percent of connections whose TLS the nodes do")
             case .chatsPerUser: (10, 0...1e4, "all chats divided by all users")
             case .replicas: (3, 1...7, "replicas of each group")
             case .machineGibibytes: (64, 1...65_536, "GiB of memory of a machine")
