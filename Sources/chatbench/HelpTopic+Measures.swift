@@ -100,7 +100,8 @@ extension HelpTopic {
         Each user has one socket and one chat. Random users write at random times, however fast the
         servers answer, and every other member must get each message once. With typing, a sender
         types for a second first. With receipts, a receiver marks a message as delivered at once,
-        and as read 0.5 to 1.5 s later. The cases are:
+        and as read 0.5 to 1.5 s later. Users stay at any node, so the cluster's configuration needs
+        gateway.goawayPerSecondMaximum: 0. The cases are:
 
         \(MessengerSettings.cases.map(line).joined(separator: "\n"))
 

@@ -6,14 +6,9 @@ import SystemIO
 /// Frames that clients and servers exchange over WebSockets.
 extension LoadRun {
     mutating func sendHello(on connection: LoadConnection) {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("op", "hello")
-        json.member("id", Int64(0))
-        json.member("token", connection.token)
-        if asksForSummaries { json.member("receipts", "summary") }
-        json.endObject()
-        connection.link?.out.append(WebSocketEncoder.text(json.take(), mask: mask()))
+        var hello = Hello(id: .number(0), token: connection.token)
+        if asksForSummaries { hello.receipts = .summary }
+        write(.hello(hello), on: connection)
     }
 
     mutating func ping(_ connection: LoadConnection) {

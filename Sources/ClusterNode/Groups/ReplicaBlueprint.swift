@@ -92,7 +92,6 @@ struct ReplicaBlueprint: Sendable {
         case .membership: break
         case .messages:
             // The open entries of all groups of a node take no more than 16 full seals.
-
             settings.sealBytes = settings.sealBytes * 16 / max(messageGroupsCount, 16)
         }
         return settings

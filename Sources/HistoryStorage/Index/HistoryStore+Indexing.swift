@@ -48,7 +48,7 @@ extension HistoryStore {
         groups.update(group) { $0.searches = $0.searches ?? Searches() }
     }
 
-    /// It needs no deadline, since the store proceeds whenever the disk was measured.
+    /// Announcements need no deadline, since the store proceeds whenever the disk was measured.
     mutating func announceSearchesIfDue(_ group: ReplicaGroupID, at now: Instant) {
         guard let due = groups[group]?.searches?.nextAnnouncement, due <= now else { return }
         groups.update(group) { $0.searches?.nextAnnouncement = now + Self.announcementInterval }
@@ -73,7 +73,9 @@ extension HistoryStore {
         var due: [Run] = []
         for (group, state) in groups where state.searches != nil {
             guard let run = unindexedRun(of: state), run.bytes < space.freeBytes else {
-                groups.update(group) { $0.searches?.missesIndex = false }
+                if state.searches?.missesIndex == true {
+                    groups.update(group) { $0.searches?.missesIndex = false }
+                }
                 continue
             }
             due.append(run)

@@ -88,7 +88,7 @@ struct EntryCursor {
         return unpacked.entry(at: seq)
     }
 
-    /// It unpacks no chunk, since a search needs many more times than entries.
+    /// Unpacks no chunk, since a search needs many more timestamps than entries.
     mutating func time(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace) -> WallTime
     {
         guard seq <= history.sealedEnd.head, !unpacked.contains(seq) else {

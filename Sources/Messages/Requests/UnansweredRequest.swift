@@ -47,7 +47,7 @@ struct UnansweredRequest: Sendable {
         return false
     }
 
-    /// Whether the chat's next entry deleted the message before it could ring.
+    /// Whether the chat's next entry deleted the message so soon that it rarely has rung.
     private static func wasDeletedAtOnce(
         _ message: ChatEntry, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(SealedPlace) -> Bool {

@@ -1,4 +1,4 @@
-/// How much searches have scanned of a group's open entries, which have no index.
+/// How much searches may have scanned of a group's open entries, which have no index.
 ///
 /// A seal gives these entries an index. It is worth its cost once the scans have cost about as
 /// much. So sends still pay nothing for search, and a group that gets few of them does not scan the
