@@ -79,7 +79,7 @@ extension NodeInstance {
 
     /// Returns whether a batch was due. Heartbeats bring a node here often enough for repeats.
     private mutating func proposeAudit(at moment: Moment) -> Bool {
-        guard audit.hasWork, tables.format >= .rules, plan.membershipGroup != nil,
+        guard boxedAudit.read({ $0.hasWork }), tables.format >= .rules, plan.membershipGroup != nil,
             let batch = audit.takeBatch(at: moment.monotonic)
         else { return false }
         submit(.record(.app(.audit(batch))), for: .audit, at: moment)

@@ -173,7 +173,7 @@ struct ReceiptTests {
         #expect(try earlyCount + group.receipts(on: connections[0]).count == 99)
     }
 
-    @Test func `receipts wait 3 ms, and a node asks 50 times a second at most`() throws {
+    @Test func `receipts wait 3 ms, and a node asks 100 times a second at most`() throws {
         var group = ReceiptRig()
         let chats = (1...100).map { ChatID($0) }
         for chat in chats { group.create(chat, of: [author, users[1]]) }
@@ -185,7 +185,7 @@ struct ReceiptTests {
             if !group.rig.asked.isEmpty { questions.append(millisecond + 1) }
             group.answer()
         }
-        #expect(questions == [3, 23, 43, 63, 83])
+        #expect(questions == Array(stride(from: 3, to: 100, by: 10)))
     }
 
     @Test func `delivered does not decrease from a receipt about a thread to the next`() throws {

@@ -19,7 +19,7 @@ struct ReceiptQueue: Sendable {
     /// The marks of one node reach several groups at about the same time, and share a question.
     private static let gatheringDelay: Duration = .milliseconds(3)
     /// Limits the questions of a node on which receipts keep arriving.
-    private static let questionInterval: Duration = .milliseconds(20)
+    private static let questionInterval: Duration = .milliseconds(10)
     /// Beyond this number of waiting marks and readers, receipts are dropped. Large chats may take
     /// half of it.
     private static let sizeMaximum = 1 << 19

@@ -125,18 +125,19 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         _ payload: Bytes, to group: ReplicaGroupID, as kind: RoutedRequest.Kind,
         _ repetition: Repetition, for purpose: Purpose, at now: Instant
     ) {
-        submit(payload, to: (group, nil), as: kind, repetition, for: purpose, at: now)
+        let handling = RequestHandling(repetition)
+        submit(payload, to: (group, nil), as: kind, handling, for: purpose, at: now)
     }
 
     /// The same for a request about one partition. If the group ends, it goes on to a successor.
     public mutating func submit(
         _ payload: Bytes, to place: (group: ReplicaGroupID, partition: PartitionID?),
-        as kind: RoutedRequest.Kind, _ repetition: Repetition, isDeferrable: Bool = false,
-        for purpose: Purpose, at now: Instant
+        as kind: RoutedRequest.Kind, _ handling: RequestHandling, for purpose: Purpose,
+        at now: Instant
     ) {
         let request = GroupRoute<Purpose>.Waiting(
-            purpose: purpose, kind: kind, payload: payload, repetition: repetition,
-            isDeferrable: isDeferrable, partition: place.partition, submittedAt: now,
+            purpose: purpose, kind: kind, payload: payload, repetition: handling.repetition,
+            isDeferrable: handling.isDeferrable, partition: place.partition, submittedAt: now,
             deadline: now + environment.settings.requestTimeout, state: .queued)
         enqueue(request, for: place.group, at: now)
     }

@@ -78,3 +78,15 @@ public enum Repetition: Hashable, Sendable {
     case harmless
     case harmful
 }
+
+/// How the router treats one request.
+public struct RequestHandling: Sendable {
+    let repetition: Repetition
+    let isDeferrable: Bool
+
+    /// - Parameter isDeferrable: see `RoutedRequest.isDeferrable`.
+    public init(_ repetition: Repetition, isDeferrable: Bool = false) {
+        self.repetition = repetition
+        self.isDeferrable = isDeferrable
+    }
+}

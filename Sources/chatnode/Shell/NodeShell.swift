@@ -218,11 +218,14 @@ final class NodeShell {
     }
 
     /// Waits until a turn has something to do. During a pause only the node's own work goes on,
-    /// such as what follows an inline sync. A report of a worker ends the pause.
+    /// such as what follows a sync.
     private func wait(into ready: inout [EventPoll.Ready]) throws(SystemCallFailure) {
         if let end = pace.pauseEnd, waiting.isEmpty, SystemClock.instant() < end {
-            guard waitingTime != .zero else { return ready.removeAll(keepingCapacity: true) }
-            messages.wakeUp.wait(timeout: end - SystemClock.instant())
+            ready.removeAll(keepingCapacity: true)
+            guard waitingTime != .zero else { return }
+            if messages.wakeUp.wait(timeout: end - SystemClock.instant()) {
+                return receiveMessages()
+            }
         }
         try poll.wait(timeout: waitingTime, into: &ready)
         pace.notePoll(at: SystemClock.instant())

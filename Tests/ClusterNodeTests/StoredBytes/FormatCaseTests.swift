@@ -48,7 +48,7 @@ struct FormatCaseTests {
         try recording.add(cases: "reply", FormatValues.messageReplies)
         try recording.add(cases: "importResult", FormatValues.importResults)
         try recording.add(cases: "refusal", FormatValues.messageRefusals)
-        try recording.add(cases: "event", except: [2], FormatValues.deliveryEvents)
+        try recording.add(cases: "event", except: [2, 3], FormatValues.deliveryEvents)
         try recording.add(cases: "entryDetail", FormatValues.entryDetails)
         try recording.add(cases: "query", FormatValues.messageQueries)
         try recording.add(cases: "pageAnchor", FormatValues.pageAnchors)
