@@ -6,16 +6,16 @@ extension PlanCosts {
     /// The figures of `scripts/bench --messenger` on three nodes, each named by case and figure.
     private enum Messenger {
         /// `idle`: `srv_cpu_pct` and `socket_kb`.
-        static let idle = (percent: 8.9, socketKibibytes: 1.5)
+        static let idle = (percent: 6.3, socketKibibytes: 1.9)
         /// `idle_tls`: `connect_cpu_us` and `socket_kb`.
-        static let idleTLS = (connect: 1_200.0, socketKibibytes: 18.0)
+        static let idleTLS = (connect: 3_966.0, socketKibibytes: 18.3)
         /// `direct_plain`, `direct` and `direct_tls`: `message_cpu_us`. Only their ratios count,
         /// because a message costs more at their low rate than on a node that is half used.
-        static let direct = (plain: 1_055.0, full: 1_720.0, tls: 1_790.0)
+        static let direct = (plain: 1_616.0, full: 2_185.0, tls: 2_559.0)
         /// `direct_busy`: `message_cpu_us`, `connect_cpu_us` and `first_thread_pct`.
-        static let directBusy = (message: 441.0, connect: 110.0, firstThreadPercent: 71.0)
+        static let directBusy = (message: 530.0, connect: 143.0, firstThreadPercent: 88.0)
         /// `group1000`: `delivery_cpu_us`.
-        static let groupDelivery = 18.0
+        static let groupDelivery = 24.6
     }
 
     static var measured: PlanCosts {
