@@ -3,8 +3,8 @@ internal import ChatTypes
 internal import MessageWire
 
 extension ChatState {
-    /// Who gets each member's receipts, typing and signals to all: the members, unless there are
-    /// too many.
+    /// The users who get each member's receipts, typing, and signals without `to`: all members, or
+    /// nobody if the chat is too large.
     var audience: [UserID] { readers.count <= ReceiptLimits.audienceMaximum ? readers : [] }
 
     /// The first entry that a member may read.

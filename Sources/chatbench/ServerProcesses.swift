@@ -15,7 +15,7 @@ struct ServerProcesses {
     /// Processor time, to the nanosecond. That of `Usage` counts in ticks of the kernel.
     struct ThreadTimes {
         var microseconds = 0.0
-        /// Of each node's first thread, which runs its logic.
+        /// The processor time of the nodes' first threads, which run their logic.
         var firstThreadMicroseconds = 0.0
 
         var firstThreadPercent: Double { 100 * firstThreadMicroseconds / max(1, microseconds) }

@@ -23,7 +23,7 @@ public enum ClientFrame: Hashable, Sendable {
 
 /// Which receipts a session gets in chats with more than 32 members.
 public enum ReceiptMode: String, CaseIterable, Sendable {
-    /// Those of every member, in chats with up to 1,024 members.
+    /// The receipts of every member, in chats with up to 1,024 members.
     case each
     /// Only those that raise the highest position that the session knows.
     case summary

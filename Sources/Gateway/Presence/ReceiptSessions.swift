@@ -10,7 +10,8 @@ struct ReceiptSessions: Sendable {
         case withSummaries
     }
 
-    /// Of one session. The one that rose longest ago is forgotten, and may be told again.
+    /// The positions that are remembered for one session. Beyond that, the one that rose longest
+    /// ago is forgotten, and may be told again.
     private static let positionsMaximum = 96
 
     /// Only used for look-ups.

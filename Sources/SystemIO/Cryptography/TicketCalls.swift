@@ -33,7 +33,7 @@ struct TicketCalls: Sendable {
     private static let ticketCallback: Int32 = 72
     private static let applicationData: Int32 = 0
     private static let version13: Int32 = 0x304
-    /// Of AES.
+    /// The size of an initialization vector of AES.
     private static let vectorBytes = 16
 
     /// Global, because the callback has no argument of ours.

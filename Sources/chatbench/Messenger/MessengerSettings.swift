@@ -14,7 +14,7 @@ public struct MessengerSettings: Hashable, Sendable {
     public var name = ""
     /// Each belongs to another user.
     public var connections = 0
-    /// Of each chat; 2 makes direct chats.
+    /// The number of members of each chat; 2 makes direct chats.
     public var members = 2
     /// Messages a second, of all users together.
     public var rate = 0.0

@@ -8,7 +8,7 @@ struct ConnectionThreads {
     struct Options: Sendable {
         static let counts = 1...64
 
-        /// Of each of the two kinds.
+        /// The number of threads that write, and also of those for handshakes.
         var count = min(max(1, Processors.count / 4), counts.upperBound)
         /// The fewest writes that are worth a hand-over. It costs two wake-ups and a turn, which
         /// is about as much as five writes.
