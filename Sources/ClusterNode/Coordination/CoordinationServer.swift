@@ -207,7 +207,16 @@ struct CoordinationServer: Sendable {
     /// This node has transferred the group's leadership.
     mutating func transferred(to node: NodeID) { nextLeader = node }
 
-    mutating func peerLost(_ node: NodeID) { proposals.peerLost(node) }
+    /// A new connection may have replaced the link already, so `noteLeader` would miss the loss.
+    mutating func peerLost(_ node: NodeID, replicas: ReplicaSet, at moment: Moment) {
+        proposals.peerLost(node)
+        guard case .other(node, _) = leadership, !isPlanted(.brokenLinkGoesUnnoticed),
+            let machine = replicas.tree
+        else { return }
+        leadership = .unknown
+        service[0].leaderChanged(
+            to: .unknown, machine: machine, at: moment, into: &directives.waiting)
+    }
 
     /// Tells the service which node leads, and which format is in force.
     @inline(never) mutating func noteLeader(

@@ -111,7 +111,7 @@ extension NodeInstance {
     }
 
     mutating func coordinationPeerLost(_ node: NodeID, at moment: Moment) {
-        coordination?.peerLost(node)
+        coordination?.peerLost(node, replicas: replicas, at: moment)
         noteCoordinationLeader(at: moment)
     }
 
