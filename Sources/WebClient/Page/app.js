@@ -6,8 +6,10 @@ import { showLogIn } from "./page/login.js";
 import { Messenger } from "./page/messenger.js";
 import { forgetLogIn, rememberLogIn, wasLoggedIn } from "./page/persistence.js";
 import { applyAppearance } from "./page/preferences.js";
-import { currentRoute, fullAddress, takeArrival } from "./page/routes.js";
-import { pageLanguage, t } from "./page/texts.js";
+import { currentRoute, fullAddress, goToAddress, takeArrival } from "./page/routes.js";
+import { followHistory } from "./page/steps.js";
+import { addSurface, isEmbedded } from "./page/surface.js";
+import { pageDirection, pageLanguage, t } from "./page/texts.js";
 
 const CLIENT_OPTIONS = {
   cookie: true, receipts: "summary", app: { name: describeBrowser(), version: "1" },
@@ -47,13 +49,20 @@ async function start() {
   if (arrival) withScreens((screens) => screens.finishVisit(client, arrival.answer));
 }
 
-document.documentElement.lang = pageLanguage;
-document.dir = pageLanguage === "ar" ? "rtl" : "ltr";
-start();
-applyAppearance();
-guardComposition();
-if (navigator.serviceWorker?.controller?.scriptURL !== fullAddress("worker.js")) {
-  navigator.serviceWorker?.register("worker.js").catch((error) => {
-    console.warn("The page will need a network to open.", error);
-  });
+function setUpPage() {
+  const { signal } = new AbortController();
+  addSurface({ root: document.body, signal, isInView: true, goTo: goToAddress });
+  addEventListener("popstate", followHistory);
+  document.documentElement.lang = pageLanguage;
+  document.dir = pageDirection;
+  start();
+  applyAppearance();
+  guardComposition(window);
+  if (navigator.serviceWorker?.controller?.scriptURL !== fullAddress("worker.js")) {
+    navigator.serviceWorker?.register("worker.js").catch((error) => {
+      console.warn("The page will need a network to open.", error);
+    });
+  }
 }
+
+if (!isEmbedded) setUpPage();

@@ -6,9 +6,9 @@ const { scope } = registration;
 const CACHE = `rookery ${scope}`;
 const FILES = ["", "app.js", "client.js", "style.css", "icon.svg", "manifest.json"];
 const FIRST_ADDRESSES = FILES.map((file) => scope + file);
-/** Not part of the first load. The page asks to store it when a user has logged in. */
-const SCREENS = `${scope}screens.js`;
-const ADDRESSES = [...FIRST_ADDRESSES, SCREENS];
+/** Not part of the first load. The page asks to store them when a user has logged in. */
+const SCREENS = [`${scope}screens.css`, `${scope}screens.js`];
+const ADDRESSES = [...FIRST_ADDRESSES, ...SCREENS];
 /** The page also asks to store the table of its language. */
 const TABLES = `${scope}languages/`;
 /** A page that is loading takes all its files from one version. */
@@ -48,7 +48,7 @@ async function updateFiles() {
 
 async function storeScreens(table) {
   try {
-    for (const address of table ? [TABLES + table, SCREENS] : [SCREENS]) {
+    for (const address of table ? [TABLES + table, ...SCREENS] : SCREENS) {
       if (!(await storedFile(address))) await storeFiles([address], "force-cache");
     }
   } catch (error) {

@@ -82,8 +82,9 @@ class Proxy:
             await self._forward(head.replace(PREFIX, "", 1), reader, writer)
 
     async def _serve_source(self, head, source, writer):
-        # The scripts have the same headers, and the node may be older than one of them.
-        head = re.sub(r"^GET /[\w/]+\.js\S*", "GET /app.js", head)
+        # Files of one type have the same headers, and the node may be older than one of them.
+        head = re.sub(r"^GET /[\w/]+\.js\S*", "GET /client.js", head)
+        head = re.sub(r"^GET /[\w/]+\.css\S*", "GET /style.css", head)
         node_reader, node_writer = await asyncio.open_connection("127.0.0.1", self.node_port)
         with contextlib.closing(node_writer):
             node_writer.write(head.encode())

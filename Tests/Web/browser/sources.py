@@ -5,7 +5,7 @@ import re
 
 from .settings import PAGE
 
-IMPORT = re.compile(r'^@?import [^"\n]*"(.+)";\n', re.MULTILINE)
+IMPORT = re.compile(r'^(?:@?import|export \*) [^"\n]*"(.+)";\n', re.MULTILINE)
 SHARED_IMPORT = re.compile(r'^import {(.*)} from "../page/', re.MULTILINE)
 COMMENT = re.compile(r"(?m)^ *(//.*|/\*\*((?!\*/)[\s\S])*\*/)$")
 BODY_HEADERS = re.compile(rb"(?im)^(Content-Length|ETag):.*\n")
@@ -15,12 +15,13 @@ def source_of(path):
     """The file that a node serves at this path, or None."""
     files = {f"/{file.name}": file for file in PAGE.glob("*.*")}
     files.update({f"/languages/{file.name}": file for file in PAGE.glob("languages/*")})
+    files.update({f"/docs/{file.name}": file for file in PAGE.glob("manual.*")})
     return files.get("/index.html" if path == "/" else path.split("?")[0])
 
 
 def shared_names():
-    """What the screens import from the parts of app.js."""
-    sources = "".join(part.read_text() for part in PAGE.glob("screens/*"))
+    """What the screens and the elements import from the parts of app.js."""
+    sources = "".join(part.read_text() for part in [*PAGE.glob("screens/*"), *PAGE.glob("embed/*")])
     return ", ".join(sorted(set(re.findall(r"\w+", " ".join(SHARED_IMPORT.findall(sources))))))
 
 
@@ -28,7 +29,7 @@ def served(file):
     """Follows the rules of `PageJoiner`."""
     if file.name == "app.js":
         return f"{joined(file, set())}export {{ {shared_names()} }};\n"
-    if file.name == "screens.js":
+    if file.name in ("screens.js", "embed.js"):
         parts = joined(file, set(PAGE.glob("page/*")))
         return f'import {{ {shared_names()} }} from "./app.js";\n{parts}'
     return joined(file, set())
@@ -42,6 +43,8 @@ def joined(file, included):
         if part in included:
             return ""
         included.add(part)
+        if match[0].startswith("export"):
+            return joined(part, included) + "\n"
         return re.sub(r"(?m)^export ", "", joined(part, included)) + "\n"
 
     return IMPORT.sub(expand, file.read_text())

@@ -1,4 +1,5 @@
 // Whether a person is looking at this tab. One that is left open must not silence her phone.
+import { emitViewEvent, surfaceOf } from "./surface.js";
 
 const IDLE_MILLISECONDS = 120_000;
 
@@ -6,6 +7,11 @@ let usedAt = Date.now();
 
 export function isInFront() {
   return !document.hidden && document.hasFocus() && Date.now() - usedAt < IDLE_MILLISECONDS;
+}
+
+/** @param {Node} node An element may be out of view in a tab that is in front. */
+export function isWatched(node) {
+  return isInFront() && Boolean(surfaceOf(node)?.isInView);
 }
 
 /**
@@ -20,7 +26,7 @@ export function watchAttention(client) {
     clearTimeout(timer);
     if (isInFront()) timer = setTimeout(report, usedAt + IDLE_MILLISECONDS - Date.now());
     client.front.set(isInFront());
-    dispatchEvent(new Event("attention"));
+    emitViewEvent("attention");
   }
 
   function noteUse() {

@@ -1,11 +1,12 @@
 import { element, setClasses } from "./elements.js";
 import { PICTURE_BYTES_MAXIMUM, modestPictureAddress } from "./files.js";
 import { chatTitle, fullName, handleOf, partnerOf } from "./names.js";
+import { perClient } from "./surface.js";
 import { t } from "./texts.js";
 
 const AVATARS_MAXIMUM = 300;
 /** Promises of blob URLs by attachment, the least recently used first. */
-const avatarAddresses = new Map();
+const avatarsOfClient = perClient(() => new Map());
 
 /** The part of a look that gives it a picture. */
 export function pictureLook(client, picture) {
@@ -14,6 +15,7 @@ export function pictureLook(client, picture) {
 }
 
 function avatarAddress(client, id) {
+  const avatarAddresses = avatarsOfClient(client);
   const download = () => client.attachments.download(id, { bytesMaximum: PICTURE_BYTES_MAXIMUM });
   const keepInitials = (error) => {
     if (error.isTemporary) avatarAddresses.delete(id);

@@ -1,6 +1,7 @@
 import { avatar, chatLook, nameLine } from "./avatars.js";
 import { Composer, composerActions } from "./composer.js";
 import { beforeNextFrame, element, fillIfChanged, isTouchScreen, listen } from "./elements.js";
+import { focusedElement } from "./elements.js";
 import { loading } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
 import { loadScreens, withScreens } from "./loader.js";
@@ -77,7 +78,7 @@ export class ChatView {
     // No signal tells of a change that an app has made, or that came while this page was offline.
     client.people.outdate(client.chats.get(chat).users);
     const unmark = (screens) => screens.setMarkedUnread(client, chat, false);
-    if (isMarkedUnread(chat)) withScreens(unmark);
+    if (isMarkedUnread(client, chat)) withScreens(unmark);
   }
 
   /** On a touch screen the keyboard would cover the messages. */
@@ -102,7 +103,7 @@ export class ChatView {
   escape() {
     if (this.#details?.isOpen) this.#details.toggle();
     else if (this.#thread) this.#leaveThread();
-    else if (!this.#composer || this.#composer.node.contains(document.activeElement)) goTo();
+    else if (!this.#composer || this.#composer.node.contains(focusedElement())) goTo();
     else this.#composer.focus();
   }
 
@@ -116,7 +117,7 @@ export class ChatView {
 
   #showThread({ ThreadView }, first, seq) {
     if (!this.#heading.isConnected) return;
-    this.#threadOpener = document.activeElement;
+    this.#threadOpener = focusedElement();
     if (this.#details?.isOpen) this.#details.toggle();
     this.#closeThread();
     const around = { members: this.#members, leave: () => this.#leaveThread() };
@@ -134,7 +135,7 @@ export class ChatView {
   #leaveThread() {
     this.#closeThread();
     this.#threadOpener.focus({ preventScroll: true });
-    if (document.activeElement === document.body) this.focus();
+    if (focusedElement() === document.body) this.focus();
   }
 
   #draw() {
@@ -162,7 +163,7 @@ export class ChatView {
 
   #drawRequest(row) {
     const { request, requested_by: sender, declined } = row;
-    const hadFocus = this.#request.contains(document.activeElement);
+    const hadFocus = this.#request.contains(focusedElement());
     const controls = async () => (await loadScreens()).requestControls(this.#client, row);
     const state = [request, declined, sender && this.#client.people.name(sender)];
     fillIfChanged(this.#request, state, () => (request || declined) && loading(controls));

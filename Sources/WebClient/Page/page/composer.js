@@ -7,15 +7,16 @@ import { withScreens } from "./loader.js";
 import { Mentions } from "./mentions.js";
 import { messageExcerpt } from "./names.js";
 import { explain } from "./refusals.js";
+import { perClient } from "./surface.js";
 import { t } from "./texts.js";
 import { fileInput } from "./uploads.js";
 
 /** The browser would take the field's direction from the name in a mention. */
 const RIGHT_TO_LEFT_AFTER_MENTIONS = /^(@\S+\s+)+\P{L}*[\u0590-\u08ff]/u;
 /** Chosen files stay while another chat is open. */
-const traysOfChats = new Map();
+const traysOfChats = perClient(() => new Map());
 /** So does a reply or an edit that the user has begun: `{replied, edited, text}`. */
-const begunInChats = new Map();
+const begunInChats = perClient(() => new Map());
 
 function hasFiles({ dataTransfer }) {
   return dataTransfer.types.includes("Files");
@@ -97,14 +98,14 @@ export class Composer {
     });
     const chooser = fileInput({ multiple: true }, (files) => this.attach(files));
     const attach = iconButton("clip", t("Attach files"), { onclick: () => chooser.click() });
-    fill(this.#files, traysOfChats.get(this.#place)?.node);
+    fill(this.#files, traysOfChats(this.#client).get(this.#place)?.node);
     const controls = element("div.controls", this.#input, attach, chooser, emoji, voice, send);
     const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply, this.#files];
     this.#buttons = [attach, emoji, voice, send];
     this.node = element("div.composer", this.#mentions.node, notes, controls);
     this.#stopListening = client.on("draft", () => this.#showDraft());
     this.#showDraft();
-    const { replied, edited, text } = begunInChats.get(this.#place) ?? {};
+    const { replied, edited, text } = begunInChats(this.#client).get(this.#place) ?? {};
     if (edited) this.#beginEdit(edited, text);
     else if (replied) this.replyTo(replied);
   }
@@ -166,8 +167,8 @@ export class Composer {
 
   close() {
     const [replied, edited, text] = [this.#repliedEntry, this.#editedEntry, this.#input.value];
-    if (replied || edited) begunInChats.set(this.#place, { replied, edited, text });
-    else begunInChats.delete(this.#place);
+    if (replied || edited) begunInChats(this.#client).set(this.#place, { replied, edited, text });
+    else begunInChats(this.#client).delete(this.#place);
     this.#stopListening();
     this.#cancelExpiry?.();
     this.#client.typing.stop(this.#chat);
@@ -264,8 +265,8 @@ export class Composer {
 
   #addFiles(files) {
     withScreens(({ FileTray }) => {
-      const tray = traysOfChats.get(this.#place) ?? new FileTray(this.#client);
-      traysOfChats.set(this.#place, tray);
+      const tray = traysOfChats(this.#client).get(this.#place) ?? new FileTray(this.#client);
+      traysOfChats(this.#client).set(this.#place, tray);
       fill(this.#files, tray.node);
       this.#showProblem(tray.add(files));
     });
@@ -284,7 +285,7 @@ export class Composer {
 
   async #send(recorded = []) {
     const text = this.#input.value.trim();
-    const tray = traysOfChats.get(this.#place);
+    const tray = traysOfChats(this.#client).get(this.#place);
     const attached = this.#editedEntry ? this.#editedEntry.attachments : tray?.items;
     if (recorded.length > 0 && (this.#editedEntry || this.#input.readOnly)) {
       return this.#addFiles(recorded);

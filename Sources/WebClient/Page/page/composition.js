@@ -3,8 +3,10 @@ const COMPOSING_KEY_CODE = 229;
 /**
  * Hides the keys that end the composing of a text from all fields. Safari reports them after
  * `compositionend`, so only the key code tells them from ordinary ones.
+ *
+ * @param {GlobalEventHandlers} root
  */
-export function guardComposition() {
+export function guardComposition(root) {
   /** @param {KeyboardEvent} event */
   function guard(event) {
     if (!["Enter", "Escape"].includes(event.key)) return;
@@ -12,5 +14,5 @@ export function guardComposition() {
     event.stopImmediatePropagation();
     if (!event.isComposing) event.preventDefault();
   }
-  addEventListener("keydown", guard, { capture: true });
+  root.addEventListener("keydown", guard, { capture: true });
 }

@@ -5,9 +5,9 @@ import { t } from "./texts.js";
 
 const SHOWN_COUNT_MAXIMUM = 99;
 
-/** @param {Record<string, any>} row */
-export function looksUnread(row) {
-  return row.unread > 0 || row.replies_unread > 0 || isMarkedUnread(row.chat);
+/** @type {(client: object, row: Record<string, any>) => boolean} */
+export function looksUnread(client, row) {
+  return row.unread > 0 || row.replies_unread > 0 || isMarkedUnread(client, row.chat);
 }
 
 /**

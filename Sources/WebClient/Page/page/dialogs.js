@@ -1,15 +1,17 @@
 // Toasts, and what the first load needs of dialogs. `screens/modals.js` opens them.
 import { element } from "./elements.js";
 import { explain } from "./refusals.js";
+import { activeSurface } from "./surface.js";
 
 export function closeDialogs() {
-  for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+  for (const dialog of activeSurface().root.querySelectorAll("dialog")) dialog.close();
 }
 
 export function showToast(text, milliseconds = 1500) {
   const toast = element("p.toast", { role: "alert" }, text);
-  document.querySelector(".toast")?.remove();
-  ([...document.querySelectorAll("dialog[open]")].at(-1) ?? document.body).append(toast);
+  const { root } = activeSurface();
+  root.querySelector(".toast")?.remove();
+  ([...root.querySelectorAll("dialog[open]")].at(-1) ?? root).append(toast);
   setTimeout(() => toast.remove(), milliseconds);
 }
 

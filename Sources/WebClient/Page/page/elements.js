@@ -33,6 +33,13 @@ export function fill(node, ...children) {
   return node;
 }
 
+/** Like `document.activeElement`, but it looks into shadow roots. */
+export function focusedElement() {
+  let node = document.activeElement;
+  while (node.shadowRoot?.activeElement) node = node.shadowRoot.activeElement;
+  return /** @type {HTMLElement} */ (node);
+}
+
 const drawnStates = new WeakMap();
 
 /** Fills a node with `draw()`, unless `state` is as it was the last time. */
@@ -40,14 +47,14 @@ export function fillIfChanged(node, state, draw) {
   const encoded = JSON.stringify(state) ?? "";
   if (drawnStates.get(node) === encoded) return;
   drawnStates.set(node, encoded);
-  const hadFocus = node.contains(document.activeElement);
+  const hadFocus = node.contains(focusedElement());
   fill(node, draw());
-  if (hadFocus && !node.contains(document.activeElement)) node.closest("[tabindex]")?.focus();
+  if (hadFocus && !node.contains(focusedElement())) node.closest("[tabindex]")?.focus();
 }
 
 /** Makes `nodes` the children of `parent`. Nodes that stay in order are not touched. */
 export function arrange(parent, nodes) {
-  const focused = document.activeElement;
+  const focused = focusedElement();
   const wanted = new Set(nodes);
   for (const child of [...parent.children]) if (!wanted.has(child)) child.remove();
   let next = parent.firstElementChild;
@@ -55,7 +62,7 @@ export function arrange(parent, nodes) {
     if (node === next) next = next.nextElementSibling;
     else parent.insertBefore(node, next);
   }
-  if (focused !== document.activeElement) focused.focus({ preventScroll: true });
+  if (focused !== focusedElement()) focused.focus({ preventScroll: true });
 }
 
 /** Returns a function that asks for one call of `draw` before the next frame. */

@@ -1,6 +1,7 @@
 import { Bubble } from "./bubble.js";
 import { positionIn, threadCounts } from "./counts.js";
 import { arrange, element, fillIfChanged, setAttributes, walkByKey } from "./elements.js";
+import { focusedElement } from "./elements.js";
 import { describeReply, foldEntries, replyLine, shownKind } from "./folding.js";
 import { describeChange } from "./names.js";
 import { t } from "./texts.js";
@@ -95,9 +96,9 @@ export class EntryRows {
     // A reply that counts as unread may be gone, so the end of a thread stands for the chat's head.
     const head = now.unread > 0 && !timeline.hasNewer && timeline.head;
     this.#lastSeq = head || (timeline.entries.at(-1)?.seq ?? 0);
-    const hadFocus = this.node.contains(document.activeElement);
+    const hadFocus = this.node.contains(focusedElement());
     arrange(this.node, rows.map((row) => row.node));
-    if (hadFocus && document.activeElement === document.body) {
+    if (hadFocus && focusedElement() === document.body) {
       this.node.closest(".scroller").focus({ preventScroll: true });
     }
     this.#placeTabStop();
@@ -142,7 +143,7 @@ export class EntryRows {
 
   #placeTabStop() {
     const bubbles = this.#bubbles;
-    const message = document.activeElement.closest(".message");
+    const message = focusedElement().closest(".message");
     const focused = bubbles.find((bubble) => bubble.node === message);
     for (const bubble of bubbles) bubble.setTabStop(bubble === (focused ?? bubbles.at(-1)));
   }

@@ -19,10 +19,10 @@ export async function modestPictureAddress(client, blob) {
 
 /** `album` is `{client, files, unsent}`, and follows the message while it is sent. */
 export function fileViews(album) {
-  if (!customElements.get("file-view")) keepScreens();
+  if (!customElements.get("rookery-file")) keepScreens();
   const views = album.files.map((file, index) => {
     const isFramed = isPicture(file) && album.client.attachments.isStored(file.id);
-    const view = element(isFramed ? "file-view.framed" : "file-view");
+    const view = element(isFramed ? "rookery-file.framed" : "rookery-file");
     placesOfViews.set(view, { album, index });
     return view;
   });

@@ -1,5 +1,5 @@
 // Controls that show a refusal beside what it is about.
-import { element, setAttributes } from "./elements.js";
+import { element, focusedElement, setAttributes } from "./elements.js";
 import { explain } from "./refusals.js";
 import { t } from "./texts.js";
 
@@ -112,7 +112,7 @@ export function loading(load) {
   const node = element("div.stack", { tabindex: -1 }, element("small", t("One moment …")));
   const failure = (error) => [problem(explain(error)), button(t("Try again"), reload)];
   async function reload() {
-    if (node.contains(document.activeElement)) node.focus();
+    if (node.contains(focusedElement())) node.focus();
     node.replaceChildren(...(await load(reload).catch(failure)));
   }
   reload();

@@ -2,22 +2,22 @@ import { looksUnread } from "./counts.js";
 import { withScreens } from "./loader.js";
 
 /** Handles the keys that work everywhere outside of dialogs. */
-export function installShortcuts(messenger) {
+export function installShortcuts(client, messenger) {
   addEventListener("keydown", (event) => {
     if (event.defaultPrevented || event.isComposing || document.querySelector("dialog[open]")) {
       return;
     }
-    const action = actionOfKey(event, messenger);
+    const action = actionOfKey(event, client, messenger);
     if (!action) return;
     event.preventDefault();
     action();
   });
 }
 
-function actionOfKey(event, { view, sidebar: { search, list } }) {
+function actionOfKey(event, client, { view, sidebar: { search, list } }) {
   const direction = { ArrowUp: -1, ArrowDown: 1 }[event.key];
   if (event.altKey && direction) {
-    return () => list.step(direction, (row) => !event.shiftKey || looksUnread(row));
+    return () => list.step(direction, (row) => !event.shiftKey || looksUnread(client, row));
   }
   if (event.key === "k" && (event.ctrlKey || event.metaKey)) return () => search.begin();
   if (event.key === "?" && !event.target.matches("input, textarea")) {

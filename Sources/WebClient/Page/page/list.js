@@ -3,13 +3,14 @@ import { arrange, beforeNextFrame, element, fillIfChanged, listen } from "./elem
 import { indexAfterKey, setAttributes, skeleton } from "./elements.js";
 import { drawPreview } from "./preview.js";
 import { goTo, linkTo } from "./routes.js";
+import { onViewEvent } from "./surface.js";
 import { t } from "./texts.js";
 
 const isAccepted = (row) => !row.request && !row.declined;
 
 export const FILTERS = {
   All: (row) => isAccepted(row) && !row.archived,
-  Unread: (row) => FILTERS.All(row) && looksUnread(row),
+  Unread: (row, client) => FILTERS.All(row) && looksUnread(client, row),
   Groups: (row) => FILTERS.All(row) && row.kind === "group",
   Archived: (row) => isAccepted(row) && row.archived,
   Requests: (row) => row.request,
@@ -26,22 +27,34 @@ export class ChatList {
   #items = new Map();
   #list = element("ul", { onkeydown: (event) => this.#walk(event) });
   #notice = element("div");
-  #rowHeight = ROW_HEIGHT_REM * parseFloat(getComputedStyle(document.documentElement).fontSize);
+  #rowHeight;
+  #subscriptions;
 
-  constructor(client) {
+  /** The rows grow with the font of `root`, the root of the list's surface. */
+  constructor(client, root) {
+    this.#rowHeight = ROW_HEIGHT_REM * parseFloat(getComputedStyle(root).fontSize);
     this.#client = client;
     const redraw = beforeNextFrame(() => this.#draw());
     this.node = element("div.chats", { onscroll: redraw }, this.#list, this.#notice);
     this.node.style.setProperty("--row-height", `${this.#rowHeight}px`);
-    listen(client, ["chats", "people", "presence", "typing", "receipts"], redraw);
-    addEventListener("reminders", redraw);
-    // The row of the open chat shows no draft.
-    client.on("draft", (chat) => chat !== this.#selected && redraw());
-    // The next frame belongs to the bubble, and the row follows one frame later.
-    client.on("outbox", beforeNextFrame(redraw));
-    new ResizeObserver(redraw).observe(this.node);
+    const observer = new ResizeObserver(redraw);
+    observer.observe(this.node);
     // Times become dates, and mutes end.
-    setInterval(redraw, 60_000);
+    const timer = setInterval(redraw, 60_000);
+    this.#subscriptions = [
+      listen(client, ["chats", "people", "presence", "typing", "receipts"], redraw),
+      onViewEvent("reminders", redraw),
+      // The row of the open chat shows no draft.
+      client.on("draft", (chat) => chat !== this.#selected && redraw()),
+      // The next frame belongs to the bubble, and the row follows one frame later.
+      client.on("outbox", beforeNextFrame(redraw)),
+      () => observer.disconnect(),
+      () => clearInterval(timer),
+    ];
+  }
+
+  close() {
+    for (const stop of this.#subscriptions) stop();
   }
 
   setFilter(filter) {
@@ -71,7 +84,8 @@ export class ChatList {
   get #rows() {
     // Reading a chat does not take it out of the unread ones while it is open.
     const stays = (row) => this.filter === "Unread" && row.chat === this.#selected;
-    const isShown = (row) => FILTERS[this.filter](row) || (stays(row) && isAccepted(row));
+    const isShown = (row) =>
+      FILTERS[this.filter](row, this.#client) || (stays(row) && isAccepted(row));
     return this.#client.chats.list().filter(isShown);
   }
 

@@ -1,22 +1,44 @@
 // Loads the screens that the first load leaves out.
 import { showFailure } from "./dialogs.js";
+import { element } from "./elements.js";
 import { fullAddress } from "./routes.js";
+import { isEmbedded } from "./surface.js";
 import { pageLanguage } from "./texts.js";
 
 /** @typedef {typeof import("../screens.js")} Screens */
 
 /** @type {Screens | undefined} */
 let loadedScreens;
+/** @type {Promise<unknown> | undefined} */
+let screenStyles;
 let failedLoads = 0;
+
+/** @type {(parent: ParentNode, file: string) => Promise<unknown>} */
+export function loadStyles(parent, file) {
+  return new Promise((onload, reject) => {
+    const link = element("link", { rel: "stylesheet", href: fullAddress(file), onload });
+    link.onerror = () => {
+      link.remove();
+      reject(Object.assign(new Error(`${link.href} did not load`), { code: "offline" }));
+    };
+    parent.append(link);
+  });
+}
 
 /** @returns {Promise<Screens>} */
 export async function loadScreens() {
+  if (loadedScreens) return loadedScreens;
   try {
     // Browsers remember that an address has failed.
-    const address = fullAddress(`screens.js${failedLoads > 0 ? `?${failedLoads}` : ""}`);
-    return (loadedScreens ??= await import(address));
+    const query = failedLoads > 0 ? `?${failedLoads}` : "";
+    // An element's style sheet already has the rules of the screens.
+    if (!isEmbedded) screenStyles ??= loadStyles(document.head, `screens.css${query}`);
+    const script = import(fullAddress(`screens.js${query}`));
+    const [screens] = await Promise.all([script, screenStyles]);
+    return (loadedScreens ??= screens);
   } catch (error) {
     failedLoads += 1;
+    screenStyles?.catch(() => (screenStyles = undefined));
     throw error instanceof TypeError ? Object.assign(error, { code: "offline" }) : error;
   }
 }
@@ -35,7 +57,7 @@ export async function keepScreens() {
   try {
     await loadScreens();
     const wish = { table: pageLanguage !== "en" && `${pageLanguage}.json` };
-    navigator.serviceWorker?.ready.then(({ active }) => active?.postMessage(wish));
+    if (!isEmbedded) navigator.serviceWorker?.ready.then(({ active }) => active?.postMessage(wish));
   } catch (error) {
     console.info("The screens will load when they are needed.", error);
   }

@@ -1,5 +1,5 @@
 import { wholeText } from "./actions.js";
-import { isInFront } from "./attention.js";
+import { isWatched } from "./attention.js";
 import { positionIn, shownCounts } from "./counts.js";
 import { showFailure } from "./dialogs.js";
 import { beforeNextFrame, element, fillIfChanged, listen, skeleton } from "./elements.js";
@@ -12,9 +12,9 @@ import { firstName, partnerOf } from "./names.js";
 import { PinnedLine } from "./pins.js";
 import { watchReading } from "./reading.js";
 import { explain } from "./refusals.js";
-import { addressOf } from "./routes.js";
+import { forgetLinkedMessage } from "./routes.js";
 import { Scroller } from "./scroller.js";
-import { replaceAddress } from "./steps.js";
+import { perClient } from "./surface.js";
 import { t } from "./texts.js";
 import { calendarDate } from "./times.js";
 
@@ -24,7 +24,7 @@ const NEWEST_ENTRIES = 40;
 const BARE_PAGES_MAXIMUM = 5;
 const BARE_PAGES_PER_CLICK = 25;
 /** `{seq, offset}` of the top row, for each chat that the user has left above its end. */
-const keptPlaces = new Map();
+const keptPlaces = perClient(() => new Map());
 
 /** The place of a chat's first unread entry, if there is one. */
 function unreadPlace({ unread, read, hidden_through: hidden = 0 }) {
@@ -82,14 +82,14 @@ export class MessageLog {
     this.#wantedSeq = seq;
     const row = client.chats.get(chat);
     this.#drawnHead = row.head;
-    if (!seq && !thread) this.#wantedPlace = keptPlaces.get(chat) ?? unreadPlace(row);
+    if (!seq && !thread) this.#wantedPlace = keptPlaces(client).get(chat) ?? unreadPlace(row);
     if (!seq && thread) this.#wantedPlace = unreadPlace(positionIn(client, thread));
     this.#timeline = thread ?? client.open(chat, seq ?? anchorOf(this.#wantedPlace, row));
     this.#rows = new EntryRows({ client, timeline: this.#timeline, ...actions });
     if (!thread) this.pinned = new PinnedLine(client, this.#timeline);
     const content = element("div.content", this.#start, this.#rows.node, this.#end);
     this.#scroller = new Scroller(content, this.#rows.node, () => this.#viewMoved());
-    const seenSeq = () => (this.#wantedPlace ? 0 : this.lastVisibleSeq);
+    const seenSeq = () => (this.#wantedPlace || !isWatched(this.node) ? 0 : this.lastVisibleSeq);
     this.#reading = watchReading(client, this.#timeline, seenSeq);
     this.node = element("div.log", this.#scroller.node, this.#mention, this.#newest);
     // The first rows do not wait for the next frame to begin.
@@ -106,7 +106,9 @@ export class MessageLog {
         this.#isWatched = false;
         if (this.#timeline.hasNewer && !this.#wantedPlace) this.#drawnHead = 0;
       }),
-      client.on("message", (entry) => entry.chat === chat && (this.#isWatched = isInFront())),
+      client.on("message", (entry) => {
+        if (entry.chat === chat) this.#isWatched = isWatched(this.node);
+      }),
     ];
     this.#drawEnd();
   }
@@ -145,8 +147,7 @@ export class MessageLog {
     if (!seq) {
       timeline.isFollowing = true;
       this.#scroller.scrollToEnd();
-      const address = addressOf(timeline.chat);
-      if (location.hash !== address && !timeline.thread) replaceAddress(address);
+      if (!timeline.thread) forgetLinkedMessage(timeline.chat);
     }
     this.#redraw();
   }
@@ -219,10 +220,10 @@ export class MessageLog {
 
   #keepPlace() {
     const { chat, isFollowing } = this.#timeline;
-    if (isFollowing) return keptPlaces.delete(chat);
+    if (isFollowing) return keptPlaces(this.#client).delete(chat);
     const [top] = this.#scroller.visibleRows;
     const seq = this.#rows.seqOf(top);
-    if (seq) keptPlaces.set(chat, { seq, offset: this.#scroller.offsetOf(top) });
+    if (seq) keptPlaces(this.#client).set(chat, { seq, offset: this.#scroller.offsetOf(top) });
   }
 
   async #revealMention() {

@@ -39,7 +39,7 @@ export class Messenger {
     client.on("logout", () => setPreference("chat", ""));
     client.on("status", (isOnline) => isOnline && this.#complete());
     if (client.isOnline) this.#complete();
-    installShortcuts(this);
+    installShortcuts(client, this);
     watchAttention(client);
     watchReminders(client);
     // The user has clicked a notification.

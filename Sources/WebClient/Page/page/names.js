@@ -1,5 +1,5 @@
 // Words for people, chats and entries.
-import { pageLanguage, pageLocale, t } from "./texts.js";
+import { pageDirection, pageLanguage, pageLocale, t } from "./texts.js";
 import { calendarDate, clockTime, dateAndTime, daysAgo, duration } from "./times.js";
 import { plainText } from "./words.js";
 
@@ -32,7 +32,7 @@ export function firstName(client, user) {
 export function handleOf(client, user) {
   const name = client.people.get(user)?.name;
   if (!name || name.startsWith("~")) return undefined;
-  return document.dir === "rtl" ? `\u2066@${name}\u2069` : `@${name}`;
+  return pageDirection === "rtl" ? `\u2066@${name}\u2069` : `@${name}`;
 }
 
 /** In other languages "you" would change the words around it, so they use the user's name. */

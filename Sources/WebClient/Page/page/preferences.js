@@ -1,5 +1,7 @@
 // Choices that belong to this browser and not to the account.
 
+const PAGE_PATH = new URL(".", import.meta.url).pathname;
+
 function openPreferences() {
   try {
     return localStorage ?? {};
@@ -12,11 +14,11 @@ function openPreferences() {
 const storedPreferences = openPreferences();
 
 export function preference(name) {
-  return storedPreferences[`rookery ${location.pathname} ${name}`];
+  return storedPreferences[`rookery ${PAGE_PATH} ${name}`];
 }
 
 export function setPreference(name, value) {
-  storedPreferences[`rookery ${location.pathname} ${name}`] = value;
+  storedPreferences[`rookery ${PAGE_PATH} ${name}`] = value;
 }
 
 export function applyAppearance() {

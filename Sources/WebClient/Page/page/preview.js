@@ -6,7 +6,7 @@ import { deliveryIcon, icon } from "./icons.js";
 import { describeEntry, describeTyping, fullName, messageExcerpt } from "./names.js";
 import { describeExpiry } from "./names.js";
 import { isMarkedUnread } from "./reminders.js";
-import { t } from "./texts.js";
+import { pageDirection, t } from "./texts.js";
 import { briefTime } from "./times.js";
 
 export function drawPreview(node, client, row, { isOpen }) {
@@ -16,7 +16,7 @@ export function drawPreview(node, client, row, { isOpen }) {
   const time = row.last && briefTime(client.chats.time(row.chat));
   const muted = client.chats.isMuted(row.chat);
   const { text, style = "quiet", delivery } = latestActivity(client, row, { isOpen });
-  const isMarked = !counts.count && isMarkedUnread(row.chat);
+  const isMarked = !counts.count && isMarkedUnread(client, row.chat);
   setClasses(node, { unread: counts.count || isMarked, muted });
   const expiry = describeExpiry(row);
   const marks = [delivery, counts, isMarked, pinned, muted, expiry, row.sealed];
@@ -24,7 +24,7 @@ export function drawPreview(node, client, row, { isOpen }) {
     avatar(look),
     nameLine("b.name", look),
     element("time", time),
-    element(`span.preview.line.${style}`, { dir: document.dir === "rtl" && "auto" }, text),
+    element(`span.preview.line.${style}`, { dir: pageDirection === "rtl" && "auto" }, text),
     element(
       "span.marks",
       row.sealed && icon("lock"),

@@ -1,5 +1,5 @@
 import { showFailure } from "./dialogs.js";
-import { arrange, element, fillIfChanged, setAttributes } from "./elements.js";
+import { arrange, element, fillIfChanged, focusedElement, setAttributes } from "./elements.js";
 import { button } from "./forms.js";
 import { nameList, reactionName } from "./names.js";
 
@@ -24,7 +24,7 @@ export class Reactions {
 
   draw(message) {
     const client = this.#client;
-    const hadFocus = this.node.contains(document.activeElement);
+    const hadFocus = this.node.contains(focusedElement());
     const buttons = new Map();
     this.#message = message;
     for (const { emoji, count, users = [] } of message.reactions ?? []) {
@@ -44,7 +44,7 @@ export class Reactions {
     }
     this.#buttons = buttons;
     arrange(this.node, [...buttons.values()]);
-    if (hadFocus && !this.node.contains(document.activeElement)) {
+    if (hadFocus && !this.node.contains(focusedElement())) {
       this.node.closest(".message").focus({ preventScroll: true });
     }
   }

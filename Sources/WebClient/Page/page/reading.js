@@ -1,5 +1,5 @@
-import { isInFront } from "./attention.js";
 import { positionIn } from "./counts.js";
+import { onViewEvent } from "./surface.js";
 
 const READING_MILLISECONDS = 500;
 
@@ -13,7 +13,7 @@ export function watchReading(client, { chat, thread }, lastVisibleSeq) {
 
   function seenSeq() {
     const { request, declined } = client.chats.get(chat) ?? {};
-    return !request && !declined && isInFront() ? lastVisibleSeq() : 0;
+    return !request && !declined ? lastVisibleSeq() : 0;
   }
 
   function check() {
@@ -33,9 +33,9 @@ export function watchReading(client, { chat, thread }, lastVisibleSeq) {
 
   function stop() {
     clearTimeout(timer);
-    removeEventListener("attention", check);
+    stopListening();
   }
 
-  addEventListener("attention", check);
+  const stopListening = onViewEvent("attention", check);
   return { check, stop };
 }

@@ -1,14 +1,14 @@
 // Chats that the user has marked as unread. A read position never moves back, so the marks are a
 // value of her own data, which all her devices share.
+import { emitViewEvent, perClient } from "./surface.js";
 
 export const REMINDERS_KEY = "web.unread";
 
-/** @type {unknown[]} */
-let markedChats = [];
+const remindersOf = perClient(() => ({ chats: /** @type {unknown[]} */ ([]) }));
 
-/** @param {string} chat */
-export function isMarkedUnread(chat) {
-  return markedChats.includes(chat);
+/** @type {(client: object, chat: string) => boolean} */
+export function isMarkedUnread(client, chat) {
+  return remindersOf(client).chats.includes(chat);
 }
 
 /**
@@ -17,7 +17,8 @@ export function isMarkedUnread(chat) {
  * @param {import("../client.js").RookeryClient} client
  */
 export function watchReminders(client) {
-  const follow = () => fetchReminders(client).then(({ chats }) => showReminders(chats), postpone);
+  const follow = () =>
+    fetchReminders(client).then(({ chats }) => showReminders(client, chats), postpone);
   /** @param {unknown} error */
   const postpone = (error) => console.info("The next session fetches the unread marks.", error);
   client.on("status", (/** @type {boolean} */ isOnline) => isOnline && follow());
@@ -33,8 +34,8 @@ export async function fetchReminders(client) {
   return { chats: Array.isArray(value) ? value : [], version };
 }
 
-/** @param {unknown[]} chats */
-export function showReminders(chats) {
-  markedChats = chats;
-  dispatchEvent(new Event("reminders"));
+/** @type {(client: object, chats: unknown[]) => void} */
+export function showReminders(client, chats) {
+  remindersOf(client).chats = chats;
+  emitViewEvent("reminders");
 }

@@ -6,6 +6,7 @@ import { ChatList, FILTERS } from "./list.js";
 import { withScreens } from "./loader.js";
 import { Search } from "./search.js";
 import { unsentLine } from "./status.js";
+import { onViewEvent } from "./surface.js";
 import { t } from "./texts.js";
 import { ThreadsButton } from "./threads-button.js";
 
@@ -27,7 +28,7 @@ export class Sidebar {
 
   constructor(client, line) {
     this.#client = client;
-    this.list = new ChatList(client);
+    this.list = new ChatList(client, document.body);
     this.search = new Search(client);
     const openSettings = () => withScreens((screens) => screens.openSettings(client));
     this.#account = iconButton("more", t("Settings"), { onclick: openSettings });
@@ -51,7 +52,7 @@ export class Sidebar {
       element("div.filters", { role: "group", "aria-label": t("Show") }, ...this.#filters.values()),
       this.list.node,
     );
-    addEventListener("reminders", () => this.#draw());
+    onViewEvent("reminders", () => this.#draw());
     listen(client, ["chats", "people", "contacts"], beforeNextFrame(() => this.#draw()));
     this.#draw();
   }
@@ -71,7 +72,8 @@ export class Sidebar {
     const asked = t("Friends, {count} request|Friends, {count} requests", { count: requests });
     this.#friends.ariaLabel = badge ? asked : t("Friends");
     for (const [name, chip] of this.#filters) {
-      const count = this.#client.chats.list().filter(FILTERS[name]).length;
+      const passes = (row) => FILTERS[name](row, this.#client);
+      const count = this.#client.chats.list().filter(passes).length;
       const isChosen = this.list.filter === name;
       if (name === "Requests" && isChosen && count === 0) return this.#choose("All");
       const hidden = ["Archived", "Requests"].includes(name) && count === 0 && !isChosen;

@@ -2,6 +2,8 @@
 //
 // Going back is asynchronous, and could undo what the user does next. So a layer that closes leaves
 // its step in place: the next layer or address reuses it, and Back passes over it.
+// An element adds no steps.
+import { activeSurface, isEmbedded } from "./surface.js";
 
 /** @typedef {{isOpen: () => boolean, close: () => void}} Layer */
 
@@ -40,6 +42,7 @@ export function replaceAddress(address, depth = currentStep().depth) {
 
 /** Shows the list of chats, and adds no step. */
 export function backToList() {
+  if (isEmbedded) return activeSurface().goTo();
   const { stepsToList } = currentStep();
   if (stepsToList > 0 && stepsToList <= STEPS_TO_LIST_MAXIMUM) return history.go(-stepsToList);
   replaceAddress("#/", 0);
@@ -48,6 +51,7 @@ export function backToList() {
 
 /** @param {Layer} layer Has just opened. Back closes it. */
 export function addLayer(layer) {
+  if (isEmbedded) return;
   layers = [...layers.filter((other) => other !== layer && other.isOpen()), layer];
   if (layers.length > currentStep().depth) pushStep(currentStep().address, layers.length);
 }
@@ -57,11 +61,12 @@ export function forgetLayers() {
   layers = [];
 }
 
-addEventListener("popstate", () => {
+/** Closes the layers that Back has left. */
+export function followHistory() {
   const [from, to] = [lastStep, currentStep()];
   lastStep = to;
   if (from.address !== to.address || from.depth <= to.depth) return;
   const above = layers.filter((layer) => layer.isOpen()).slice(to.depth);
   for (const layer of above.reverse()) layer.close();
   if (above.length === 0) history.back();
-});
+}

@@ -1,5 +1,7 @@
 // The page's language. The code has the English texts, and `languages/` translates them.
 import { preference } from "./preferences.js";
+import { fullAddress } from "./routes.js";
+import { isEmbedded } from "./surface.js";
 
 /** @typedef {string | Partial<Record<Intl.LDMLPluralRule, string>>} Translation */
 
@@ -9,17 +11,18 @@ const TABLE_WAIT_MILLISECONDS = 5000;
 
 /** @param {string} tag Such as "de-AT". */
 function languageOf(tag) {
-  return tag.split("-")[0];
+  return tag.split("-")[0].toLowerCase();
 }
 
 /** @returns {Promise<[string, Record<string, Translation>]>} */
 async function loadLanguage() {
-  const wishes = [preference("language") ?? "", ...navigator.languages].map(languageOf);
+  const chosen = isEmbedded ? document.documentElement.lang : preference("language");
+  const wishes = [chosen ?? "", ...navigator.languages].map(languageOf);
   const wanted = wishes.find((wish) => Object.hasOwn(LANGUAGES, wish)) ?? "en";
   if (wanted === "en") return ["en", {}];
   try {
     const signal = AbortSignal.timeout(TABLE_WAIT_MILLISECONDS);
-    const response = await fetch(`languages/${wanted}.json`, { signal });
+    const response = await fetch(fullAddress(`languages/${wanted}.json`), { signal });
     return [wanted, { ...(await response.json()).texts }];
   } catch (error) {
     console.info("The translation did not load, so the page is in English.", error);
@@ -29,6 +32,7 @@ async function loadLanguage() {
 
 // All other modules wait for this, so their constants may be texts too.
 export const [pageLanguage, translations] = await loadLanguage();
+export const pageDirection = pageLanguage === "ar" ? "rtl" : "ltr";
 
 /** For all formats of `Intl`: the page's language, with the user's region if there is one. */
 export const pageLocale =

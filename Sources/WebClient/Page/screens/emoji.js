@@ -2,7 +2,8 @@
 import { element, fill, isTouchScreen } from "../page/elements.js";
 import { loading } from "../page/forms.js";
 import { preference, setPreference } from "../page/preferences.js";
-import { t } from "../page/texts.js";
+import { fullAddress } from "../page/routes.js";
+import { pageDirection, t } from "../page/texts.js";
 import { openDialog } from "./modals.js";
 
 /** @typedef {{symbol: string, name?: string, topic?: string, toned?: string}} Emoji */
@@ -22,7 +23,7 @@ let emojiOfGroups = [];
 
 async function loadEmoji() {
   /** @type {{groups: Record<string, string[]>[]}} */
-  const { groups } = await fetch("emoji.json")
+  const { groups } = await fetch(fullAddress("emoji.json"))
     .then((response) => response.json())
     .catch(({ message }) => Promise.reject(Object.assign(new Error(message), { code: "offline" })));
   emojiOfGroups = groups.map((topics) =>
@@ -89,7 +90,7 @@ function skinToneChoice(changed) {
 
 /** @type {(event: KeyboardEvent, search: HTMLElement, choices: HTMLElement[]) => void} */
 function walkEmoji(event, search, choices) {
-  const [right, down] = [document.dir === "rtl" ? -1 : 1, EMOJI_COLUMNS];
+  const [right, down] = [pageDirection === "rtl" ? -1 : 1, EMOJI_COLUMNS];
   const step = { ArrowLeft: -right, ArrowRight: right, ArrowUp: -down, ArrowDown: down }[event.key];
   const index = choices.findIndex((choice) => choice === event.target);
   if (event.target === search && event.key === "Enter") choices[0]?.click();

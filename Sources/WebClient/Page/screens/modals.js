@@ -4,6 +4,7 @@ import { element } from "../page/elements.js";
 import { actionButton, button } from "../page/forms.js";
 import { iconButton } from "../page/icons.js";
 import { addLayer } from "../page/steps.js";
+import { activeSurface } from "../page/surface.js";
 import { t } from "../page/texts.js";
 
 /**
@@ -19,8 +20,9 @@ export function openDialog(title, ...children) {
     element("header", element("h2.line", title), close),
     element("div.sheet", children),
   );
-  document.body.append(dialog);
-  dialog.showModal();
+  activeSurface().root.append(dialog);
+  // An element may have been removed, or changed its user, while the dialog was prepared.
+  if (dialog.isConnected) dialog.showModal();
   addLayer({ isOpen: () => dialog.open, close: () => dialog.close() });
   return dialog;
 }

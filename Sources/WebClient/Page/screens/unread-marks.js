@@ -16,7 +16,7 @@ export async function setMarkedUnread(client, chat, isMarked) {
     const changed = isMarked ? [...others, chat].slice(-REMINDERS_MAXIMUM) : others;
     try {
       await client.data.set(REMINDERS_KEY, changed, { version });
-      return showReminders(changed);
+      return showReminders(client, changed);
     } catch (/** @type {any} */ error) {
       if (error.code !== "version_conflict" || round === REMINDER_ATTEMPTS_MAXIMUM) throw error;
     }

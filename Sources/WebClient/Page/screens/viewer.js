@@ -4,7 +4,7 @@ import { modestPictureAddress, placesOfViews } from "../page/files.js";
 import { button, problem } from "../page/forms.js";
 import { iconButton } from "../page/icons.js";
 import { isolated } from "../page/names.js";
-import { t } from "../page/texts.js";
+import { pageDirection, t } from "../page/texts.js";
 import { explainDownload, loadFile, saveFile } from "./downloads.js";
 import { openDialog } from "./modals.js";
 
@@ -71,7 +71,7 @@ class Viewer {
 
   /** @param {HTMLElement} dialog */
   #followInput(dialog) {
-    const rightwards = document.dir === "rtl" ? -1 : 1;
+    const rightwards = pageDirection === "rtl" ? -1 : 1;
     let start = NaN;
     dialog.addEventListener("keydown", ({ key, altKey }) => {
       if (key === "ArrowRight" && !altKey) this.#step(rightwards);
