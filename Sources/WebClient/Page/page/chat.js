@@ -46,6 +46,7 @@ export class ChatView {
     if (!client.chats.get(chat).sealed) {
       this.#log = new MessageLog(client, chat, seq, {
         ...composerActions(() => this.#composer),
+        members: this.#members,
         openThread: (first, at) => this.openThread(first, at),
       });
       this.#composer = new Composer(client, chat, this.#members, this.#log);
@@ -59,6 +60,7 @@ export class ChatView {
     };
     const onclick = () => withScreens(toggleDetails);
     const opener = iconButton("more", label, { "aria-expanded": "false", onclick });
+    this.#heading.onclick = onclick;
     this.#threads = new ThreadsButton(client, chat);
     const header = element(
       "header",
@@ -84,6 +86,10 @@ export class ChatView {
   /** On a touch screen the keyboard would cover the messages. */
   focus() {
     (isTouchScreen() || !this.#composer ? this.#heading : this.#composer).focus();
+  }
+
+  attach(files) {
+    this.#composer?.attach(files);
   }
 
   /** Shows the message at `seq`, or the newest one. */

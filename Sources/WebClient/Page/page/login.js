@@ -126,7 +126,7 @@ class Door {
       field(t("Display name"), { name: "display_name", autocomplete: "name", dir: "auto", hint }),
       accountNameField({ value: this.#typedName, hint: nameHint }),
       passwordControls(t("Password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
-      (ways.password_reset || ways.email_confirmation) && emailField(),
+      (ways.password_reset || ways.email_confirmation) && emailField(ways),
       element("button.primary", t("Create account")),
     );
     const other = button(t("I have an account"), () => this.#showLogIn(), "link");
@@ -166,8 +166,10 @@ export function accountNameField(attributes) {
   return field(t("Name"), { name: "name", required: true, dir: "ltr", ...typing, ...attributes });
 }
 
-export function emailField(value) {
-  const hint = t("Optional. It helps if you forget your password. Other users do not see it.");
+export function emailField(ways, value) {
+  const hint = ways.password_reset
+    ? t("Optional. It helps if you forget your password. Other users do not see it.")
+    : t("Optional. Other users do not see it.");
   const typing = { inputmode: "email", autocomplete: "email", autocapitalize: "none", dir: "ltr" };
   return field(t("E-mail address"), { name: "email", value, hint, ...typing });
 }

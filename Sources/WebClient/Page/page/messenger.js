@@ -13,6 +13,7 @@ import { Sidebar } from "./sidebar.js";
 import { connectionLine } from "./status.js";
 import { forgetLayers, replaceAddress } from "./steps.js";
 import { t } from "./texts.js";
+import { unlessConfined } from "./ways.js";
 
 /** The screen of a user who is logged in. It shows what the address names. */
 export class Messenger {
@@ -29,6 +30,7 @@ export class Messenger {
     this.#client = client;
     this.#line = connectionLine(client);
     this.sidebar = new Sidebar(client, connectionLine(client));
+    this.sidebar.list.onFiles = (files) => this.view?.attach(files);
   }
 
   show() {
@@ -121,7 +123,8 @@ export class Messenger {
       const group = button(t("New group"), open("openNewGroup"), "primary");
       const buttons = element("div.buttons", group, button(t("Start a chat"), open("openNewChat")));
       const advice = t("Make a group and send its link, or find somebody by name.");
-      return notice(t("Nobody here yet"), advice, buttons);
+      const starts = element("div", element("p", advice), buttons);
+      return [element("h2", t("Nobody here yet")), unlessConfined(this.#client, starts)];
     });
   }
 }

@@ -113,8 +113,6 @@ export function openEmoji(choose) {
   dialog.classList.add("emoji");
   dialog.onkeydown = (event) => walkEmoji(event, search, [...list.querySelectorAll("button")]);
   dialog.onclick = ({ target }) => {
-    // Safari does not close a dialog on a click beside it.
-    if (target === dialog) dialog.close();
     if (!(target instanceof HTMLButtonElement) || !list.contains(target)) return;
     dialog.close();
     setPreference("emoji", [target.textContent, ...recentEmoji()].join(" "));

@@ -16,15 +16,33 @@ export function openDialog(title, ...children) {
   const close = iconButton("close", t("Close"), { onclick: () => dialog.close() });
   const dialog = element(
     "dialog",
-    { "aria-label": title, closedby: "any", onclose: () => dialog.remove() },
+    { "aria-label": title, onclose: () => dialog.remove() },
     element("header", element("h2.line", title), close),
     element("div.sheet", children),
   );
+  closeOnClickBeside(dialog);
   activeSurface().root.append(dialog);
   // An element may have been removed, or changed its user, while the dialog was prepared.
   if (dialog.isConnected) dialog.showModal();
   addLayer({ isOpen: () => dialog.open, close: () => dialog.close() });
   return dialog;
+}
+
+/**
+ * Safari lacks the attribute `closedby`. The press must also begin beside the dialog, so that
+ * selecting text across its edge does not close it.
+ *
+ * @param {HTMLDialogElement} dialog
+ */
+function closeOnClickBeside(dialog) {
+  /** @param {MouseEvent} event */
+  function isBeside({ target, clientX: x, clientY: y }) {
+    const { left, right, top, bottom } = dialog.getBoundingClientRect();
+    return target === dialog && (x < left || x > right || y < top || y > bottom);
+  }
+  let beganBeside = false;
+  dialog.addEventListener("pointerdown", (event) => (beganBeside = isBeside(event)));
+  dialog.addEventListener("click", (event) => beganBeside && isBeside(event) && dialog.close());
 }
 
 /**

@@ -67,7 +67,7 @@ function profileControls(client, own) {
       field(t("Display name"), { name: "display_name", value: own.display_name, hint }),
       field(t("Status"), { name: "status", value: own.status?.text }),
       field(t("About you"), { name: "about", value: own.about }),
-      emailField(own.email),
+      emailField({}, own.email),
       element("div.buttons", element("button.primary", t("Save"))),
     ),
     toggle(t("Send and see read receipts"), own.receipts !== false, changeReceipts),
