@@ -146,8 +146,8 @@ class Messages(Check):
         expect(tab.page.locator(".bot")).to_be_in_viewport(ratio=0.99)
         tab.messages.first.locator(".text").tap()
         tab.button("More actions").tap()
-        labels = ["React", "Reply", "Reply in thread", "Forward", "Copy text", "Copy link"]
-        labels += ["Report"]
+        labels = ["React", "Reply", "Reply in thread", "Forward", "Select text", "Copy text"]
+        labels += ["Copy link", "Show profile", "Report"]
         expect(tab.dialog.locator(".lines")).to_have_text(labels)
         self.examine(tab, "phone-actions")
         tab.button("Report").tap()

@@ -85,8 +85,10 @@ class People(Check):
         self.mara.group("Newer", self.anna)
         tab, other = self.log_in(self.anna, self.chat), self.log_in(self.anna, self.chat)
         tab.button("About this chat").click()
-        for label, mark in [("Mute", "muted"), ("Pin to the top", "pinned")]:
-            tab.input(label).check()
+        tab.button("Mute").click()
+        tab.button("Until I unmute it").click()
+        tab.input("Pin to the top").check()
+        for mark in ("muted", "pinned"):
             expect(other.row(self.chat).get_by_label(mark)).to_be_visible()
         expect(other.rows.locator(".name")).to_have_text(["Mara Oyelaran", "Newer"])
         tab.input("Archive").check()

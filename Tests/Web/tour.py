@@ -152,5 +152,5 @@ class Tour(Check):
             with anna.page.expect_event("load"):
                 anna.page.locator("select:has([value=ar])").select_option(language)
             anna.page.locator(".chat > header button").last.click()
-            expect(anna.page.locator(".details button.row")).to_have_count(2)
+            expect(anna.page.locator(".details button.member")).to_have_count(2)
             self.step(anna, language)

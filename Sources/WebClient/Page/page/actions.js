@@ -5,21 +5,21 @@ import { addressOf, fullAddress } from "./routes.js";
 import { isAdminOf, writingLimit } from "./rules.js";
 import { t } from "./texts.js";
 
-/** The actions that the user has the right to, as `{key, icon, label, run, isTool}`. */
+/** The actions that the user has the right to, as `{key, icon, label, run(point), isTool}`. */
 export function messageActions(context, message) {
   const { client, timeline } = context;
   const { chat, seq, isOwn, deleted } = message;
   const action = (key, name, label, work, isTool = false) => {
-    return { key, icon: name, label, isTool, run: () => showFailure(work) };
+    return { key, icon: name, label, isTool, run: (point) => showFailure(() => work(point)) };
   };
   const thread = context.openThread && !message.thread && (!deleted || message.replies) &&
     action("T", "thread", t("Reply in thread"), () => context.openThread(seq), true);
   if (message.unsent) return [];
   if (deleted) return thread ? [thread] : [];
   const isAdmin = isAdminOf(client, chat);
-  const mayPin = isAdmin || client.chats.get(chat)?.kind === "direct";
+  const isDirect = client.chats.get(chat)?.kind === "direct";
   const isPinned = client.properties.get(chat).pins.includes(seq);
-  const react = () => withScreens((screens) => screens.openReactionChoice(client, message));
+  const react = (at) => withScreens((screens) => screens.openReactionChoice(client, message, at));
   const mayEdit = isOwn && client.supports("edit") && !writingLimit(client, chat).isBlocked;
   const moderate = () => withScreens((screens) => screens.openReactionRemoval(client, message));
   const report = () =>
@@ -29,21 +29,29 @@ export function messageActions(context, message) {
   const copyText = (text) => withScreens((screens) => screens.copyText(text));
   const copy = async () => copyText(await wholeText(timeline, message));
   const erase = () => withScreens((screens) => screens.openMessageDeletion(client, message));
+  const readers = () => withScreens((screens) => screens.openReaders(client, message));
   return [
     client.supports("react") && action("+", "emoji", t("React"), react, true),
     action("R", "reply", t("Reply"), () => context.reply(message), true),
     thread,
     mayEdit && action("E", "pen", t("Edit"), () => context.edit(message)),
-    mayPin && client.supports("pin") &&
+    (isAdmin || isDirect) && client.supports("pin") &&
       action("P", "pinned", isPinned ? t("Unpin") : t("Pin"), pin),
     action("F", "forward", t("Forward"), forward),
     action("C", "copy", t("Copy text"), copy),
     action("L", "link", t("Copy link"), () => copyText(fullAddress(addressOf(chat, seq)))),
+    isOwn && !isDirect && action("I", "delivered", t("Read by"), readers),
+    !isOwn && action("U", "person", t("Show profile"), () => showProfile(context, message.from)),
     isAdmin && message.reactions?.length > 0 &&
       action("-", "emoji", t("Remove reactions"), moderate),
     (isOwn || isAdmin) && client.supports("delete") && action("Delete", "bin", t("Delete"), erase),
     !isOwn && client.supports("reports") && action("!", "flag", t("Report"), report),
   ].filter(Boolean);
+}
+
+/** @type {(context: any, user: string) => unknown} */
+export function showProfile({ client, timeline, members }, user) {
+  return withScreens((screens) => screens.openProfile(client, user, timeline.chat, members?.list));
 }
 
 /** A long message arrives as a preview. */

@@ -65,8 +65,8 @@ export function avatar({ name, tone, isOnline, load }) {
 
 /** A name on one line. No name is long enough to push the mark of a bot out of it. */
 export function nameLine(selector, { name, isBot }) {
-  if (!isBot) return element(`${selector}.line`, name);
-  return element(`${selector}.marked`, element("span.line", name), botMark());
+  if (!isBot) return element(`${selector}.line`, { dir: "auto" }, name);
+  return element(`${selector}.marked`, element("span.line", { dir: "auto" }, name), botMark());
 }
 
 export function botMark() {

@@ -1,4 +1,4 @@
-import { messageActions } from "./actions.js";
+import { messageActions, showProfile } from "./actions.js";
 import { avatar, nameLine, userLook } from "./avatars.js";
 import { countBadges, threadCounts } from "./counts.js";
 import { element, fill, fillIfChanged, setAttributes, setClasses } from "./elements.js";
@@ -8,6 +8,7 @@ import { deliveryIcon, icon, iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
 import { describeMissingText, filesOf, fullName, messageExcerpt } from "./names.js";
 import { isPicture, isolated, nameList } from "./names.js";
+import { menuListeners } from "./presses.js";
 import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
 import { linkTo } from "./routes.js";
@@ -19,6 +20,7 @@ import { formatText, plainText } from "./words.js";
 const FOLDED_LENGTH = 2000;
 const SEND_REFUSALS = { not_allowed: t("You cannot write in this chat.") };
 const MENU_KEY = "M";
+const BUBBLE_CONTROLS = "a, .text button, .files :is(button, input), .reaction, .replies";
 
 function isUploading(unsent) {
   return Boolean(unsent?.uploads && !unsent.client_id);
@@ -66,6 +68,11 @@ export class Bubble {
       onkeydown: (event) => this.#handleKey(event),
       onpointerenter: () => this.#drawTools(),
       onfocusin: () => this.#drawTools(),
+      onclick: ({ target }) => {
+        const person = target.closest("[data-user], .sender, .avatar");
+        if (this.node.contains(person)) showProfile(context, person.dataset.user ?? item.from);
+      },
+      ...menuListeners((point) => this.#run(MENU_KEY, point)),
     };
     const picture = this.#isInGroup && !item.isOwn && this.#picture;
     this.node = element("article.message", listeners, picture, this.#body);
@@ -100,7 +107,7 @@ export class Bubble {
   setTabStop(isTabStop) {
     if (isTabStop === this.#isTabStop) return;
     this.#isTabStop = isTabStop;
-    const controls = this.node.querySelectorAll("a, .text button, .file, .reaction, .replies");
+    const controls = this.node.querySelectorAll(BUBBLE_CONTROLS);
     for (const node of [this.node, ...controls]) node.tabIndex = isTabStop ? 0 : -1;
   }
 
@@ -113,7 +120,8 @@ export class Bubble {
   /** The actions, and last the menu of them all. */
   get #actions() {
     const actions = messageActions(this.#context, this.#item);
-    const run = () => withScreens((screens) => screens.openMessageMenu(actions));
+    const run = (point) =>
+      withScreens((screens) => screens.openMessageMenu(this.#context, this.#item, point));
     const menu = { key: MENU_KEY, icon: "more", label: t("More actions"), run, isTool: true };
     return actions.length > 0 ? [...actions, menu] : [];
   }
@@ -124,21 +132,22 @@ export class Bubble {
     if (this.#run(event.key === "Backspace" ? "Delete" : event.key)) event.preventDefault();
   }
 
-  #run(key) {
+  /** A menu opens at `point`, or else at the bubble. */
+  #run(key, point) {
     const action = this.#actions.find((other) => other.key.toLowerCase() === key.toLowerCase());
     if (!action) return false;
     // A dialog returns the focus to where it was, and the tools are hidden by then.
     this.node.focus({ preventScroll: true });
-    action.run();
+    action.run(point ?? this.#body.getBoundingClientRect());
     return true;
   }
 
   #drawTools() {
-    this.#tools ??= this.#body.appendChild(element("span.tools", { "aria-live": "off" }));
+    this.#tools ??= this.node.appendChild(element("span.tools", { "aria-live": "off" }));
     const tools = this.#actions.filter(({ isTool }) => isTool);
     const tool = ({ key, icon: name, label }) => {
       const shortcut = key === "+" ? "Plus" : key;
-      const onclick = () => this.#run(key);
+      const onclick = ({ currentTarget }) => this.#run(key, currentTarget.getBoundingClientRect());
       return iconButton(name, label, { onclick, tabindex: -1, "aria-keyshortcuts": shortcut });
     };
     fillIfChanged(this.#tools, tools, () => tools.map(tool));
@@ -179,7 +188,7 @@ export class Bubble {
     // The cluster has not said yet when an unsent message expires.
     const mayExpire = unsent && client.chats.get(timeline.chat)?.expire_s > 0;
     const expires = mayExpire ? Infinity : message.expires;
-    const album = { client, files, unsent, isKept, expires };
+    const album = { client, files, unsent, isKept, expires, message };
     fillIfChanged(this.#files, state, () => {
       this.#isTabStop = null;
       return fileViews((this.#album = album));

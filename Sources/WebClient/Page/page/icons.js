@@ -3,25 +3,21 @@ import { t } from "./texts.js";
 
 const SVG_NAMESPACE = "http://www.w3.org/2000/svg";
 
-function circlePath(x, y, radius) {
+export function circlePath(x, y, radius) {
   return `M${x} ${y - radius}a${radius} ${radius} 0 1 0 .01 0z`;
 }
 
-const ICON_PATHS = {
+/** `screens/late-icons.js` adds more. */
+export const ICON_PATHS = {
   at: `${circlePath(12, 12, 3.5)}M15.5 8.5V13a2.5 2.5 0 0 0 5 0v-1a8.5 8.5 0 1 0-3.5 6.9`,
   back: "M15 5 8 12l7 7",
-  bin: "M4.5 7h15M9.5 7V4h5v3M6.5 7l1 13h9l1-13M10.3 11v5.5M13.7 11v5.5",
   clip: "m19 12-7 7a4.9 4.9 0 0 1-7-7l7.5-7.5a3.2 3.2 0 0 1 4.5 4.5L10 16a1.4 1.4 0 0 1-2-2l6-6",
   close: "M6 6l12 12M18 6 6 18",
-  copy: "M9 9h11v11H9zM15 6V4H4v11h2",
   delivered: "M1.5 13 6 17.5 16 7M11 16l1.5 1.5L22.5 7",
   down: "m6 9.5 6 6 6-6",
   emoji: `${circlePath(12, 12, 8.5)}M8.3 14c1.9 2.7 5.5 2.7 7.4 0M9 9.6v.4M15 9.6v.4`,
   file: "M6 3h8l4 4v14H6zM14 3v4h4",
-  flag: "M6 21V4h12l-3 4.5 3 4.5H6",
-  forward: "m14 6 6 6-6 6M20 12h-9a7 7 0 0 0-7 7",
   friends: `${circlePath(9, 8, 3.5)}M3 20a6 6 0 0 1 12 0M16 5a3.3 3.3 0 0 1 0 6M18 15q3 2 3 5`,
-  link: "m9 15 6-6M11 7l2-2a4.2 4.2 0 0 1 6 6l-2 2M13 17l-2 2a4.2 4.2 0 0 1-6-6l2-2",
   lock: "M6 11h12v9H6zM8.5 11V8a3.5 3.5 0 0 1 7 0v3",
   microphone: "M9 6a3 3 0 0 1 6 0v5a3 3 0 0 1-6 0zM6 11a6 6 0 0 0 12 0M12 17v4",
   more: [5, 12, 19].map((y) => circlePath(12, y, 1)).join(""),

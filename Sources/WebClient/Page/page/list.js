@@ -1,6 +1,8 @@
 import { looksUnread } from "./counts.js";
 import { arrange, beforeNextFrame, element, fillIfChanged, listen } from "./elements.js";
 import { indexAfterKey, setAttributes, skeleton } from "./elements.js";
+import { withScreens } from "./loader.js";
+import { menuListeners } from "./presses.js";
 import { drawPreview } from "./preview.js";
 import { goTo, linkTo } from "./routes.js";
 import { onViewEvent } from "./surface.js";
@@ -22,6 +24,8 @@ const ROWS_BEYOND_VIEW = 4;
 /** The chat list. Only the rows near the view are in the document, and they are one tab stop. */
 export class ChatList {
   filter = "All";
+  /** @type {((files: File[]) => void) | undefined} Gets dropped files, once their chat is open. */
+  onFiles;
   #client;
   #selected;
   #items = new Map();
@@ -36,6 +40,9 @@ export class ChatList {
     this.#client = client;
     const redraw = beforeNextFrame(() => this.#draw());
     this.node = element("div.chats", { onscroll: redraw }, this.#list, this.#notice);
+    for (const name of ["dragenter", "dragover", "dragleave", "drop"]) {
+      this.node.addEventListener(name, (event) => this.#handleDrag(event));
+    }
     this.node.style.setProperty("--row-height", `${this.#rowHeight}px`);
     const observer = new ResizeObserver(redraw);
     observer.observe(this.node);
@@ -105,6 +112,24 @@ export class ChatList {
     if (target) this.focus(target.chat);
   }
 
+  #newItem(chat) {
+    const open = (at) => withScreens((screens) => screens.openRowMenu(this.#client, chat, at));
+    return element("li", menuListeners(open), element("a", linkTo(chat)));
+  }
+
+  /** The browser must not get a file that misses the rows, since it would leave the page. */
+  #handleDrag(event) {
+    const { type, target, dataTransfer } = event;
+    if (!this.onFiles || !dataTransfer.types.includes("Files")) return;
+    event.preventDefault();
+    const [chat, item] = [...this.#items].find(([, node]) => node.contains(target)) ?? [];
+    dataTransfer.dropEffect = item ? "copy" : "none";
+    item?.classList.toggle("receiving", type === "dragover");
+    if (!item || type !== "drop") return;
+    goTo(chat);
+    this.onFiles([...dataTransfer.files]);
+  }
+
   #draw() {
     const rows = this.#rows;
     // The first frame has only the rows in view, and forces no layout to read the position.
@@ -118,7 +143,7 @@ export class ChatList {
     const tabStop = shown.find((row) => row.chat === this.#selected) ?? shown[0];
     const items = new Map();
     for (const [index, row] of shown.entries()) {
-      const item = this.#items.get(row.chat) ?? element("li", element("a", linkTo(row.chat)));
+      const item = this.#items.get(row.chat) ?? this.#newItem(row.chat);
       const isOpen = row.chat === this.#selected;
       setAttributes(item, { "aria-posinset": first + index + 1, "aria-setsize": rows.length });
       setAttributes(item.firstChild, {

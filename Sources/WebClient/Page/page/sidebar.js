@@ -9,6 +9,7 @@ import { unsentLine } from "./status.js";
 import { onViewEvent } from "./surface.js";
 import { t } from "./texts.js";
 import { ThreadsButton } from "./threads-button.js";
+import { unlessConfined } from "./ways.js";
 
 const FILTER_LABELS = {
   All: t("All"),
@@ -36,6 +37,8 @@ export class Sidebar {
     this.#friends = iconButton("friends", t("Friends"), { onclick: openFriends });
     const openNewChat = () => withScreens((screens) => screens.openNewChat(client));
     const newChat = iconButton("pen", t("New chat"), { onclick: openNewChat });
+    client.on("status", (isOnline) => isOnline && unlessConfined(client, newChat));
+    if (client.isOnline) unlessConfined(client, newChat);
     this.#threads = new ThreadsButton(client);
     const buttons = [this.#threads.node, this.#friends, newChat];
     for (const name of Object.keys(FILTERS)) {

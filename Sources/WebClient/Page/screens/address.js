@@ -23,9 +23,12 @@ export function addressControls(security) {
     await finish(t("Saved."));
   }
   const address = isolated(recovery ?? "");
+  const purpose = ways.password_reset
+    ? t("The address for a forgotten password is {address}.", { address })
+    : t("Your address is {address}.", { address });
   const state = own.email_confirmed
     ? t("{address} is confirmed. You can log in with it.", { address })
-    : t("The address for a forgotten password is {address}.", { address });
+    : purpose;
   // An address that was entered without proof gets no mail. Only the password changes that.
   const canUse = own.password !== false;
   const unused = email && email !== recovery && email !== unconfirmed && [

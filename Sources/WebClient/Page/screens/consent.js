@@ -6,6 +6,9 @@ import { goTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { dangerButton } from "./controls.js";
 
+export const BLOCK_CONSEQUENCE =
+  t("This person can no longer write to you. Their requests are declined.");
+
 /**
  * Who asks, and the buttons that answer.
  *
@@ -20,10 +23,11 @@ export function requestControls(client, { chat, kind, requested_by: sender }) {
   const name = [fullName(client, sender), account && `(${account})`].filter(Boolean).join(" ");
   const wish = kind === "group" ? t("added you to this group") : t("wants to chat with you");
   const decline = actionButton(t("Decline"), () => client.chats.decline(chat).then(() => goTo()));
+  const block = dangerButton(t("Block"), BLOCK_CONSEQUENCE, () => blockUser(client, sender));
   return [
     element("p", { role: "status" }, element("b", name), ` ${wish}.`),
     element("small", t("Nobody sees that you have read this until you accept or answer.")),
-    element("div.buttons", accept, decline, blockButton(client, sender)),
+    element("div.buttons", accept, decline, block),
   ];
 }
 
@@ -33,13 +37,9 @@ export function requestControls(client, { chat, kind, requested_by: sender }) {
  * @param {import("../client.js").RookeryClient} client
  * @param {string} user
  */
-export function blockButton(client, user) {
-  async function block() {
-    await client.contacts.block(user);
-    if (!client.chats.hasRequestFrom(user)) return;
-    await client.chats.declineAll(user);
-    goTo();
-  }
-  const consequence = t("This person can no longer write to you. Their requests are declined.");
-  return dangerButton(t("Block"), consequence, block);
+export async function blockUser(client, user) {
+  await client.contacts.block(user);
+  if (!client.chats.hasRequestFrom(user)) return;
+  await client.chats.declineAll(user);
+  goTo();
 }

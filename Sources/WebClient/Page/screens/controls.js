@@ -1,6 +1,7 @@
 // Controls that only the later screens use.
 import { element } from "../page/elements.js";
 import { attempt, button, field } from "../page/forms.js";
+import { icon } from "../page/icons.js";
 import { confirmAction } from "./modals.js";
 
 /**
@@ -17,15 +18,17 @@ export function choiceField(label, attributes, choices, chosen) {
 /**
  * A switch that goes back if `change(isOn)` fails.
  *
- * @type {(label: unknown, checked: unknown, change: (isOn: boolean) => unknown) => any}
+ * @type {(label: unknown, checked: unknown, change: (isOn: boolean) => unknown,
+ *     iconName?: string) => any}
  */
-export function toggle(label, checked, change) {
+export function toggle(label, checked, change, iconName) {
   const input = element("input", { type: "checkbox", role: "switch", checked });
   input.onclick = (/** @type {Event} */ event) => input.ariaBusy && event.preventDefault();
   input.onchange = async () => {
     if (!(await attempt(input, () => change(input.checked)))) input.checked = !input.checked;
   };
-  return element("label.row", element("span.lines", label), input);
+  const sign = iconName && icon(iconName);
+  return element("label.row.option", sign, element("span.lines", label), input);
 }
 
 /** @type {(label: string, consequence: string, action: () => Promise<unknown>) => any} */

@@ -1,5 +1,6 @@
 import { element } from "../page/elements.js";
 import { actionButton, loading } from "../page/forms.js";
+import { icon } from "../page/icons.js";
 import { t } from "../page/texts.js";
 import { dayName } from "../page/times.js";
 import { withProof } from "./proof.js";
@@ -13,7 +14,8 @@ export function deviceList(client) {
     const removeDevice = (proof) => client.account.removeDevice(device, proof);
     const remove = () => withProof(client, removeDevice).then(reload);
     return element(
-      "div.row",
+      "div.row.option",
+      icon("device"),
       element("span.lines", element("b.line", name), element("small", use)),
       !isThis && actionButton(t("Remove"), remove),
     );

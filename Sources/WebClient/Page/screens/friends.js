@@ -3,8 +3,10 @@ import { element, fillIfChanged, listen } from "../page/elements.js";
 import { actionButton, section } from "../page/forms.js";
 import { goTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
+import { unlessConfined } from "../page/ways.js";
 import { peoplePicker } from "./finder.js";
 import { openDialog } from "./modals.js";
+import { factRow, optionRow } from "./option-rows.js";
 import { REACH_REFUSALS } from "./reach.js";
 
 const RELATION_TITLES = {
@@ -14,25 +16,37 @@ const RELATION_TITLES = {
   blocked: t("Blocked"),
 };
 
-/** The buttons that change the user's relation to another user. */
-export function relationButtons({ contacts }, user) {
-  const ask = () => contacts.befriend(user);
-  const befriend = (label) => actionButton(label, ask, "plain", REACH_REFUSALS);
+/** The ways to change the user's relation to another user, as `[icon, label, action, words]`. */
+function relationChanges({ contacts }, user) {
+  const befriend = (label) => ["addPerson", label, () => contacts.befriend(user), REACH_REFUSALS];
   switch (contacts.relation(user)) {
     case "incoming":
-      return [befriend(t("Accept")), actionButton(t("Decline"), () => contacts.decline(user))];
+      return [befriend(t("Accept")), ["close", t("Decline"), () => contacts.decline(user)]];
     case "friend":
-      return [actionButton(t("Unfriend"), () => contacts.remove(user))];
+      return [["removePerson", t("Unfriend"), () => contacts.remove(user)]];
     case "outgoing":
-      return [actionButton(t("Withdraw request"), () => contacts.remove(user))];
+      return [["removePerson", t("Withdraw request"), () => contacts.remove(user)]];
     case "blocked":
-      return [actionButton(t("Unblock"), () => contacts.unblock(user))];
+      return [["ban", t("Unblock"), () => contacts.unblock(user)]];
     default:
       return [befriend(t("Add as friend"))];
   }
 }
 
-export function messageButton(client, user) {
+function relationButtons(client, user) {
+  const control = ([, label, action, words]) => actionButton(label, action, "plain", words);
+  return relationChanges(client, user).map(control);
+}
+
+/** @type {(client: import("../client.js").RookeryClient, user: string) => unknown} */
+export function relationRows(client, user) {
+  const relation = client.contacts.relation(user);
+  const rows = relationChanges(client, user).map((change) => optionRow(...change));
+  if (!relation) return unlessConfined(client, rows[0]);
+  return [relation === "incoming" && factRow("friends", t("Wants to be your friend")), rows];
+}
+
+function messageButton(client, user) {
   const open = async () => goTo(await client.chats.openDirect(user));
   return actionButton(t("Message"), open, "plain", REACH_REFUSALS);
 }
@@ -55,12 +69,14 @@ export function openFriends(client) {
 
   function draw() {
     const state = related().map((user) => [contacts.relation(user), userLook(client, user)]);
-    fillIfChanged(lists, state, () => relations.map(group));
+    fillIfChanged(lists, state, () => {
+      return state.length > 0 ? relations.map(group) : element("p.quiet", t("Nobody here yet"));
+    });
   }
 
   const choose = (user) => contacts.befriend(user);
   const picker = peoplePicker(client, { label: t("Add a friend"), choose, excluded: related });
   const stop = listen(client, ["contacts", "people", "presence"], draw);
   draw();
-  openDialog(t("Friends"), lists, picker).addEventListener("close", stop);
+  openDialog(t("Friends"), lists, unlessConfined(client, picker)).addEventListener("close", stop);
 }

@@ -1,38 +1,43 @@
 // The dialogs that offer the actions of a message, and the reactions to it.
-import { element, setAttributes, walkByKey } from "../page/elements.js";
+import { messageActions, wholeText } from "../page/actions.js";
+import { element, isTouchScreen, setAttributes } from "../page/elements.js";
 import { button } from "../page/forms.js";
-import { icon } from "../page/icons.js";
 import { hasReacted, toggleReaction } from "../page/reactions.js";
 import { t } from "../page/texts.js";
 import { COMMON_EMOJI, openEmoji } from "./emoji.js";
 import { confirmAction, openDialog } from "./modals.js";
-
-/** @typedef {{key: string, icon: string, label: string, run: () => void}} MessageAction */
+import { openMenu, openPopup } from "./popup.js";
 
 const FIRST_REACTIONS = ["👍", "❤️", "😂", "😮", "😢", "🙏"];
 /** @type {Record<string, number>} */
 const REACTION_STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -6, ArrowDown: 6 };
+const DANGEROUS_ACTION_KEYS = ["-", "Delete", "!"];
 
-/** @param {MessageAction[]} actions */
-export function openMessageMenu(actions) {
-  /** @type {(action: MessageAction, index: number) => HTMLElement} */
-  function item({ key, icon: name, label, run }, index) {
-    const hint = element("kbd", { "aria-hidden": true }, key);
-    const node = button([icon(name), element("span.lines", label), hint], () => choose(run), "row");
-    node.autofocus = index === 0;
-    return node;
+/**
+ * @param {{client: import("../client.js").RookeryClient, timeline: unknown}} context
+ * @param {any} message
+ * @param {import("../page/presses.js").Point} point
+ */
+export function openMessageMenu(context, message, point) {
+  const { client, timeline } = context;
+  /** @type {import("./popup.js").MenuItem[]} */
+  const items = messageActions(context, message).map((action) => {
+    const isDanger = DANGEROUS_ACTION_KEYS.includes(action.key);
+    return { ...action, isDanger, run: () => action.run(point) };
+  });
+  // On a touch screen, the long press that would select words opens this menu.
+  async function showText() {
+    const text = await wholeText(timeline, message);
+    openDialog(t("Select text"), element("p.about", { dir: "auto", tabindex: 0 }, text));
   }
-
-  /** @param {() => void} run */
-  function choose(run) {
-    dialog.close();
-    run();
+  if (isTouchScreen() && message.text) {
+    const place = items.findIndex(({ icon }) => icon === "copy");
+    items.splice(place, 0, { icon: "select", label: t("Select text"), run: showText });
   }
-
-  const items = actions.map(item);
-  /** @param {KeyboardEvent} event */
-  const onkeydown = (event) => walkByKey(event, items);
-  const dialog = openDialog(t("Message"), element("div.menu", { onkeydown }, items));
+  const mayReact = items.some(({ key }) => key === "+");
+  const quick = mayReact && reactionGrid(client, message, FIRST_REACTIONS, () => dialog.close());
+  /** @type {HTMLDialogElement} */
+  const dialog = openMenu(t("Message"), point, items, quick);
 }
 
 /**
@@ -47,19 +52,31 @@ export function openMessageDeletion(client, message) {
 /**
  * @param {import("../client.js").RookeryClient} client
  * @param {{chat: string, seq: number}} message
+ * @param {import("../page/presses.js").Point} point
  */
-export function openReactionChoice(client, message) {
-  /** @type {(emoji: string, index: number) => HTMLElement} */
-  function choice(emoji, index) {
+export function openReactionChoice(client, message, point) {
+  const symbols = [...new Set([...FIRST_REACTIONS, ...COMMON_EMOJI])];
+  const grid = reactionGrid(client, message, symbols, () => dialog.close());
+  grid.firstChild.autofocus = true;
+  const all = button(t("All emoji"), () => {
+    dialog.close();
+    openEmoji((emoji) => toggleReaction(client, message, emoji));
+  });
+  const dialog = openPopup(t("React"), point, grid, all);
+}
+
+/** @type {(client: unknown, message: unknown, symbols: string[], close: () => void) => any} */
+function reactionGrid(client, message, symbols, close) {
+  /** @type {(emoji: string) => HTMLElement} */
+  function choice(emoji) {
     const node = button(emoji, () => choose(emoji), "icon");
-    const isSet = hasReacted(client, message, emoji);
-    setAttributes(node, { "aria-pressed": `${isSet}`, autofocus: index === 0 });
+    setAttributes(node, { "aria-pressed": `${hasReacted(client, message, emoji)}` });
     return node;
   }
 
   /** @param {string} emoji */
   function choose(emoji) {
-    dialog.close();
+    close();
     toggleReaction(client, message, emoji);
   }
 
@@ -70,10 +87,6 @@ export function openReactionChoice(client, message) {
     choices[choices.indexOf(event.target) + REACTION_STEPS[event.key]]?.focus();
   }
 
-  const choices = [...new Set([...FIRST_REACTIONS, ...COMMON_EMOJI])].map(choice);
-  const all = button(t("All emoji"), () => {
-    dialog.close();
-    openEmoji(choose);
-  });
-  const dialog = openDialog(t("React"), element("div.choices", { onkeydown }, choices), all);
+  const choices = symbols.map(choice);
+  return element("div.choices", { onkeydown }, choices);
 }

@@ -73,14 +73,14 @@ export function alertControls(client) {
     setPreference("sound", isOn ? "on" : "off");
     chime();
     return introduceReader(client);
-  });
+  }, "sound");
   return [canNotify() ? notificationControls(client) : element("small", whyNotNotified()), sound];
 }
 
 /** @param {import("../client.js").RookeryClient} client */
 function notificationControls(client) {
   const note = element("small", { "aria-live": "polite" });
-  const control = toggle(t("Notify me of new messages"), wantsNotifications(), change);
+  const control = toggle(t("Notify me of new messages"), wantsNotifications(), change, "bell");
 
   /** @param {boolean} isOn */
   async function change(isOn) {

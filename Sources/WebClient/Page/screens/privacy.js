@@ -49,10 +49,11 @@ export async function privacyControls(client) {
 
   /** @param {boolean} directory */
   const setListed = (directory) => client.people.choose({ directory });
+  const listing = t("List me in the directory, if this server has one");
   return [
     choice(t("Who may start a chat with me or add me"), "reach", REACH_CHOICES),
     choice(t("Who sees when I am online"), "presence", PRESENCE_CHOICES),
-    toggle(t("List me in the directory, if this server has one"), stored.directory, setListed),
+    toggle(listing, stored.directory, setListed, "search"),
   ];
 }
 

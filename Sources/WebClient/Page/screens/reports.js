@@ -1,7 +1,6 @@
 import { showToast } from "../page/dialogs.js";
 import { element } from "../page/elements.js";
-import { button, field, form } from "../page/forms.js";
-import { fullName } from "../page/names.js";
+import { field, form } from "../page/forms.js";
 import { t } from "../page/texts.js";
 import { choiceField } from "./controls.js";
 import { openDialog } from "./modals.js";
@@ -31,9 +30,4 @@ export function openReport(client, name, subject) {
     element("div.buttons", element("button.primary", t("Send report"))),
   );
   const dialog = openDialog(t("Report {name}", { name }), content);
-}
-
-export function reportButton(client, user) {
-  const open = () => openReport(client, fullName(client, user), { user });
-  return client.supports("reports") && button(t("Report"), open, "plain.danger");
 }

@@ -1,12 +1,13 @@
 // The dialog with everything that leads into the account.
 import { showToast } from "../page/dialogs.js";
-import { button, loading, section } from "../page/forms.js";
+import { loading, section } from "../page/forms.js";
 import { t } from "../page/texts.js";
 import { changeOwnAccount } from "./account-notice.js";
 import { addressControls } from "./address.js";
 import { identityControls, linkIdentity } from "./identities.js";
 import { logInControls } from "./log-in-list.js";
 import { openDialog } from "./modals.js";
+import { optionRow } from "./option-rows.js";
 import { logInsIfListed } from "./proof.js";
 import { identityFromProvider, takeVisit } from "./providers.js";
 import { secondFactorControls } from "./second-factor.js";
@@ -27,7 +28,7 @@ const OUTCOME_MILLISECONDS = 5000;
  * @param {import("../client.js").RookeryClient} client
  */
 export function securityEntry(client) {
-  const open = button(t("Log-ins and security"), () => openSecurity(client));
+  const open = optionRow("shield", t("Log-ins and security"), () => openSecurity(client));
   open.hidden = true;
   logInsIfListed(client).then(
     (logIns) => (open.hidden = !logIns),

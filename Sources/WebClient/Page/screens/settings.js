@@ -1,16 +1,18 @@
 import { userLook } from "../page/avatars.js";
 import { element } from "../page/elements.js";
-import { actionButton, button, field, form, loading, section } from "../page/forms.js";
+import { field, form, loading, section } from "../page/forms.js";
 import { emailField } from "../page/login.js";
 import { handleOf } from "../page/names.js";
 import { applyAppearance, preference, setPreference } from "../page/preferences.js";
 import { PASSWORD_RULE } from "../page/refusals.js";
 import { LANGUAGES, pageLanguage, t } from "../page/texts.js";
+import { clusterWays } from "../page/ways.js";
 import { changeOwnAccount } from "./account-notice.js";
 import { toggle } from "./controls.js";
 import { deviceList } from "./devices.js";
 import { confirmAction, openDialog } from "./modals.js";
 import { alertControls } from "./offer.js";
+import { dangerRow, optionContent, optionRow } from "./option-rows.js";
 import { pictureChoice } from "./portraits.js";
 import { openAccountDeletion, openUploads, privacyControls } from "./privacy.js";
 import { announceProfile } from "./profiles.js";
@@ -19,32 +21,33 @@ import { securityEntry } from "./security.js";
 import { openShortcuts } from "./shortcuts.js";
 
 export function openSettings(client) {
-  const passwordChange = button(t("Change password"), () => openPasswordChange(client));
+  const passwordChange =
+    optionRow("lock", t("Change password"), () => openPasswordChange(client));
   const profile = loading(async () => {
-    const own = await client.account.fetch();
+    const [own, ways] = await Promise.all([client.account.fetch(), clusterWays(client)]);
     passwordChange.hidden = own.password === false;
-    return profileControls(client, own);
+    return profileControls(client, own, ways);
   });
-  const accountButtons = element(
-    "div.buttons",
-    actionButton(t("Log out"), () => logOut(client)),
+  const accountRows = [
     securityEntry(client),
     passwordChange,
-    client.supports("uploads") && button(t("Your uploads"), () => openUploads(client)),
-    actionButton(t("Delete account"), () => openAccountDeletion(client), "plain.danger"),
-  );
-  const shortcuts = element("div.buttons", button(t("Keyboard shortcuts"), openShortcuts));
-  openDialog(
+    client.supports("uploads") && optionRow("file", t("Your uploads"), () => openUploads(client)),
+    optionRow("leave", t("Log out"), () => logOut(client)),
+    dangerRow("bin", t("Delete account"), () => openAccountDeletion(client)),
+  ];
+  const shortcuts = optionRow("keyboard", t("Keyboard shortcuts"), openShortcuts);
+  const dialog = openDialog(
     t("Settings"),
     section(t("Profile"), profile),
     section(t("Privacy"), loading(() => privacyControls(client))),
     section(t("This browser"), lookControls(), alertControls(client), shortcuts),
     section(t("Devices"), deviceList(client)),
-    section(t("Account"), accountButtons),
+    section(t("Account"), accountRows),
   );
+  dialog.classList.add("settings");
 }
 
-function profileControls(client, own) {
+function profileControls(client, own, ways) {
   const change = (changes) => client.people.changeOwn(changes).then(() => announceProfile(client));
   async function submit({ status, email: typed, ...changes }) {
     const email = typed.trim();
@@ -67,10 +70,10 @@ function profileControls(client, own) {
       field(t("Display name"), { name: "display_name", value: own.display_name, hint }),
       field(t("Status"), { name: "status", value: own.status?.text }),
       field(t("About you"), { name: "about", value: own.about }),
-      emailField({}, own.email),
+      emailField(ways, own.email),
       element("div.buttons", element("button.primary", t("Save"))),
     ),
-    toggle(t("Send and see read receipts"), own.receipts !== false, changeReceipts),
+    toggle(t("Send and see read receipts"), own.receipts !== false, changeReceipts, "sent"),
   ];
 }
 
@@ -83,14 +86,16 @@ function preferenceChoice(label, name, choices, apply) {
     setPreference(name, select.value);
     apply();
   };
-  return element("label.row", element("span.lines", label), select);
+  return element("label.row.option", label, select);
 }
 
 function lookControls() {
   const schemes = { light: t("Light"), dark: t("Dark") };
+  const appearance = optionContent("contrast", t("Appearance"));
+  const language = optionContent("globe", t("Language"));
   return [
-    preferenceChoice(t("Appearance"), "appearance", schemes, applyAppearance),
-    preferenceChoice(t("Language"), "language", LANGUAGES, () => location.reload()),
+    preferenceChoice(appearance, "appearance", schemes, applyAppearance),
+    preferenceChoice(language, "language", LANGUAGES, () => location.reload()),
     pageLanguage !== "en" && element("small", t("A language model has translated these texts.")),
   ];
 }

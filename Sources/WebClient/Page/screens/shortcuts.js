@@ -23,6 +23,8 @@ const SHORTCUTS = [
   ["F", t("Forward")],
   ["C", t("Copy the text of the message")],
   ["L", t("Copy the link to the message")],
+  ["U", t("Show profile")],
+  ["I", t("Who has read your message")],
   ["Esc", t("Close")],
   ["?", t("This list")],
 ];
