@@ -4,15 +4,22 @@ Each step leaves a light and a dark picture in .build/web/pictures/screens/tour.
 """
 
 import base64
+import io
 import itertools
+import os
 
+from PIL import Image
 from playwright.sync_api import expect
 
 from browser.check import PHONE, Check
 from browser.cluster import Cluster
 from browser.samples import create_chats
+from browser.settings import ROOT
 from browser.users import PASSWORD
 
+README_PICTURE = ROOT / "Sources/Manual/web-client.png"
+# Every node contains the picture, since the manual shows it too.
+README_PICTURE_BYTES_MAXIMUM = 80_000
 PAINT_COAST = """(hue) => {
     const canvas = Object.assign(document.createElement("canvas"), { width: 2000, height: 1500 });
     const pen = canvas.getContext("2d");
@@ -48,9 +55,16 @@ def choose_photos(tab):
     expect(tab.page.locator(".composer img")).to_have_count(2)
 
 
+def with_palette(screenshot):
+    picture, content = Image.open(io.BytesIO(screenshot)).convert("RGB"), io.BytesIO()
+    reduced = picture.quantize(method=Image.Quantize.MAXCOVERAGE, kmeans=3)
+    reduced.save(content, "png", optimize=True)
+    return content.getvalue()
+
+
 class Readme(Check):
     def test_web_client(self):
-        """Leaves web_client.png, the picture for the README."""
+        """`REWRITE=1 scripts/test-web --tour Readme` renews the picture of the README."""
         walk = create_chats(self.anna, self.mara, self.chat)
         tab, mara = self.log_in(self.anna, walk), self.log_in(self.mara, walk)
         tab.button("No, thanks").click()
@@ -61,6 +75,10 @@ class Readme(Check):
         expect(tab.row(walk).locator(".count")).to_have_count(0)
         mara.type("Good")
         tab.expect_text("Mara is typing")
+        picture = with_palette(tab.page.screenshot(animations="disabled"))
+        self.assertLess(len(picture), README_PICTURE_BYTES_MAXIMUM)
+        if "REWRITE" in os.environ:
+            README_PICTURE.write_bytes(picture)
 
 
 class Tour(Check):

@@ -47,7 +47,8 @@ export function blockAndReportRows(client, user) {
 function directChatRow(client, user) {
   const open = async () => goTo(await client.chats.openDirect(user));
   const row = optionRow("chat", t("Send a message"), open, REACH_REFUSALS);
-  return client.chats.list()?.map(partnerOf).includes(user) ? row : unlessConfined(client, row);
+  const partners = (client.chats.list() ?? []).map(partnerOf);
+  return partners.includes(user) ? row : unlessConfined(client, row);
 }
 
 /**
