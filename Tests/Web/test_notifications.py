@@ -5,6 +5,7 @@ import urllib.parse
 
 from browser.check import Check
 from browser.frames import FrameFilter
+from browser.media import NOTE_TONES
 from browser.proxy import PREFIX
 from browser.push import Worker
 from browser.users import PASSWORD
@@ -14,9 +15,25 @@ from playwright.sync_api import expect
 LEAVE = "document.hasFocus = () => false; dispatchEvent(new Event('blur'))"
 RETURN = "delete document.hasFocus; dispatchEvent(new Event('focus'))"
 NOTE_BADGE = "void (navigator.setAppBadge = async (count) => { self.badge = count })"
-NOTE_TONES = """self.tones = 0; void (OscillatorNode = class extends OscillatorNode {
-    listener = this.addEventListener("ended", () => { tones += 1 });
-})"""
+# As in Safari, a tag finds notifications and does not replace them.
+SAFARI_WORKER = """() => {
+    Object.defineProperty(navigator, "userAgent", { value: "AppleWebKit/605.1.15 Safari/604.1" });
+    const shown = new Set();
+    registration.showNotification = async (title, options) => {
+        shown.add({ title, ...options, close() { shown.delete(this) } });
+    };
+    registration.getNotifications = async ({ tag } = {}) =>
+        [...shown].filter((one) => !tag || one.tag === tag);
+}"""
+SAFARI_TAB = "void Object.defineProperty(navigator, 'vendor', { value: 'Apple Computer, Inc.' })"
+# As in Safari, a context can start only if a click or a key has started it before.
+SAFARI_AUDIO = """AudioContext = class extends AudioContext {
+    isAllowed = self.event instanceof UIEvent || !this.suspend();
+    resume() {
+        this.isAllowed ||= self.event instanceof UIEvent;
+        return this.isAllowed ? super.resume() : new Promise(() => {});
+    }
+}"""
 NO_CONTENT = "Rookery: Open the app to see what is new. (silent)"
 SWITCH = "Notify me of new messages"
 LOG_IN_AGAIN = """async ([name, password]) => {
@@ -138,6 +155,30 @@ class Notifications(NotificationCheck):
         self.mara.send(self.chat, "Hush")
         worker.expect_shown("Mara Oyelaran: Hush (silent)")
         self.assertEqual(tab.page.evaluate("tones"), 2)
+
+    def test_safari_keeps_one_notification_for_each_chat(self):
+        group = self.mara.group("Team", self.anna)
+        tab = self.subscribed_tab()
+        worker = Worker(self.device)
+        worker.evaluate(SAFARI_WORKER)
+        tab.page.evaluate(SAFARI_TAB)
+        tab.page.evaluate(LEAVE)
+        payloads = [self.sent("One"), self.sent("Other", group), self.sent("Two")]
+        expect(tab.page).to_have_title("(3) Rookery")
+        for payload in [*payloads, "no JSON", "no JSON"]:
+            worker.push(payload)
+        # After a notification of the tab, these would be silent repeats.
+        worker.expect_shown("Mara: Other", "Mara: Two", NO_CONTENT)
+
+    def test_safari_plays_the_sound_after_an_earlier_click(self):
+        device = self.new_device()
+        device.add_init_script(SAFARI_AUDIO)
+        tab = self.log_in(self.anna, device=device)
+        tab.button("Settings").click()
+        tab.button("Close").click()
+        tab.page.evaluate(NOTE_TONES)
+        self.mara.send(self.chat, "Ring")
+        wait_for(lambda: tab.page.evaluate("tones"), 2)
 
     def test_a_reply_in_an_own_thread_notifies_until_it_expires(self):
         first = self.anna.send(self.chat, "First")

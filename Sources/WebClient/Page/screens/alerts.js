@@ -5,8 +5,8 @@ import { chatTitle, describeEntry, fullName } from "../page/names.js";
 import { NOTICE_CACHE, canNotify, withNotifications } from "../page/notifications.js";
 import { currentRoute } from "../page/routes.js";
 import { t } from "../page/texts.js";
-import { chime, wantsSound } from "./sound.js";
-import { updateSubscription, wantsNotifications } from "./subscription.js";
+import { chime, prepareSound, wantsSound } from "./sound.js";
+import { isSubscribed, updateSubscription, wantsNotifications } from "./subscription.js";
 
 /** The cluster does not tell a session that it has dropped the token. */
 const SUBSCRIPTION_CHECK_MILLISECONDS = 3_600_000;
@@ -39,6 +39,7 @@ export function installAlerts(client) {
     if (data === "shown") followShortly();
     else subscribe();
   };
+  prepareSound();
   followShortly();
   subscribe();
 }
@@ -77,6 +78,8 @@ async function announceMessage(client, entry) {
   const close = () => closeNotifications(({ tag, data }) => tag === chat && data === seq);
   noticeExpiries.get(chat)?.();
   noticeExpiries.set(chat, client.messages.onExpiry(entry, close));
+  // Safari must show the push too, and can neither replace nor close a notification that is new.
+  if (navigator.vendor.startsWith("Apple") && (await isSubscribed(client))) return;
   // The worker also gets the push for this message, and lets only the first of both ring.
   const notice = { kind: "message", user: client.user, chat, seq, time, title, body };
   (await navigator.serviceWorker.ready).active?.postMessage({ notice });

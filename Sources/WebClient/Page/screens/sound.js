@@ -7,6 +7,25 @@ const CHIME_NOTE_SECONDS = 0.12;
 const CHIME_PAUSE_MILLISECONDS = 2000;
 
 let isChiming = false;
+/** @type {AudioContext | undefined} Suspended between sounds, so the audio device can sleep. */
+let chimeContext;
+
+/** Safari starts a context only during a click or a key, and lets that context resume later. */
+export function prepareSound() {
+  const waiting = new AbortController();
+  async function start() {
+    if (!wantsSound()) return;
+    await (chimeContext ??= new AudioContext()).resume();
+    waiting.abort();
+    if (!isChiming) await chimeContext.suspend();
+  }
+  const tryToStart = () => start().catch((error) => console.info("There is no sound.", error));
+  for (const name of ["click", "keyup"]) {
+    addEventListener(name, tryToStart, { capture: true, signal: waiting.signal });
+  }
+  // The click that has logged the user in may still count.
+  if (navigator.userActivation?.isActive) tryToStart();
+}
 
 export function wantsSound() {
   return preference("sound") !== "off";
@@ -29,7 +48,11 @@ export async function chime() {
 }
 
 async function playChime() {
-  const audio = new AudioContext();
+  const audio = (chimeContext ??= new AudioContext());
+  const pause = () => new Promise((resolve) => setTimeout(resolve, CHIME_PAUSE_MILLISECONDS));
+  // A context that may not start never answers. Its notes would sound at the next click.
+  await Promise.race([audio.resume(), pause()]);
+  if (audio.state !== "running") return;
   CHIME_NOTES_HERTZ.forEach((frequency, index) => {
     const start = audio.currentTime + index * CHIME_NOTE_SECONDS;
     const end = start + 3 * CHIME_NOTE_SECONDS;
@@ -40,7 +63,6 @@ async function playChime() {
     tone.start(start);
     tone.stop(end);
   });
-  await new Promise((resolve) => setTimeout(resolve, CHIME_PAUSE_MILLISECONDS));
-  // An open context keeps the audio device awake.
-  audio.close();
+  await pause();
+  audio.suspend().catch(console.info);
 }

@@ -39,6 +39,13 @@ export async function updateSubscription(client) {
   }
 }
 
+/** @param {import("../client.js").RookeryClient} client */
+export async function isSubscribed(client) {
+  const { pushManager } = await navigator.serviceWorker.ready;
+  const subscription = await pushManager?.getSubscription().catch(console.info);
+  return Boolean(subscription && preference("subscription") === markOf(client, subscription));
+}
+
 /** @param {import("../client.js").RookeryClient} client Keeps its subscription. */
 export function registerPushAgain(client) {
   if (preference("subscription")) setPreference("subscription", "unconfirmed");

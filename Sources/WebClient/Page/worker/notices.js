@@ -34,7 +34,7 @@ export async function showPush(worker, data) {
     console.warn("The notification cannot show its content.", error);
   }
   const options = { body: noticeWords.unknown, tag: "other", icon: "icon.svg", silent: true };
-  const show = () => worker.showNotification("Rookery", options);
+  const show = () => replaceNotification(worker, "Rookery", options);
   await withLock(show).catch(show);
 }
 
@@ -64,7 +64,7 @@ export function showNotice(worker, notice) {
     if (noticeWords[notice.kind]) {
       await showMessage(worker, notice, options, await caches.open(cacheName));
     } else if (notice.kind === "test") {
-      await worker.showNotification("Rookery", { ...options, body: notice.text, tag: "test" });
+      await replaceNotification(worker, "Rookery", { ...options, body: notice.text, tag: "test" });
     } else {
       return false;
     }
@@ -84,14 +84,31 @@ async function showMessage(worker, notice, ringing, rung) {
   // A restored cluster uses numbers again.
   const isNew = !last || seq > last.seq || time > last.time;
   if (!isNew && notice.body) return;
-  const [shown] = isNew ? [] : await worker.getNotifications({ tag });
+  const older = isNew ? [] : await worker.getNotifications({ tag });
+  const [shown] = older.toSorted((first, second) => second.data - first.data);
   const keepsShown = shown && (shown.data > seq || !notice.text);
   const { title, body, data } = keepsShown ? shown : { ...wordsOf(notice), data: seq };
   const manner = isNew ? ringing : { icon: ringing.icon, silent: true };
-  await worker.showNotification(title, { ...manner, body, data, tag });
+  await replaceNotification(worker, title, { ...manner, body, data, tag });
   if (isNew) await rung.put(tag, new Response(JSON.stringify({ seq, time })));
   if (notice.unread_total === undefined || keepsShown) return;
   await navigator.setAppBadge?.(notice.unread_total).catch(console.warn);
+}
+
+/**
+ * Safari does not replace a notification of the same `tag`, so this closes the older ones there.
+ * Other browsers update it in place, whereas closing it would make a repeat pop up again.
+ *
+ * @param {ServiceWorkerRegistration} worker
+ * @param {string} title
+ * @param {NotificationOptions} options
+ */
+async function replaceNotification(worker, title, options) {
+  if (/AppleWebKit(?!.*Chrome)/.test(navigator.userAgent)) {
+    const older = await worker.getNotifications({ tag: options.tag }).catch(console.warn);
+    for (const shown of older ?? []) shown.close();
+  }
+  await worker.showNotification(title, options);
 }
 
 /** @param {Notice} notice */
