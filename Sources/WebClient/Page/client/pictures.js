@@ -12,6 +12,11 @@ import { readPicture } from "./formats.js";
 
 const SOURCE_LIMITS = { pixels: 65e6, bytes: 128 << 20 };
 const PICTURE_LIMITS = { pixels: 4e6, bytes: 2e6, quality: 0.85 };
+/** The text of a long screenshot must stay readable. Safari's canvas allows little more. */
+const LONG_PICTURE_LIMITS = { pixels: 16e6, bytes: 8e6, quality: 0.85 };
+const LONG_PICTURE_RATIO = 2.5;
+/** Browsers also limit each side of a canvas. */
+const SIDE_PIXELS_MAXIMUM = 32_000;
 const THUMBNAIL_LIMITS = { pixels: 640 * 480, bytes: 80_000, quality: 0.7 };
 
 /** @type {WeakMap<Blob, Promise<PreparedFile>>} */
@@ -49,13 +54,17 @@ async function preparePicture({ blob, name, type }) {
   let bitmap;
   try {
     bitmap = await createImageBitmap(blob);
-    const fits = width * height <= PICTURE_LIMITS.pixels && blob.size <= PICTURE_LIMITS.bytes;
+    const isLong = Math.max(width / height, height / width) > LONG_PICTURE_RATIO;
+    const limits = isLong ? LONG_PICTURE_LIMITS : PICTURE_LIMITS;
+    const fits = width * height <= limits.pixels && blob.size <= limits.bytes;
     const picture = fits && clean?.length === blob.size
       ? { blob: cleaned(), width, height }
-      : await encodePicture(bitmap, type, PICTURE_LIMITS);
+      : await encodePicture(bitmap, type, limits);
     const { size, type: newType } = picture.blob;
     if (newType !== type) name = `${name.replace(/\.\w+$/, "")}.${newType.slice(6)}`;
-    if (size <= THUMBNAIL_LIMITS.bytes) return { ...picture, name, type: newType };
+    // A long picture of few bytes can still need much memory.
+    const isSmall = size <= THUMBNAIL_LIMITS.bytes && width * height <= PICTURE_LIMITS.pixels;
+    if (isSmall) return { ...picture, name, type: newType };
     // Decoders stop at the end of the picture, so one attachment can hold both.
     const thumbnail = await encodePicture(bitmap, newType, THUMBNAIL_LIMITS);
     const both = new Blob([picture.blob, thumbnail.blob], { type: newType });
@@ -75,7 +84,8 @@ function blobOfBytes(characters, type) {
 }
 
 /**
- * A PNG stays one if it fits. All else becomes a JPEG, which shrinks until it fits.
+ * Shrinks a picture until it fits. A transparent one becomes a PNG, and an opaque PNG stays one if
+ * it fits at once. All else becomes a JPEG.
  *
  * @param {ImageBitmap} bitmap
  * @param {string} type
@@ -83,15 +93,30 @@ function blobOfBytes(characters, type) {
  * @returns {Promise<EncodedPicture>}
  */
 async function encodePicture(bitmap, type, { pixels, bytes, quality }) {
-  const scale = Math.min(1, Math.sqrt(pixels / bitmap.width / bitmap.height));
-  const [width, height] = [bitmap.width, bitmap.height].map((side) => Math.ceil(side * scale));
-  const canvas = new OffscreenCanvas(width, height);
-  const pen = /** @type {OffscreenCanvasRenderingContext2D} */ (canvas.getContext("2d"));
-  const isPNG = type === "image/png";
-  Object.assign(pen, { fillStyle: "white", imageSmoothingQuality: "high" });
-  if (!isPNG) pen.fillRect(0, 0, width, height);
-  pen.drawImage(bitmap, 0, 0, width, height);
-  const blob = await canvas.convertToBlob({ type: isPNG ? type : "image/jpeg", quality });
+  const sides = [bitmap.width, bitmap.height];
+  const longest = SIDE_PIXELS_MAXIMUM / Math.max(...sides);
+  const scale = Math.min(1, longest, Math.sqrt(pixels / bitmap.width / bitmap.height));
+  const [width, height] = sides.map((side) => Math.ceil(side * scale));
+  // A small copy is enough to find transparency. Scaling may round an opaque pixel down a little.
+  const { data } = drawBitmap(bitmap, 128, 128).getImageData(0, 0, 128, 128);
+  const isTransparent = data.some((value, at) => at % 4 === 3 && value < 250);
+  const isPNG = isTransparent || type === "image/png";
+  const { canvas } = drawBitmap(bitmap, width, height);
+  const blob = await canvas.convertToBlob({ type: isPNG ? "image/png" : "image/jpeg", quality });
   if (blob.size <= bytes) return { blob, width, height };
-  return encodePicture(bitmap, "", { pixels: isPNG ? pixels : pixels / 2, bytes, quality });
+  if (isTransparent || !isPNG) pixels = (width * height) / 2;
+  return encodePicture(bitmap, "", { pixels, bytes, quality });
+}
+
+/**
+ * @param {ImageBitmap} bitmap
+ * @param {number} width
+ * @param {number} height
+ */
+function drawBitmap(bitmap, width, height) {
+  /** @type {any} */
+  const pen = new OffscreenCanvas(width, height).getContext("2d");
+  pen.imageSmoothingQuality = "high";
+  pen.drawImage(bitmap, 0, 0, width, height);
+  return /** @type {OffscreenCanvasRenderingContext2D} */ (pen);
 }
