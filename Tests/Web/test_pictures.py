@@ -5,6 +5,7 @@ import random
 import re
 
 from browser.check import PHONE, Check
+from browser.media import NOTE_PLAYED, long_screenshot, send_file, transparent_logo
 from browser.photos import download, facts_of, photo
 from browser.waiting import wait_for
 from PIL import ExifTags, Image
@@ -80,6 +81,68 @@ class Pictures(FileCheck):
         mara.page.go_back()
         expect(mara.dialog).to_be_hidden()
         expect(mara.field).to_be_visible()
+
+    def test_a_long_screenshot_keeps_its_pixels_and_opens_at_full_width(self):
+        tab = self.log_in(self.anna, self.chat)
+        self.attach(tab, long_screenshot())
+        tab.press("Enter")
+        self.assertEqual(facts_of(self.received(1)[0]), ((1170, 9000), False))
+        tab.messages.locator("img").click()
+        picture = tab.dialog.get_by_alt_text("timetable.png")
+        expect(picture).to_have_js_property("width", 1170)
+        self.examine(tab, "long-picture")
+        tab.page.mouse.move(600, 400)
+        tab.page.mouse.wheel(0, 500)
+        expect(tab.page.locator(".stage")).to_have_js_property("scrollTop", 500)
+        for _ in range(7):
+            tab.press("-")
+        expect(picture).to_be_in_viewport(ratio=0.99)
+        tab.press("Escape")
+
+    def test_a_click_the_wheel_and_keys_zoom_and_a_drag_moves(self):
+        def part_at(x, y):
+            box = picture.bounding_box()
+            return complex((x - box["x"]) / box["width"], (y - box["y"]) / box["height"])
+
+        def expect_zoom(zoom):
+            wait_for(lambda: round(picture.bounding_box()["width"] / width, 1), zoom)
+
+        send_file(self.mara, self.chat, photo((1600, 1000)))
+        tab = self.log_in(self.anna, self.chat)
+        tab.messages.locator("img").click()
+        picture, mouse = tab.dialog.get_by_alt_text("pier.jpeg"), tab.page.mouse
+        width, part = picture.bounding_box()["width"], part_at(800, 300)
+        mouse.click(800, 300)
+        expect_zoom(2.5)
+        self.assertAlmostEqual(part_at(800, 300), part, delta=0.01)
+        mouse.down()
+        mouse.move(700, 250)
+        mouse.up()
+        expect_zoom(2.5)
+        self.assertAlmostEqual(part_at(700, 250), part, delta=0.01)
+        mouse.click(700, 250)
+        expect_zoom(1)
+        mouse.wheel(0, -300)
+        expect_zoom(2)
+        for key, zoom in (("+", 3), ("-", 2), ("0", 1), ("-", 1)):
+            tab.press(key)
+            expect_zoom(zoom)
+        tab.button("Zoom in").click()
+        expect_zoom(1.5)
+
+    def test_transparent_pictures_have_transparent_thumbnails(self):
+        tab = self.log_in(self.anna, self.chat)
+        self.attach(tab, transparent_logo(), transparent_logo("webp"))
+        tab.press("Enter")
+        contents = self.received(1)
+        files = self.mara.messages(self.chat)[0]["data"]["files"]
+        for content, file in zip(contents, files, strict=True):
+            thumbnail = content[file["thumbnail_offset"] :]
+            self.assertLessEqual(len(thumbnail), 80_000)
+            for part in (content, thumbnail):
+                *_, alpha = Image.open(io.BytesIO(part)).convert("RGBA").getpixel((0, 0))
+                self.assertEqual(alpha, 0)
+        expect(tab.messages.locator("img")).to_have_count(2)
 
     def test_huge_and_broken_pictures_are_not_decoded(self):
         huge = io.BytesIO()
@@ -185,6 +248,8 @@ class Uploads(FileCheck):
         for end in ("Cancel", "Send"):
             tab.button("Record a voice note").tap()
             expect(tab.page.get_by_role("timer")).not_to_have_text("0:00")
+            # A stray tap beside the dialog keeps the recording.
+            tab.page.touchscreen.tap(200, 200)
             tab.picture("screens/phone-recorder")
             tab.button(end).tap()
         wait_for(lambda: len(self.mara.messages(group)), 1)
@@ -197,5 +262,8 @@ class Uploads(FileCheck):
         self.received(1)
         tab.open(self.chat)
         expect(tab.messages).to_contain_text("Forwarded")
-        tab.page.locator(".file").tap()
-        tab.wait_until("document.querySelector('audio')?.currentTime > 0")
+        [file] = self.mara.messages(self.chat)[0]["data"]["files"]
+        self.assertEqual((file["name"], file["type"]), ("voice.m4a", "audio/mp4"))
+        tab.page.evaluate(NOTE_PLAYED)
+        tab.button("Play").tap()
+        tab.wait_until("self.playedSeconds > 0")

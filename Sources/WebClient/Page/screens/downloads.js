@@ -6,8 +6,10 @@ import { t } from "../page/texts.js";
 /**
  * @typedef {{id: string, name: string, type: string, size?: number, thumbnail_offset?: number,
  *     duration_ms?: number}} DescribedFile
+ * @typedef {{chat?: string, seq?: number, from: string, time: number, expires?: number,
+ *     attachments?: string[], unsent?: {chat: string}}} FileMessage
  * @typedef {{client: import("../client.js").RookeryClient, files: DescribedFile[],
- *     unsent?: {uploads?: {isDone?: boolean}[]}, expires?: number}} Album
+ *     unsent?: {uploads?: {isDone?: boolean}[]}, expires?: number, message: FileMessage}} Album
  * @typedef {{album: Album, index: number}} FilePlace
  */
 
@@ -31,6 +33,30 @@ export async function loadFile({ album, index }, { wantsThumbnail, ...options })
   if (wantsThumbnail) return client.attachments.download(id, { ...options, expires, offset });
   const blob = await client.attachments.download(id, { ...options, expires });
   return blob.slice(0, offset || blob.size, blob.type);
+}
+
+/**
+ * Calls the listener when the file's message expires, is deleted or cleared, or loses the file, and
+ * when the user loses the chat.
+ *
+ * @type {(place: FilePlace, signal: AbortSignal, listener: () => void) => void}
+ */
+export function watchRemoval({ album, index }, signal, listener) {
+  const { client } = album;
+  const { chat } = album.message.unsent ?? album.message;
+  /** @param {{chat: string, kind: string, target: number, attachments?: string[]}} change */
+  const checkChange = (change) => {
+    if (change.chat !== chat || change.target !== album.message.seq) return;
+    const isDetached = change.attachments?.includes(album.files[index].id) === false;
+    if (change.kind === "delete" || isDetached) listener();
+  };
+  const checkChat = () => {
+    const row = client.chats.get(chat);
+    if (!row || row.hidden_through >= (album.message.seq ?? Infinity)) listener();
+  };
+  signal.addEventListener("abort", client.on("change", checkChange));
+  signal.addEventListener("abort", client.on("chats", checkChat));
+  signal.addEventListener("abort", client.messages.onExpiry(album, listener));
 }
 
 /** @param {unknown} error */

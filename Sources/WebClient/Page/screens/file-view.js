@@ -1,13 +1,13 @@
 // One file of a message. What its sender says about it only chooses the look.
-import { element, setAttributes } from "../page/elements.js";
+import { element, setAttributes, setClasses } from "../page/elements.js";
 import { modestPictureAddress, placesOfViews } from "../page/files.js";
 import { button } from "../page/forms.js";
 import { icon } from "../page/icons.js";
 import { fileSize, isolated } from "../page/names.js";
 import { t } from "../page/texts.js";
 import { explainDownload, loadFile, saveFile } from "./downloads.js";
-import { playingTime } from "./recorder.js";
 import { openViewer } from "./viewer.js";
+import { VoiceNoteView, isVoiceNote } from "./voice-note.js";
 
 /** A larger picture without a thumbnail waits for a click. */
 const UNASKED_BYTES_MAXIMUM = 2 << 20;
@@ -24,12 +24,23 @@ export class FileView extends HTMLElement {
 
   connectedCallback() {
     if (this.firstChild) return;
-    const { id, name, type, duration_ms: isVoice } = this.#file;
-    const title = element("b.line", isVoice ? t("Voice note") : isolated(name));
+    const isStored = this.#place.album.client.attachments.isStored(this.#file.id);
+    if (isStored && isVoiceNote(this.#file)) {
+      this.append(new VoiceNoteView(this.#place, this.#lifetime.signal).node);
+    } else {
+      this.#showButton();
+    }
+    for (const control of this.querySelectorAll("button, input")) {
+      setAttributes(control, { tabindex: this.closest("article")?.tabIndex });
+    }
+  }
+
+  #showButton() {
+    const { id, name, type } = this.#file;
+    const title = element("b.line", isolated(name));
     if (/^(audio|video)\//.test(type)) this.#action = "play";
     const symbol = icon(this.#action === "play" ? "play" : "file");
     this.#button.append(symbol, element("span.lines", title, this.#detail));
-    this.#button.tabIndex = this.closest("article")?.tabIndex;
     this.append(this.#button);
     if (this.matches(".framed")) this.#awaitView();
     this.#describe();
@@ -57,9 +68,7 @@ export class FileView extends HTMLElement {
   }
 
   #describe(remark = { save: t("Save"), play: t("Play"), open: t("Open") }[this.#action]) {
-    const { size, duration_ms: length } = this.#file;
-    const extent = length ? playingTime(length) : fileSize(size);
-    this.#detail.textContent = [extent, remark].filter(Boolean).join(" · ");
+    this.#detail.textContent = [fileSize(this.#file.size), remark].filter(Boolean).join(" · ");
   }
 
   #offerSaving() {
@@ -93,6 +102,11 @@ export class FileView extends HTMLElement {
       this.#describe();
       if (!src) return;
       const picture = element("img", { src, alt: "", onerror: () => picture.remove() });
+      // A tall picture shows its top, and a thumbnail may be smaller than its frame.
+      picture.onload = () => {
+        const ratio = picture.naturalWidth / picture.naturalHeight;
+        setClasses(picture, { tall: ratio < 0.5, filling: offset > 0 });
+      };
       this.#address = src;
       if (signal.aborted) URL.revokeObjectURL(src);
       else this.#button.append(picture);

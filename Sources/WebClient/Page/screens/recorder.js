@@ -7,7 +7,8 @@ import { openDialog } from "./modals.js";
 /** @typedef {{blob: Blob, name: string, type: string, duration_ms: number}} VoiceNote */
 
 const RECORDING_MILLISECONDS_MAXIMUM = 15 * 60_000;
-const RECORDING_TYPES = ["audio/webm;codecs=opus", "audio/mp4"];
+/** MP4 comes first, because Safari is reported to fail at playing its own WebM. */
+const RECORDING_TYPES = ["audio/mp4;codecs=mp4a.40.2", "audio/mp4", "audio/webm;codecs=opus"];
 
 /** @param {number} milliseconds */
 export function playingTime(milliseconds) {
@@ -57,13 +58,16 @@ async function startRecording(clock) {
   }, 250);
   /** @type {Promise<VoiceNote>} */
   const finished = new Promise((resolve) => {
-    recorder.ondataavailable = ({ data }) => {
+    /** @type {Blob[]} */
+    const parts = [];
+    recorder.ondataavailable = ({ data }) => parts.push(data);
+    recorder.onstop = () => {
       clearInterval(timer);
       for (const track of stream.getTracks()) track.stop();
       // The server plays only types without parameters.
-      const [type] = data.type.split(";");
-      const blob = new Blob([data], { type });
-      resolve({ blob, name: `voice.${type.split("/")[1]}`, type, duration_ms: elapsed() });
+      const [type] = (mimeType ?? parts[0]?.type ?? "").split(";");
+      const name = `voice.${type === "audio/mp4" ? "m4a" : type.split("/")[1]}`;
+      resolve({ blob: new Blob(parts, { type }), name, type, duration_ms: elapsed() });
     };
   });
   return { stop: () => recorder.stop(), finished };
