@@ -1,52 +1,42 @@
-"""The main checks in Firefox. Run them with scripts/test-web --firefox."""
+"""The main checks in Firefox or WebKitGTK. Run them with scripts/test-web --firefox or --webkit."""
 
+import io
+import os
 import pathlib
-import shutil
 import tempfile
 import unittest
-import warnings
 
 from browser.cluster import shared_cluster
+from browser.drivers import CONTROL, DRIVERS, ENTER, ESCAPE, RELEASE, RIGHT_BUTTON
+from browser.media import NOTE_PLAYED, NOTE_TONES, long_screenshot, transparent_logo
 from browser.photos import download, facts_of, photo
 from browser.samples import LINKS, MARKDOWN, MARKED, SAFARI_ENTER
-from browser.settings import OUTPUT, TIMEOUT_SECONDS
+from browser.settings import OUTPUT
 from browser.users import PASSWORD, User
 from browser.waiting import wait_for
-from marionette_driver.keys import Keys
-from marionette_driver.marionette import Marionette
-from harness.nodes import free_ports
+from PIL import Image
 
-PREFERENCES = {
-    # The checks use only loopback addresses.
-    "network.dns.disabled": True,
-    "media.navigator.streams.fake": True,
-    "media.navigator.permission.disabled": True,
-}
+BROWSER = os.environ["ROOKERY_WEB_BROWSER"]
+IS_SOUND_OVER = """async () =>
+    (await navigator.locks.query()).held.every(({ name }) => name !== "rookery sound")"""
+CENTRE = """(node) => {
+    const { x, y, width, height } = node.getBoundingClientRect();
+    return [x + width / 2, y + height / 2].map(Math.round);
+}"""
 
 
-class Firefox(unittest.TestCase):
+class OtherBrowser(unittest.TestCase):
     """All checks share Anna's log-in. Each has a new chat with another Mara."""
 
     @classmethod
     def setUpClass(cls):
         cls.cluster, cls.anna = shared_cluster(), User("Anna Lindholm")
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        # The driver leaves a socket open for each look at the starting browser.
-        warnings.filterwarnings("ignore", category=ResourceWarning, module="marionette_driver")
-        cls.browser = browser = Marionette(
-            bin=shutil.which("firefox-esr"),
-            port=next(free_ports()),
-            headless=True,
-            prefs=PREFERENCES,
-            gecko_log=str(OUTPUT / "firefox.log"),
-        )
-        cls.addClassCleanup(delattr, cls, "browser")
-        cls.addClassCleanup(browser.cleanup)
-        browser.start_session({"strictFileInteractability": False})
-        browser.timeout.implicit = TIMEOUT_SECONDS
-        browser.navigate(f"{cls.cluster.url}/")
+        cls.browser = DRIVERS[BROWSER]()
+        cls.addClassCleanup(cls.browser.close)
+        cls.browser.navigate(f"{cls.cluster.url}/")
         cls.find("[name=name]").send_keys(cls.anna.name)
-        cls.find("[name=password]").send_keys(PASSWORD, Keys.RETURN)
+        cls.find("[name=password]").send_keys(PASSWORD, ENTER)
         cls.find(".sidebar")
 
     def setUp(self):
@@ -57,16 +47,16 @@ class Firefox(unittest.TestCase):
 
     def tearDown(self):
         (OUTPUT / "pictures").mkdir(exist_ok=True)
-        picture = self.browser.screenshot(format="binary")
-        (OUTPUT / f"pictures/firefox-{self._testMethodName}.png").write_bytes(picture)
+        picture = self.browser.screenshot()
+        (OUTPUT / f"pictures/{BROWSER}-{self._testMethodName}.png").write_bytes(picture)
 
     @classmethod
     def find(cls, selector):
-        return cls.browser.find_element("css selector", selector)
+        return cls.browser.session.find_element("css selector", selector)
 
     def evaluate(self, function, *arguments):
         script = f"return ({function})(...arguments)"
-        return self.browser.execute_script(script, arguments, sandbox=None)
+        return self.browser.run(script, arguments)
 
     def expect(self, selector, name, values):
         """Waits until the elements have these values of a property."""
@@ -75,7 +65,7 @@ class Firefox(unittest.TestCase):
 
     def click(self, name):
         path = f"(//button[@aria-label='{name}' or .='{name}'])[last()]"
-        self.browser.find_element("xpath", path).click()
+        self.browser.session.find_element("xpath", path).click()
 
     def open(self, chat):
         self.evaluate("(chat) => { location.hash = `#/${chat}` }", chat)
@@ -84,15 +74,15 @@ class Firefox(unittest.TestCase):
 
     def reload(self):
         """The driver's own reload passes by the service worker."""
-        for url in ("about:blank", self.browser.get_url()):
+        for url in ("about:blank", self.evaluate("() => location.href")):
             self.browser.navigate(url)
 
     def send_photo(self, content):
-        path = self.folder / f"{self.chat}.jpg"
+        path = self.folder / f"{self.chat}-{content['name']}"
         path.write_bytes(content["buffer"])
         self.find(".composer [type=file]").send_keys(str(path))
         self.find(".uploads .row")
-        self.find("textarea").send_keys("Pier", Keys.RETURN, "x")
+        self.find("textarea").send_keys("Pier", ENTER, "x")
 
     def received_file(self):
         wait_for(lambda: len(self.mara.messages(self.chat)), 1)
@@ -101,7 +91,7 @@ class Firefox(unittest.TestCase):
     def test_a_group_needs_only_a_title(self):
         self.click("New chat")
         self.click("New group")
-        self.find("dialog[aria-label='New group'] input").send_keys("Choir", Keys.RETURN)
+        self.find("dialog[aria-label='New group'] input").send_keys("Choir", ENTER)
         self.assertIn("#/join/", self.find("dialog code").text)
         self.click("Close")
 
@@ -148,14 +138,55 @@ class Firefox(unittest.TestCase):
         for tag, text in MARKED.items():
             self.expect(f".entry:last-child .text {tag}", "textContent", [text])
 
-    def test_composed_text_an_emoji_and_a_voice_note(self):
+    def test_composed_text_and_an_emoji(self):
         self.find("textarea").send_keys("にほん")
         self.evaluate(SAFARI_ENTER, self.find("textarea"))
         self.click("Emoji")
         self.find("[title=flamingo]")
-        self.find("dialog input").send_keys("flamin", Keys.RETURN)
+        self.find("dialog input").send_keys("flamin", ENTER)
         self.expect("textarea", "value", ["にほん🦩"])
+
+    def test_a_voice_note_is_recorded_and_played(self):
         self.click("Record a voice note")
-        wait_for(lambda: self.find("[role=timer]").text != "0:00")
+        wait_for(lambda: self.find("[role=timer]").text >= "0:02")
         self.click("Send")
         self.assertGreater(len(self.received_file()), 500)
+        self.evaluate(f"() => {NOTE_PLAYED}")
+        self.click("Play")
+        wait_for(lambda: self.evaluate("() => self.playedSeconds > 0"))
+
+    def test_a_message_sounds_long_after_the_last_click(self):
+        group = self.mara.group("Choir", self.anna)
+        self.reload()
+        self.click("New chat")
+        self.click("Close")
+        self.evaluate(f"() => {NOTE_TONES}")
+        wait_for(lambda: self.evaluate("() => navigator.userActivation.isActive"), False)
+        for tones in (2, 4):
+            wait_for(lambda: self.evaluate(IS_SOUND_OVER))
+            self.mara.send(group, "Ring")
+            wait_for(lambda: self.evaluate("() => self.tones"), tones)
+
+    def test_a_long_screenshot_opens_at_full_width_and_zooms(self):
+        self.send_photo(long_screenshot())
+        self.assertEqual(facts_of(self.received_file()), ((1170, 9000), False))
+        self.find(".file:has(img)").click()
+        self.expect("dialog img", "naturalWidth", [1170])
+        self.expect("dialog img", "width", [1170])
+        self.find(".stage").send_keys("+")
+        self.expect("dialog img", "width", [1755])
+        self.browser.click_at(600, 300)
+        self.expect("dialog img", "width", [1170])
+
+    def test_a_thumbnail_stays_transparent(self):
+        self.send_photo(transparent_logo())
+        content = self.received_file()
+        [file] = self.mara.messages(self.chat)[0]["data"]["files"]
+        thumbnail = Image.open(io.BytesIO(content[file["thumbnail_offset"] :]))
+        self.assertEqual(thumbnail.convert("RGBA").getpixel((0, 0))[3], 0)
+
+    def test_a_click_beside_a_dialog_closes_it(self):
+        self.click("New chat")
+        self.expect("dialog", "open", [True])
+        self.browser.click_at(20, 400)
+        self.expect("dialog", "open", [])
