@@ -204,6 +204,47 @@ check("answerOnce adds one message for each part, whatever its text", async () =
   await assert.rejects(ben.answerOnce(question, "", { part: -1 }), /"part" must/);
 });
 
+check("answerOnce answers in the thread of its message", async () => {
+  const { anna, ben, chat } = await pair();
+  const { seq: thread } = await anna.sendConfirmed(chat, "Tea");
+  await anna.sendConfirmed(chat, "Green?", { thread });
+  const question = (await ben.messages.list(chat)).at(-1);
+  await ben.answerOnce(question, "Yes");
+  await ben.answerOnce(question, "For all", { part: 1, thread: undefined });
+  const answers = (await anna.messages.list(chat)).slice(-2);
+  assert.deepEqual(answers.map((answer) => answer.thread), [thread, undefined]);
+});
+
+check("lists stay the same until a change, and their items never change", async () => {
+  const { anna, chat } = await pair();
+  const { seq: first } = await anna.sendConfirmed(chat, "Tea");
+  const [timeline, thread] = [anna.open(chat), anna.openThread(chat, first)];
+  await Promise.all([timeline.jump(), thread.jump()]);
+  const lists = () => [
+    timeline.entries, timeline.unsent, thread.entries, thread.unsent, anna.outbox.list(),
+    anna.outbox.list(chat), anna.chats.list(), anna.people.list(), anna.contacts.list("friend"),
+    anna.typing.users(chat),
+  ];
+  const seen = [];
+  timeline.onChange(() => seen.push([lists(), lists(), structuredClone(lists())]));
+  const sent = next(anna, "sent");
+  const queued = await anna.send(chat, "Hot", { thread: first });
+  await sent;
+  await anna.messages.edit({ chat, seq: first }, "Coffee");
+  await timeline.jump();
+  for (const [read, again, copy] of seen) {
+    read.forEach((list, index) => assert.equal(again[index], list, `list ${index}`));
+    assert.deepEqual(read, copy);
+  }
+  const [snapshot] = seen.flatMap(([[, unsent]]) => unsent);
+  assert.deepEqual([snapshot.seq, queued.seq], [undefined, first + 1]);
+  assert.equal(anna.outbox.live(snapshot), queued);
+  timeline.entries.reverse();
+  assert.equal(timeline.entries[0].seq, 1);
+  await anna.chats.changeSettings(chat, { hidden_through: first + 2 });
+  assert.deepEqual(seen.at(-1)[0][0], []);
+});
+
 check("polling and files move to another node", async () => {
   const { anna, chat } = await pair();
   network = (url, request) => (url.startsWith(urls[0]) ? unreachable() : realFetch(url, request));

@@ -177,6 +177,7 @@ class Client {
     this.backEnd = new BackEnd(account, this);
     events.on("refused", ({ chat }) => this.people.outdate(this.chats.get(chat)?.users ?? []));
     events.on("ended", (reason) => events.background(this.#erase(reason)));
+    store.user = account.user;
     store.onErased = () => events.emit("ended", "erased");
   }
 
@@ -244,15 +245,17 @@ class Client {
   }
 
   /**
-   * Like `sendConfirmed`, but a repeat for this message and `part` adds nothing, in any run.
+   * Like `sendConfirmed`, but a repeat for this message and `part` adds nothing, in any run. The
+   * answer to a reply goes into that reply's thread.
    *
-   * @param {{chat: string, time: number, digest: string}} message
+   * @param {{chat: string, time: number, digest: string, thread?: number}} message
    * @param {string} text
    * @param {{part?: number}} [fields] And those of `send`.
    */
   async answerOnce(message, text, { part = 0, ...fields } = {}) {
     this.typing.stop(message.chat);
-    const queued = this.outbox.add(message.chat, { ...fields, text }, answerID(message, part));
+    const content = { thread: message.thread, ...fields, text };
+    const queued = this.outbox.add(message.chat, content, answerID(message, part));
     return confirmation(this.#context, this.outbox, await queued);
   }
 
@@ -331,7 +334,8 @@ class Client {
     // Their listeners would try to answer.
     for (const name of ["message", "change"]) events.silence(name);
     events.emit("closing");
-    const waiting = store.name && !this.isOnline ? [] : this.outbox.list().filter(isOnItsWay);
+    const unsent = store.name && !this.isOnline ? [] : this.outbox.list();
+    const waiting = unsent.filter(isOnItsWay).map((message) => this.outbox.live(message));
     try {
       if (waiting.length > 0) await flushMessages(this.#context, waiting, milliseconds);
     } finally {

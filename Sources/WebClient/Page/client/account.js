@@ -50,7 +50,16 @@ export class Account {
     }
     const earlier = await this.#store.get("account");
     const device = name && earlier?.name === name ? earlier.device : undefined;
-    const { gateway, ...login } = await this.#createSession({ ...credentials, device });
+    const session = await this.#createSession({ ...credentials, device }).catch((error) => {
+      // Without a cluster, an assertion continues the stored log-in of its own subject.
+      const isUnreachable = error.isTemporary && error.field !== "origin";
+      if (assertion === undefined || device === undefined || !isUnreachable) throw error;
+    });
+    if (!session) {
+      this.#state = earlier;
+      return;
+    }
+    const { gateway, ...login } = session;
     if (!earlier) await this.#store.clear();
     else if (earlier.user !== login.user) await this.#store.recreate();
     this.#state = { ...login, name, refreshedAt: Date.now() };

@@ -107,7 +107,7 @@ export class Chats {
   }
 
   isMuted(chat) {
-    return this.get(chat)?.muted_until > Date.now();
+    return this.get(chat)?.muted_until > this.#context.expiry.time;
   }
 
   /** The unread messages of all chats that are neither muted nor archived. */
@@ -267,7 +267,7 @@ export class Chats {
 
   /** Puts a row into the list without its expired content, and returns that. */
   #keep(given) {
-    const { expiry, link } = this.#context;
+    const { events, expiry, link } = this.#context;
     let row = given;
     for (const name of ["last", "last_message", "preview"]) {
       const entry = expiry.present(given[name]);
@@ -277,7 +277,9 @@ export class Chats {
     if (row.active && previewOf(row) !== previewOf(given)) {
       row.recount = Math.min(row.recount ?? Infinity, expiry.time + RECOUNT_PAUSE_MILLISECONDS);
     }
+    const isCleared = row.hidden_through !== this.get(row.chat)?.hidden_through;
     this.#rows.set(row.chat, row);
+    if (isCleared) events.emit("cleared", row.chat);
     if (row.active ? expiry.isDue(row.recount) : this.#areMentionsDue(given, row !== given)) {
       this.#stale.add(row.chat);
       if (link.isOnline) this.#syncSoon();

@@ -1,3 +1,4 @@
+import { StableLists } from "./stable-lists.js";
 import { coalesced } from "./timing.js";
 
 /** `client.contacts`: friends, open requests and blocked users. Empty until the first session. */
@@ -5,6 +6,7 @@ export class Contacts {
   #context;
   #people;
   #relations = new Map();
+  #lists = new StableLists();
   #fetchSoon;
 
   constructor(context, people) {
@@ -22,7 +24,8 @@ export class Contacts {
 
   /** The ids of the users with this relation. */
   list(relation) {
-    return [...this.#relations.keys()].filter((user) => this.relation(user) === relation);
+    const users = [...this.#relations.keys()].filter((user) => this.relation(user) === relation);
+    return this.#lists.of(relation, users);
   }
 
   /** Requests a friendship, or accepts the other user's request. */

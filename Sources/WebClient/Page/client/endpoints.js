@@ -1,4 +1,7 @@
+import { RookeryError } from "./errors.js";
 import { fetchJSON } from "./http.js";
+
+const ORIGIN_PROBE_MILLISECONDS = 5000;
 
 /** The nodes to which HTTP requests may go, in the order in which to try them. */
 export class Endpoints {
@@ -47,8 +50,25 @@ export class Endpoints {
       } catch (/** @type {any} */ error) {
         if (!error.isTemporary || error.code === "rate_limited") throw error;
         this.avoid(url);
-        if (url === urls.at(-1)) throw error;
+        if (url !== urls.at(-1)) continue;
+        if (error.code !== "offline" || !(await refusesOrigin(url))) throw error;
+        const advice = `add ${location.origin} to the cluster's setting gateway.originsAllowed`;
+        throw Object.assign(RookeryError.offline(advice), { field: "origin" });
       }
     }
   }
+}
+
+/**
+ * Browsers report a refused origin like a lost network. A node that refuses one still lets it read
+ * the public files, which the error page of a proxy does not.
+ *
+ * @param {string} url
+ */
+async function refusesOrigin(url) {
+  if (!globalThis.location || `${url}/`.startsWith(`${location.origin}/`)) return false;
+  const signal = AbortSignal.timeout(ORIGIN_PROBE_MILLISECONDS);
+  const isReadable = (/** @type {string} */ path) =>
+    fetch(url + path, { signal, cache: "no-store" }).then(() => true, () => false);
+  return (await isReadable("/icon.svg")) && !(await isReadable("/v1/logins")) && !signal.aborted;
 }

@@ -1,6 +1,7 @@
 import { isHandshake } from "./changes.js";
 import { RookeryError } from "./errors.js";
 import { createClientID, randomHex, timeOfClientID } from "./identifiers.js";
+import { StableLists } from "./stable-lists.js";
 import { afterPaint, pause } from "./timing.js";
 import { UnsentFiles } from "./unsent-files.js";
 
@@ -30,11 +31,18 @@ export function withoutArrived(messages, entries, user) {
  * message with an `error` was refused, and waits for `retry` or `discard`. One with `heldUntil`
  * is sent again at that time, as slow mode or another rate limit asks. One with `uploads`
  * waits until these are done, and has a `progress` from 0 to 1.
+ *
+ * The outbox changes its messages in place. `list` returns snapshots of them, which never change.
  */
 export class Outbox {
   #context;
   #files;
   #messages = new Map();
+  /** By message, until it changes. */
+  #snapshots = new WeakMap();
+  /** The message of each snapshot. */
+  #originals = new WeakMap();
+  #lists = new StableLists();
   #busyChats = new Set();
   /** Those in which the app encrypts a message again. Only its commits and proposals pass. */
   #staleChats = new Set();
@@ -56,22 +64,24 @@ export class Outbox {
       if (!isKnown) this.#messages.set(message.key, message);
     }
     for (const { key, chat } of unmatched.values()) this.#take({ key, chat, isGone: true });
-    for (const chat of new Set(this.list().map((message) => message.chat))) this.#changed(chat);
+    for (const chat of new Set(this.#queue().map((message) => message.chat))) this.#changed(chat);
   }
 
   /** The unsent messages of one chat or of all, the oldest first. */
   list(chat) {
-    const messages = [...this.#messages.values()];
-    return messages
-      .filter((message) => chat === undefined || message.chat === chat)
-      .sort((left, right) => left.time - right.time);
+    return this.#lists.of(chat, this.#queue(chat).map((message) => this.#snapshot(message)));
+  }
+
+  /** For an item of `list`, the object that `send` has returned. It follows all later changes. */
+  live(message) {
+    return this.#originals.get(message) ?? message;
   }
 
   /** See `client.send`. Throws if the store cannot keep the message. */
   async add(chat, content, client_id, files = []) {
     if (this.#isClosed) throw RookeryError.offline("the client is closed");
     // Times order the messages, so they rise even if the clock goes back.
-    const time = Math.max(Date.now(), (this.list().at(-1)?.time ?? 0) + 1);
+    const time = Math.max(Date.now(), (this.#queue().at(-1)?.time ?? 0) + 1);
     const message = { key: `outbox/${randomHex(16)}`, chat, time, content };
     if (client_id) Object.assign(message, { client_id, isAnswer: true });
     if (files.length > 0) Object.assign(message, this.#files.describe(content, files));
@@ -97,14 +107,28 @@ export class Outbox {
 
   /** Sends a refused message again. */
   retry(message) {
-    return this.#update(message, () => ({ error: undefined, heldUntil: undefined }));
+    return this.#update(this.live(message), () => ({ error: undefined, heldUntil: undefined }));
   }
 
   /** Deletes an unsent message. One that is already on its way may still arrive. */
-  async discard(message) {
+  async discard(given) {
+    const message = this.live(given);
     this.#files.delete(message);
     await this.#context.store.delete(message.key);
     this.#publish({ ...message, isGone: true });
+  }
+
+  #queue(chat) {
+    return [...this.#messages.values()]
+      .filter((message) => chat === undefined || message.chat === chat)
+      .sort((left, right) => left.time - right.time);
+  }
+
+  #snapshot(message) {
+    const snapshot = this.#snapshots.get(message) ?? { ...message };
+    this.#snapshots.set(message, snapshot);
+    this.#originals.set(snapshot, message);
+    return snapshot;
   }
 
   /** Changes the stored message, unless another tab has sent or discarded it. */
@@ -121,6 +145,7 @@ export class Outbox {
 
   #take(update) {
     const message = Object.assign(this.#messages.get(update.key) ?? update, update);
+    this.#snapshots.delete(message);
     if (message.isGone) this.#messages.delete(message.key);
     else this.#messages.set(message.key, message);
     if (message.isGone) this.#files.forget(message);
@@ -139,7 +164,7 @@ export class Outbox {
     try {
       await afterPaint();
       while (link.isHolder && link.isOnline) {
-        const waiting = this.list(chat).filter(({ error, content }) => {
+        const waiting = this.#queue(chat).filter(({ error, content }) => {
           return !error && (!this.#staleChats.has(chat) || isHandshake(content));
         });
         if (waiting.length === 0) return;

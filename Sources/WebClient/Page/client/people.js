@@ -1,4 +1,5 @@
 import { RookeryError } from "./errors.js";
+import { StableLists } from "./stable-lists.js";
 import { coalesced } from "./timing.js";
 
 const PROFILES_PER_REQUEST = 100;
@@ -12,6 +13,7 @@ export class People {
   #profiles = new Map();
   #checkedAt = new Map();
   #wanted = new Set();
+  #lists = new StableLists();
   #fetchSoon;
   #saveSoon;
 
@@ -44,7 +46,7 @@ export class People {
 
   /** All profiles that this device has seen. */
   list() {
-    return [...this.#profiles.values()];
+    return this.#lists.of("profiles", [...this.#profiles.values()]);
   }
 
   /** @param {string} user Resolves to the profile as the cluster has it now. */

@@ -16,10 +16,20 @@ function resultOf(request) {
   });
 }
 
+function openDatabase(name) {
+  const request = indexedDB.open(name, 1);
+  request.onupgradeneeded = () => request.result.createObjectStore("values");
+  return resultOf(request);
+}
+
 class DatabaseStore {
+  /** The id of the user whose log-in is stored. */
+  user;
   /** Called when another page or the browser deletes the database. */
   onErased = null;
+  #isOpen = false;
   #database = null;
+  #reconnection = null;
   /** The reads that are started together share this transaction. */
   #reading = null;
   /** Reads without an answer yet. Their transactions end only if this page goes on running. */
@@ -39,13 +49,8 @@ class DatabaseStore {
   }
 
   async open() {
-    const request = indexedDB.open(this.name, 1);
-    request.onupgradeneeded = () => request.result.createObjectStore("values");
-    this.#database = await resultOf(request);
-    this.#database.onversionchange = this.#database.onclose = () => {
-      this.close();
-      this.onErased?.();
-    };
+    this.#use(await openDatabase(this.name));
+    this.#isOpen = true;
     globalThis.document?.addEventListener("freeze", this.#onFreeze);
     return this;
   }
@@ -104,9 +109,43 @@ class DatabaseStore {
 
   /** A closed store ignores all calls, so that late work leaves no data after a log-out. */
   close() {
+    this.#isOpen = false;
+    // Calls that wait for a new connection still run, such as the `clear` of a log-out.
+    this.#reconnection?.then(() => this.close(), console.warn);
     this.#database?.close();
     this.#database = null;
     globalThis.document?.removeEventListener("freeze", this.#onFreeze);
+  }
+
+  #use(database) {
+    this.#database = database;
+    database.onversionchange = () => this.#reportErased();
+    database.onclose = () => {
+      database.close();
+      this.#database = this.#reading = null;
+      // After a failure, the next call tries again.
+      this.#reconnect().catch(console.warn);
+    };
+  }
+
+  /**
+   * Browsers close a database when they erase it. WebKit also does when it loses its storage
+   * process, as on iOS in the background, and then the log-in is still there.
+   */
+  #reconnect() {
+    const connect = async () => {
+      const database = await openDatabase(this.name);
+      const lookup = database.transaction("values").objectStore("values").get("account");
+      const account = await resultOf(lookup);
+      this.#use(database);
+      if (account?.user !== this.user) this.#reportErased();
+    };
+    return (this.#reconnection ??= connect().finally(() => (this.#reconnection = null)));
+  }
+
+  #reportErased() {
+    this.close();
+    this.onErased?.();
   }
 
   /** @param {IDBRequest} lookup */
@@ -118,6 +157,7 @@ class DatabaseStore {
   }
 
   async #read(work) {
+    if (this.#isOpen && !this.#database) await this.#reconnect();
     if (!this.#database) return undefined;
     this.#reading ??= this.#database.transaction("values");
     queueMicrotask(() => (this.#reading = null));
@@ -129,6 +169,7 @@ class DatabaseStore {
   }
 
   async #write(work) {
+    if (this.#isOpen && !this.#database) await this.#reconnect();
     if (!this.#database) return undefined;
     // Later reads must see this write.
     this.#reading = null;

@@ -4,6 +4,7 @@ import { RookeryError } from "./errors.js";
 import { Events } from "./events.js";
 import { Excerpts, fetchEntry } from "./excerpts.js";
 import { withoutArrived } from "./outbox.js";
+import { StableLists } from "./stable-lists.js";
 import { coalesced } from "./timing.js";
 
 /** @typedef {{seq: number} & Record<string, any>} ThreadEntry */
@@ -23,6 +24,7 @@ export class Thread {
   first;
   #context;
   #changes = new Events();
+  #lists = new StableLists();
   #subscriptions;
   #excerpts;
   #recountSoon;
@@ -62,6 +64,7 @@ export class Thread {
         if (sent.chat === chat) this.#accepted.push(sent);
       }),
       events.on("outbox", () => this.#changed()),
+      events.on("cleared", () => this.#changed()),
       events.on("expiry", () => this.#changed()),
       events.on("chats", catchUp),
       events.on("reset", reload),
@@ -79,7 +82,7 @@ export class Thread {
   /** The replies in ascending order, after the first message if no older reply is missing. */
   get entries() {
     const all = this.first && !this.hasOlder ? [this.first, ...this.#replies] : this.#replies;
-    return all.filter(({ seq }) => seq > this.#hiddenThrough);
+    return this.#lists.of("entries", all.filter(({ seq }) => seq > this.#hiddenThrough));
   }
 
   /** The chat's `seq` up to which the window is current. Mark it if the last reply is in view. */
@@ -91,7 +94,7 @@ export class Thread {
     const { outbox, user } = this.#context;
     const all = [...this.#accepted, ...outbox.list(this.chat)];
     const own = all.filter(({ content }) => content.thread === this.thread);
-    return withoutArrived(own, this.#replies, user);
+    return this.#lists.of("unsent", withoutArrived(own, this.#replies, user));
   }
 
   /** @param {number} [seq] */
@@ -252,7 +255,9 @@ export class Thread {
     this.#excerpts.expire();
     this.first = expiry.present(this.first);
     if (this.#isWhole) {
-      this.first &&= { ...this.first, replies: summaryOfReplies(present) };
+      const replies = summaryOfReplies(present);
+      const hasChanged = JSON.stringify(replies) !== JSON.stringify(this.first?.replies);
+      if (hasChanged) this.first &&= { ...this.first, replies };
     } else if (link.isOnline && (hasShrunk || expiry.isDue(this.#recountTime))) {
       this.#recountTime = Infinity;
       this.#recountSoon();

@@ -5,6 +5,7 @@ import { Excerpts, fetchEntryFrom } from "./excerpts.js";
 import { joinEntries } from "./history.js";
 import { withoutArrived } from "./outbox.js";
 import { mentionsUser } from "./rows.js";
+import { StableLists } from "./stable-lists.js";
 import { coalesced } from "./timing.js";
 
 const PAGE_ENTRIES = 40;
@@ -29,6 +30,7 @@ export class Timeline {
   #changes = new Events();
   #subscriptions;
   #window = [];
+  #lists = new StableLists();
   /** The lowest `seq` that the user may read, as far as it is known. */
   #firstReadable = 1;
   /** Messages that the cluster has stored, until their entries arrive. */
@@ -54,6 +56,7 @@ export class Timeline {
       events.on("chats", () => this.isFollowing && this.hasNewer && catchUp()),
       events.on("sent", (message) => message.chat === chat && this.#accepted.push(message)),
       events.on("outbox", (changed) => changed === chat && this.#changed()),
+      events.on("cleared", (cleared) => cleared === chat && this.#changed()),
       events.on("expiry", () => this.#changed()),
       events.on("reset", () => this.#load(() => this.#fetchWindow())),
       events.onSession(() => this.#excerpts.outdate()),
@@ -70,13 +73,13 @@ export class Timeline {
   /** The entries in ascending order, including kinds that the app may not know. */
   get entries() {
     const hiddenThrough = this.#hiddenThrough;
-    return this.#window.filter((entry) => entry.seq > hiddenThrough);
+    return this.#lists.of("entries", this.#window.filter((entry) => entry.seq > hiddenThrough));
   }
 
   /** The user's messages that are not entries yet. An entry replaces one by its `client_id`. */
   get unsent() {
     const messages = [...this.#accepted, ...this.#context.outbox.list(this.chat)];
-    return withoutArrived(messages, this.#window, this.#context.user);
+    return this.#lists.of("unsent", withoutArrived(messages, this.#window, this.#context.user));
   }
 
   get hasOlder() {

@@ -1,3 +1,4 @@
+import { StableLists } from "./stable-lists.js";
 import { afterPaint } from "./timing.js";
 
 const TYPING_REPEAT_MILLISECONDS = 3000;
@@ -9,6 +10,7 @@ export class Typing {
   /** `{chat, user, timer}` for each other user who is typing. */
   #typists = new Map();
   #announcedAt = new Map();
+  #lists = new StableLists();
 
   constructor(context) {
     const { events } = (this.#context = context);
@@ -20,7 +22,7 @@ export class Typing {
   /** The ids of the other users who are typing in the chat. */
   users(chat) {
     const typists = [...this.#typists.values()].filter((typist) => typist.chat === chat);
-    return typists.map((typist) => typist.user);
+    return this.#lists.of(chat, typists.map((typist) => typist.user));
   }
 
   /** Call it for every key. It sends at most one frame in three seconds. */
