@@ -2,13 +2,14 @@ import Foundation
 import PackagePlugin
 
 /// A build plugin that compiles a module's pages, scripts and style sheets into it, as
-/// `let embeddedTexts: [String: String]`, by their paths below the module's folder.
+/// `let embeddedTexts: [String: String]`, by their paths below the module's folder. A PNG
+/// picture is there in Base64.
 ///
 /// SwiftPM's `embedInCode` needs a list of the files, and writes each byte as an element of an
 /// array, which compiles slowly.
 @main
 struct EmbedFiles: BuildToolPlugin {
-    private static let endings = ["css", "html", "js", "json", "md", "svg"]
+    private static let endings = ["css", "html", "js", "json", "md", "png", "svg"]
     private static let script = #"""
         exec >"$1"
         folder="$2" hashes='########'
@@ -16,7 +17,7 @@ struct EmbedFiles: BuildToolPlugin {
         echo 'let embeddedTexts: [String: String] = ['
         for file; do
             printf '"%s": %s"""\n' "${file#"${folder%/}"/}" "$hashes"
-            cat "$file"
+            case "$file" in *.png) base64 <"$file" | tr -d '\n' ;; *) cat "$file" ;; esac
             printf '\n"""%s,\n' "$hashes"
         done
         echo ']'

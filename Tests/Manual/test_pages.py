@@ -13,7 +13,7 @@ from manual import PAGES, ROOT, Cluster, User, follow, log_in, needs, page, sect
 @functools.cache
 def get(address):
     with urlopen(address, timeout=60) as answer:
-        return answer.headers.get_content_type(), answer.read().decode()
+        return answer.headers.get_content_type(), answer.read().decode(errors="replace")
 
 
 class Pages(unittest.TestCase):

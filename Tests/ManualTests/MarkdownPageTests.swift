@@ -12,7 +12,11 @@ import Testing
         (#"<a id="a"></a>[b](c.md)"#, #"<p><a id="a"></a><a href="docs/c">b</a></p>"#),
         (#"<a id="a" b="c"></a>"#, #"<p><a id="a&quot; b=&quot;c"></a></p>"#),
         ("<http://a/b.md>", #"<p><a href="http://a/b.md">http://a/b.md</a></p>"#),
-        ("```sh\n# <a>\n```\nb", "<pre tabindex=0><code># &lt;a></code></pre><p>b</p>"),
+        (#"a! !["b"](c.png)"#, #"<p>a! <img src="docs/c.png" alt="&quot;b&quot;"></p>"#),
+        (
+            "```sh\n# <a>\n```\nb",
+            #"<pre tabindex=0 data-language="sh"><code># &lt;a></code></pre><p>b</p>"#
+        ),
         ("```\nunclosed", "<pre tabindex=0><code>unclosed</code></pre>"),
         ("    a", "<pre tabindex=0><code>a</code></pre>"),
         ("- a\n  b\n- c", "<ul><li><p>a b</p></li><li><p>c</p></li></ul>"),

@@ -1,4 +1,4 @@
-"""The manual at /docs: its search, and the keyboard."""
+"""The manual at /docs: its search, its code, its picture, and the keyboard."""
 
 from playwright.sync_api import expect
 
@@ -26,6 +26,25 @@ class Manual(Check):
         expect(first).to_be_focused()
         page.keyboard.press("Enter")
         expect(page.get_by_role("heading", name="PUT /v1/blocks/{id}")).to_be_in_viewport()
+
+    def test_code_in_the_manual_has_colours_and_is_copied_as_written(self) -> None:
+        device = self.new_device(permissions=["clipboard-read", "clipboard-write"])
+        tab = self.new_tab(device, f"{self.cluster.url}/docs/quick-start")
+        source = tab.page.request.get(f"{self.cluster.url}/docs/quick-start.md").text()
+        blocks = [block.split("\n", 1)[1].removesuffix("\n") for block in source.split("```")[1::2]]
+        expect(tab.page.locator("h2").first).to_have_text("JavaScript")
+        expect(tab.page.locator("pre .keyword").first).to_have_text("import")
+        self.assertEqual(tab.page.locator("pre").all_text_contents(), blocks)
+        tab.page.get_by_role("button", name="Copy").first.click()
+        expect(tab.button("Copied")).to_be_visible()
+        self.assertEqual(tab.page.evaluate("navigator.clipboard.readText()"), blocks[0])
+        self.examine(tab, "manual-code")
+
+    def test_the_manual_has_a_guide_to_the_web_client_with_a_picture(self) -> None:
+        tab = self.new_tab(url=f"{self.cluster.url}/docs")
+        tab.page.get_by_role("main").get_by_role("link", name="Web client").click()
+        expect(tab.page.locator("main img")).to_be_visible()
+        tab.wait_until("document.querySelector('main img').naturalWidth > 600")
 
     def test_an_old_anchor_of_the_manual_leads_to_its_section(self) -> None:
         page = self.new_tab(url=f"{self.cluster.url}/docs/protocol#put-v1blocksid").page

@@ -1,6 +1,7 @@
 public import Base
 
-/// Each file `NAME.md` as HTML at `/docs/NAME`, and as plain text at `/docs/NAME.md`.
+/// Each file `NAME.md` as HTML at `/docs/NAME` and as plain text at `/docs/NAME.md`, and the
+/// pictures beside them.
 ///
 /// All links are relative, because a proxy may serve the node below a path.
 public struct ManualPages {
@@ -12,6 +13,10 @@ public struct ManualPages {
     public var files: [String: Bytes] {
         var files = ["/docs/": page("index"), "/docs": page("index", base: "docs/")]
         for file in embeddedTexts.keys.sorted() {
+            guard file.hasSuffix(".md") else {
+                files["/docs/\(file)"] = Self.picture(file)
+                continue
+            }
             let name = String(file.dropLast(".md".count))
             files["/docs/\(name)"] = page(name)
             files["/docs/\(file)"] = Bytes(Self.source(of: name))
@@ -24,6 +29,13 @@ public struct ManualPages {
             unreachable("\(name).md is not compiled in")
         }
         return Array(text.utf8)
+    }
+
+    private static func picture(_ file: String) -> Bytes {
+        guard let text = embeddedTexts[file], let bytes = Base64.decode(text) else {
+            unreachable("\(file) is not compiled in as Base64")
+        }
+        return bytes
     }
 
     private func page(_ name: String, base: String = "./") -> Bytes {

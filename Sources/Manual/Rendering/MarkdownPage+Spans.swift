@@ -12,7 +12,9 @@ extension MarkdownPage {
                 html += link(url.escaped, to: url)
             } else if let id = rest.take(between: "<a id=\"", and: "\"></a>") {
                 html += "<a id=\"\(id.escaped)\"></a>"
-            } else if let (label, target) = rest.takeLink() {
+            } else if let (label, file) = rest.takeLink(opening: "![") {
+                html += "<img src=\"\(base)\(file.escaped)\" alt=\"\(label.escaped)\">"
+            } else if let (label, target) = rest.takeLink(opening: "[") {
                 html += link(spans(label), to: target)
             } else {
                 let end = rest.dropFirst().firstIndex(where: Self.mayOpenSpan) ?? rest.endIndex
@@ -25,7 +27,7 @@ extension MarkdownPage {
 
     private static func mayOpenSpan(_ byte: UInt8) -> Bool {
         switch Unicode.Scalar(byte) {
-        case "`", "*", "<", "[": true
+        case "`", "*", "<", "[", "!": true
         default: false
         }
     }
@@ -79,9 +81,9 @@ extension MarkdownPage.Text {
         return rest[..<end]
     }
 
-    fileprivate mutating func takeLink() -> (label: Self, target: Self)? {
+    fileprivate mutating func takeLink(opening: String) -> (label: Self, target: Self)? {
         var rest = self
-        guard let label = rest.take(between: "[", and: "]"),
+        guard let label = rest.take(between: opening, and: "]"),
             let target = rest.take(between: "(", and: ")")
         else { return nil }
         self = rest

@@ -1,5 +1,5 @@
-/// The Markdown of the manual as HTML: headings, paragraphs, lists, tables, code, links, bold
-/// text, and anchors of the form `<a id="name"></a>`. All other markup and HTML stays text.
+/// The Markdown of the manual as HTML: headings, paragraphs, lists, tables, code, links, pictures,
+/// bold text, and anchors of the form `<a id="name"></a>`. All other markup and HTML stays text.
 public struct MarkdownPage {
     typealias Text = ArraySlice<UInt8>
 
@@ -55,8 +55,8 @@ public struct MarkdownPage {
             case .blank: lines.removeFirst()
             case .heading(let level): html += heading(lines.removeFirst(), level: level)
             case .fence:
-                lines.removeFirst()
-                html += Self.code(lines.take { LineKind($0) != .fence })
+                let language = lines.removeFirst().dropFirst("```".count).trimmed
+                html += Self.code(lines.take { LineKind($0) != .fence }, language: language)
                 lines = lines.dropFirst()
             case .indented:
                 html += Self.code(lines.take { LineKind($0) == .indented }.map { $0.dropFirst(4) })
@@ -75,9 +75,10 @@ public struct MarkdownPage {
     }
 
     /// Code and tables may scroll sideways. The keyboard can do that only if they take the focus.
-    private static func code(_ lines: some Sequence<Text>) -> String {
+    private static func code(_ lines: some Sequence<Text>, language: Text = []) -> String {
         let text = lines.map(\.escaped).joined(separator: "\n")
-        return "<pre tabindex=0><code>\(text)</code></pre>\n"
+        let attribute = language.isEmpty ? "" : " data-language=\"\(language.escaped)\""
+        return "<pre tabindex=0\(attribute)><code>\(text)</code></pre>\n"
     }
 
     /// Its id follows GitHub's, so that a link works in the repository as well.

@@ -1,5 +1,6 @@
 // The search of the manual at /docs, and the way to sections that have moved. The search reads the
 // pages themselves, so nodes keep no index.
+import { enhanceCode } from "./manual/code-blocks.js";
 
 /** @typedef {{ page: string, heading: string, address: string, text: string }} Section */
 
@@ -166,6 +167,7 @@ function followMovedSection() {
   if (link instanceof HTMLAnchorElement) location.replace(link.href);
 }
 
+document.querySelectorAll("pre").forEach(enhanceCode);
 followMovedSection();
 window.addEventListener("hashchange", followMovedSection);
 field.addEventListener("input", search);
