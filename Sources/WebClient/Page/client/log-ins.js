@@ -2,7 +2,7 @@ import { fetchJSON } from "./http.js";
 
 /**
  * @typedef {{registration: boolean, password_reset: boolean, email_confirmation?: boolean,
- *     strict?: boolean, providers: any[]}} LogInWays
+ *     strict?: boolean, reach?: string, providers: any[]}} LogInWays
  */
 
 /** The calls for a user who is not logged in. */
