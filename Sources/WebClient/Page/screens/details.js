@@ -7,6 +7,7 @@ import { describeRules, isAdminOf } from "../page/rules.js";
 import { addLayer, backToList } from "../page/steps.js";
 import { t } from "../page/texts.js";
 import { unlessConfined } from "../page/ways.js";
+import { openChatFiles } from "./chat-files.js";
 import { toggle } from "./controls.js";
 import { openGroupEditor } from "./editor.js";
 import { relationRows } from "./friends.js";
@@ -49,7 +50,7 @@ export class ChatDetails {
   #members;
   #mute;
   #profile = element("div");
-  #administration = optionGroup();
+  #dialogRows = optionGroup();
   #actions = element("div");
   #switches = new Map();
   #layer = { isOpen: () => this.isOpen, close: () => this.toggle() };
@@ -83,7 +84,7 @@ export class ChatDetails {
     const properties = this.#client.properties.get(this.#chat);
     this.#drawProfile(partner, properties);
     this.#mute.draw();
-    this.#drawAdministration();
+    this.#drawDialogRows();
     for (const [setting, { control }] of this.#switches) {
       if (!control.ariaBusy) control.checked = setting.isOn(row);
     }
@@ -110,11 +111,12 @@ export class ChatDetails {
     ]);
   }
 
-  #drawAdministration() {
+  #drawDialogRows() {
     const [client, chat] = [this.#client, this.#chat];
     const may = (feature) => isAdminOf(client, chat) && client.supports(feature);
     const entry = (name, label, open) => optionRow(name, label, () => open(client, chat));
-    fillIfChanged(this.#administration, ["groups", "invites", "bans"].map(may), () => [
+    fillIfChanged(this.#dialogRows, ["groups", "invites", "bans"].map(may), () => [
+      !this.#row.sealed && entry("clip", t("Pictures and files"), openChatFiles),
       may("groups") && entry("pen", t("Edit group"), openGroupEditor),
       may("invites") && unlessConfined(client, entry("link", t("Invite links"), openInvites)),
       may("bans") && entry("lock", t("Bans"), openBans),
@@ -141,7 +143,7 @@ export class ChatDetails {
     const remind = () => setMarkedUnread(this.#client, this.#chat, true).then(backToList);
     const reminder = optionRow("unread", t("Mark as unread"), remind);
     const settings = optionGroup(this.#mute.node, [...this.#switches.values()], reminder);
-    const parts = [this.#profile, settings, this.#administration, this.#members.node];
+    const parts = [this.#profile, settings, this.#dialogRows, this.#members.node];
     this.node.classList.add("grouped");
     fill(
       this.node,
