@@ -135,6 +135,7 @@ class Menus(Check):
         reply = self.anna.send(chat, "I do", thread=first)
         self.mara.call("PUT", f"/v1/chats/{chat}/marks", read=reply, threads=False)
         jon.call("PUT", f"/v1/chats/{chat}/marks", delivered=reply)
+        self.anna.call("PUT", f"/v1/chats/{chat}/members/{User('Yuki').id}", role="member")
         tab = self.log_in(self.anna, chat)
         choose(tab, tab.messages.first.locator(".text"), "Read by")
         expect(tab.dialog.locator(".row b")).to_have_text(["Mara Oyelaran"])

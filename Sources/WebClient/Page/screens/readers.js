@@ -7,6 +7,23 @@ import { openDialog } from "./modals.js";
 import { openProfile } from "./profile-card.js";
 
 const READER_ROWS_STEP = 100;
+/** So many entries after the message are searched for joins. */
+const JOIN_SEARCH_ENTRIES = 200;
+
+/**
+ * A new member's position starts at the join, which does not mean that they have read anything.
+ *
+ * @param {number} seq
+ * @param {{user: string, read?: number}[]} receipts
+ * @param {{seq: number, kind: string, users?: string[]}[]} laterEntries
+ */
+function readersOf(seq, receipts, laterEntries) {
+  const joins = laterEntries.filter(({ kind }) => kind === "join");
+  const joinedAt = new Map(joins.map((join) => [join.seq, new Set(join.users)]));
+  return receipts
+    .filter(({ user, read = 0 }) => read >= seq && !joinedAt.get(read)?.has(user))
+    .map(({ user }) => user);
+}
 
 /**
  * @param {import("../client.js").RookeryClient} client
@@ -21,14 +38,15 @@ export function openReaders(client, { chat, seq, thread }) {
   async function load() {
     // Before format 4, a chat has one read position for all its threads.
     const column = client.chats.get(chat)?.active && thread;
-    /** @type {[{user: string, read?: number}[], {receipts?: boolean}]} */
-    const [receipts, own] = await Promise.all([
-      client.receipts.fetchThread(chat, column), client.call("GET", "/v1/users/me"),
+    const [receipts, own, { entries = [] }] = await Promise.all([
+      client.receipts.fetchThread(chat, column),
+      client.call("GET", "/v1/users/me"),
+      client.call("GET", `/v1/chats/${chat}/messages?after=${seq}&limit=${JOIN_SEARCH_ENTRIES}`),
     ]);
     if (own.receipts === false) {
       return [element("p.quiet", t("You have turned read receipts off, so you see none."))];
     }
-    readers = receipts.filter(({ read = 0 }) => read >= seq).map(({ user }) => user);
+    readers = readersOf(seq, receipts, entries);
     draw();
     const count = readers.length;
     const title = t("{count} person|{count} people", { count });
