@@ -185,6 +185,11 @@ class Client {
     return this.#context.link.isOnline;
   }
 
+  /** Whether the client has closed, or its log-in has ended. */
+  get isClosed() {
+    return this.#context.link.isStopped;
+  }
+
   /** @returns {?Record<string, any>} The `welcome` frame of the session; `null` offline. */
   get session() {
     return this.#context.link.session;
