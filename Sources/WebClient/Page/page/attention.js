@@ -18,14 +18,17 @@ export function isWatched(node) {
  * Tells the cluster of each change, and the page with the event `attention`.
  *
  * @param {import("../client.js").RookeryClient} client
+ * @param {() => boolean} [isInView] After a change of its answer, call `report`.
  */
-export function watchAttention(client) {
+export function watchAttention(client, isInView = () => true) {
+  const lifetime = new AbortController();
+  const { signal } = lifetime;
   let timer = 0;
 
   function report() {
     clearTimeout(timer);
     if (isInFront()) timer = setTimeout(report, usedAt + IDLE_MILLISECONDS - Date.now());
-    client.front.set(isInFront());
+    client.front.set(isInFront() && isInView());
     emitViewEvent("attention");
   }
 
@@ -36,10 +39,14 @@ export function watchAttention(client) {
   }
 
   for (const name of ["keydown", "input", "pointerdown", "pointermove", "wheel"]) {
-    addEventListener(name, noteUse, { capture: true, passive: true });
+    addEventListener(name, noteUse, { capture: true, passive: true, signal });
   }
-  addEventListener("focus", noteUse);
-  for (const name of ["focus", "blur", "visibilitychange"]) addEventListener(name, report);
+  addEventListener("focus", noteUse, { signal });
+  for (const name of ["focus", "blur", "visibilitychange"]) {
+    addEventListener(name, report, { signal });
+  }
+  signal.onabort = () => clearTimeout(timer);
   usedAt = Date.now();
   report();
+  return { report, stop: () => lifetime.abort() };
 }

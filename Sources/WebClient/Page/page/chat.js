@@ -67,7 +67,7 @@ export class ChatView {
       iconButton("back", t("Back to chats"), { class: "icon back", onclick: backToList }),
       this.#heading,
       this.#threads.node,
-      this.#log &&
+      this.#log && search &&
         iconButton("search", t("Search in this chat"), { onclick: () => search.begin(chat) }),
       opener,
     );

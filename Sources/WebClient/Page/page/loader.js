@@ -13,15 +13,15 @@ let loadedScreens;
 let screenStyles;
 let failedLoads = 0;
 
-/** @type {(parent: ParentNode, file: string) => Promise<unknown>} */
-export function loadStyles(parent, file) {
+/** @param {string} file */
+function loadStyles(file) {
   return new Promise((onload, reject) => {
     const link = element("link", { rel: "stylesheet", href: fullAddress(file), onload });
     link.onerror = () => {
       link.remove();
       reject(Object.assign(new Error(`${link.href} did not load`), { code: "offline" }));
     };
-    parent.append(link);
+    document.head.append(link);
   });
 }
 
@@ -31,8 +31,8 @@ export async function loadScreens() {
   try {
     // Browsers remember that an address has failed.
     const query = failedLoads > 0 ? `?${failedLoads}` : "";
-    // An element's style sheet already has the rules of the screens.
-    if (!isEmbedded) screenStyles ??= loadStyles(document.head, `screens.css${query}`);
+    // An element loads all styles into its shadow root.
+    if (!isEmbedded) screenStyles ??= loadStyles(`screens.css${query}`);
     const script = import(fullAddress(`screens.js${query}`));
     const [screens] = await Promise.all([script, screenStyles]);
     return (loadedScreens ??= screens);

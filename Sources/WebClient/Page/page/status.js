@@ -6,8 +6,8 @@ import { t } from "./texts.js";
 /** A change of node takes less, and nobody needs to know of it. */
 const OFFLINE_NOTICE_MILLISECONDS = 3000;
 
-/** The line that says that there is no connection. It is empty otherwise. */
-export function connectionLine(client) {
+/** The line that says that there is no connection. It is empty otherwise. `signal` ends it. */
+export function connectionLine(client, signal) {
   const node = element("p.connection", { role: "status" });
   let isShown = false;
   let timer;
@@ -34,8 +34,8 @@ export function connectionLine(client) {
     }, OFFLINE_NOTICE_MILLISECONDS);
   }
 
-  client.on("status", follow);
-  client.on("outbox", draw);
+  const subscriptions = [client.on("status", follow), client.on("outbox", draw)];
+  for (const stop of subscriptions) signal?.addEventListener("abort", stop);
   follow();
   return node;
 }

@@ -12,6 +12,10 @@
 /** Whether this script runs in somebody else's page, which keeps its title and its history. */
 export const isEmbedded = ![...document.scripts].some(({ src }) => src === import.meta.url);
 
+/** Of all that the page needs, browsers gained these last. `layout.css` has the same condition. */
+export const isBrowserSupported =
+  CSS.supports("(color: light-dark(red, red)) and selector(:has(a))");
+
 /** @type {WeakMap<Node, Surface>} By document or shadow root. */
 const surfaces = new WeakMap();
 /** @type {Surface} */

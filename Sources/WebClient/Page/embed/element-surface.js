@@ -1,0 +1,159 @@
+import { watchAttention } from "../page/attention.js";
+import { guardComposition } from "../page/composition.js";
+import { element, focusedElement } from "../page/elements.js";
+import { withScreens } from "../page/loader.js";
+import { watchReminders } from "../page/reminders.js";
+import { addSurface, perClient } from "../page/surface.js";
+import { pageDirection, pageLanguage } from "../page/texts.js";
+
+/**
+ * @typedef {import("../client.js").RookeryClient} Client
+ * @typedef {typeof import("./chat-pane.js").ChatPane | typeof import("./list-pane.js").ListPane}
+ *     PaneClass
+ */
+
+/** No event tells that the embedding page has changed `visibility` or `opacity`. */
+const VISIBILITY_POLL_MILLISECONDS = 1000;
+
+/** The surfaces that show a client, and what runs once for all of them. */
+const audienceOf = perClient(() => ({
+  surfaces: /** @type {Set<ElementSurface>} */ (new Set()),
+  attention: /** @type {ReturnType<typeof watchAttention> | undefined} */ (undefined),
+}));
+
+/** @type {(...children: unknown[]) => HTMLElement} */
+export function surfaceRoot(...children) {
+  return element("div.surface", { lang: pageLanguage, dir: pageDirection }, children);
+}
+
+/** @type {(host: Element, name: string, detail: unknown) => boolean} `false` if cancelled. */
+export function fire(host, name, detail) {
+  const options = { detail, bubbles: true, composed: true, cancelable: true };
+  return host.dispatchEvent(new CustomEvent(`rookery-${name}`, options));
+}
+
+/** All that an element shows for one user. The next user gets a new one. */
+export class ElementSurface {
+  root = surfaceRoot();
+  #isInViewport = false;
+  /** @type {{count: number, chat?: string} | undefined} */
+  #reportedUnread;
+  /** @type {HTMLElement | null} */
+  #focusBeforeConcealing = null;
+
+  /**
+   * @param {ShadowRoot} shadow
+   * @param {Client} client
+   * @param {PaneClass} Pane
+   * @param {AbortSignal} signal Closes the surface.
+   */
+  constructor(shadow, client, Pane, signal) {
+    this.host = shadow.host;
+    this.signal = signal;
+    shadow.replaceChildren(this.root);
+    addSurface(this);
+    guardComposition(this.root);
+    // Outside, the target is the element and no field, so the page would run its shortcuts.
+    for (const name of ["keydown", "keypress", "keyup", "paste"]) {
+      this.root.addEventListener(name, (event) => event.stopPropagation());
+    }
+    /** @type {InstanceType<PaneClass>} */
+    this.pane = new Pane(client, this);
+    this.root.append(this.pane.node);
+    this.#watchSight(this.#joinAudience(client));
+    this.onClose(() => {
+      for (const dialog of this.root.querySelectorAll("dialog")) dialog.close();
+      this.root.remove();
+    });
+  }
+
+  get isInView() {
+    const options = { visibilityProperty: true, opacityProperty: true };
+    return this.#isInViewport && this.root.checkVisibility(options);
+  }
+
+  get isConcealed() {
+    return this.root.classList.contains("concealed");
+  }
+
+  /** Hides everything until it is known whether a new assertion names the same user. */
+  conceal() {
+    if (this.root.contains(focusedElement())) this.#focusBeforeConcealing = focusedElement();
+    this.root.classList.add("concealed");
+  }
+
+  reveal() {
+    this.root.classList.remove("concealed");
+    const isFocusFree = focusedElement() === document.body;
+    if (isFocusFree) this.#focusBeforeConcealing?.focus({ preventScroll: true });
+    this.#focusBeforeConcealing = null;
+  }
+
+  /** @type {(chat?: string, seq?: number) => void} */
+  goTo(chat, seq) {
+    if (this.signal.aborted) return;
+    for (const dialog of this.root.querySelectorAll("dialog")) dialog.close();
+    this.pane.goTo(chat, seq);
+  }
+
+  /** @param {() => void} stop */
+  onClose(stop) {
+    this.signal.addEventListener("abort", stop);
+  }
+
+  /** @param {{count: number, chat?: string}} detail Is only fired if it has changed. */
+  reportUnread(detail) {
+    if (JSON.stringify(this.#reportedUnread) === JSON.stringify(detail)) return;
+    this.#reportedUnread = detail;
+    fire(this.host, "unread", detail);
+  }
+
+  /** The page's badge must not keep the count of a user who has left. */
+  resetUnread() {
+    if (this.#reportedUnread) this.reportUnread({ ...this.#reportedUnread, count: 0 });
+  }
+
+  /**
+   * @param {Client} client
+   * @returns {() => void} To call when the surface comes into view or leaves it.
+   */
+  #joinAudience(client) {
+    const audience = audienceOf(client);
+    const { surfaces } = audience;
+    if (!audience.attention) {
+      watchReminders(client);
+      withScreens((screens) => screens.followProfiles(client));
+    }
+    if (!audience.attention || surfaces.size === 0) {
+      audience.attention = watchAttention(client, () => [...surfaces].some((one) => one.isInView));
+    }
+    const { report, stop } = audience.attention;
+    surfaces.add(this);
+    this.onClose(() => {
+      surfaces.delete(this);
+      report();
+      if (surfaces.size === 0) stop();
+    });
+    return report;
+  }
+
+  /** @param {() => void} report */
+  #watchSight(report) {
+    let wasInView = false;
+    const compare = () => {
+      if (wasInView === this.isInView) return;
+      wasInView = !wasInView;
+      report();
+    };
+    const observer = new IntersectionObserver((changes) => {
+      for (const change of changes) this.#isInViewport = change.isIntersecting;
+      compare();
+    });
+    observer.observe(this.root.appendChild(element("div.sight")));
+    const timer = setInterval(compare, VISIBILITY_POLL_MILLISECONDS);
+    this.onClose(() => {
+      observer.disconnect();
+      clearInterval(timer);
+    });
+  }
+}
