@@ -4,7 +4,7 @@ public import Base
 ///
 /// A part takes the place of the first line that imports it, and loses its `export` keywords. So
 /// an import must stand on one line and rename nothing, and the top-level names of all parts must
-/// differ. Imports of other files stay.
+/// differ. Imports of other files stay. A part that is named by `export * from` keeps its exports.
 public struct PageJoiner: Sendable {
     /// By file name, without folders.
     private let parts: [String: [UInt8]]
@@ -18,38 +18,20 @@ public struct PageJoiner: Sendable {
         return Bytes(expand(Self.lines(of: file), included: &included).joined(separator: "\n"))
     }
 
-    /// Joins `file` with this joiner's parts, and `addition` with `additionParts`.
+    /// Joins `file` with this joiner's parts, and each of `additions` with `additionParts`.
     ///
-    /// A browser loads the addition later. Its parts may import those of the file: the file
-    /// exports these names, and the addition imports them from `path`. So both share one copy.
+    /// A browser loads an addition later. Its parts may import those of the file: the file exports
+    /// these names, and the addition imports them from `path`. So all share one copy.
     public func join(
-        _ file: [UInt8], at path: String, addition: [UInt8], additionParts: [String: [UInt8]]
-    ) -> (file: Bytes, addition: Bytes) {
+        _ file: [UInt8], at path: String, additions: [[UInt8]], additionParts: [String: [UInt8]]
+    ) -> (file: Bytes, additions: [Bytes]) {
         let imports = additionParts.values.flatMap(Self.lines).filter { line in
             Self.importedName(in: line).flatMap { parts[$0] } != nil
         }
         let names = Set(imports.flatMap(Self.bindings)).sorted().joined(separator: ", ")
         let rest = PageJoiner(parts: additionParts.merging(parts.mapValues { _ in [] }) { $1 })
-        return (
-            join(file + "export { \(names) };\n".utf8),
-            rest.join(Array("import { \(names) } from \"\(path)\";\n".utf8) + addition)
-        )
-    }
-
-    /// Removes the indentation of a script or a style sheet, and empties the lines that have only a
-    /// comment. All lines keep their numbers.
-    ///
-    /// It does not parse the script, so no string may span lines.
-    public static func compacted(_ script: Bytes) -> Bytes {
-        var isInBlock = false
-        let lines = lines(of: script.array).map { line -> String in
-            let text = line.drop { $0 == " " }
-            let isWholeBlock = text.hasSuffix("*/") && text.split(separator: "*/").count == 1
-            if text == "/**" || (text.hasPrefix("/*") && isWholeBlock) { isInBlock = true }
-            defer { if text.hasSuffix("*/") { isInBlock = false } }
-            return isInBlock || text.hasPrefix("//") ? "" : String(text)
-        }
-        return Bytes(lines.joined(separator: "\n"))
+        let head = Array("import { \(names) } from \"\(path)\";\n".utf8)
+        return (join(file + "export { \(names) };\n".utf8), additions.map { rest.join(head + $0) })
     }
 
     private func expand(_ lines: [String], included: inout Set<String>) -> [String] {
@@ -59,6 +41,7 @@ public struct PageJoiner: Sendable {
             }
             guard included.insert(name).inserted else { return [] }
             let keyword = "export "
+            if line.hasPrefix(keyword) { return expand(Self.lines(of: part), included: &included) }
             let unexported = Self.lines(of: part).map {
                 $0.hasPrefix(keyword) ? String($0.dropFirst(keyword.count)) : $0
             }
@@ -79,7 +62,8 @@ public struct PageJoiner: Sendable {
     }
 
     private static func importedName(in line: String) -> String? {
-        guard line.hasPrefix("import ") || line.hasPrefix("@import ") else { return nil }
+        guard line.hasPrefix("import ") || line.hasPrefix("@import ") || line.hasPrefix("export * ")
+        else { return nil }
         let path = line.split(separator: "\"").dropFirst().first
         return path?.split(separator: "/").last.map(String.init)
     }

@@ -8,25 +8,27 @@ public enum WebFiles {
         func joined(_ name: String, with folder: String) -> Bytes {
             PageJoiner(parts: EmbeddedFolder("Page/\(folder)").files).join(page[name])
         }
+        let laterParts = EmbeddedFolder("Page/screens").files.merging(
+            EmbeddedFolder("Page/embed").files
+        ) { _, _ in unreachable("screens/ and embed/ have files of the same name") }
         let scripts = PageJoiner(parts: EmbeddedFolder("Page/page").files).join(
-            page["app.js"], at: "./app.js", addition: page["screens.js"],
-            additionParts: EmbeddedFolder("Page/screens").files)
-        let rules = PageJoiner.compacted(joined("style.css", with: "styles")).array
-        let style: [UInt8] = rules.split(separator: UInt8(ascii: "\n")).flatMap { line in
-            Array(line) + [UInt8(ascii: " ")]
-        }
+            page["app.js"], at: "./app.js", additions: [page["screens.js"], page["embed.js"]],
+            additionParts: laterParts)
         var files: [String: Bytes] = [
             "/": Bytes(page["index.html"]),
-            "/style.css": Bytes(style),
-            "/app.js": PageJoiner.compacted(scripts.file),
-            "/screens.js": PageJoiner.compacted(scripts.addition),
-            "/client.js": PageJoiner.compacted(joined("client.js", with: "client")),
-            "/worker.js": PageJoiner.compacted(joined("worker.js", with: "worker")),
+            "/style.css": Minifier.styleSheet(joined("style.css", with: "styles")),
+            "/screens.css": Minifier.styleSheet(joined("screens.css", with: "styles")),
+            "/embed.css": Minifier.styleSheet(Bytes(page["embed.css"])),
+            "/app.js": Minifier.script(scripts.file),
+            "/screens.js": Minifier.script(scripts.additions[0]),
+            "/embed.js": Minifier.script(scripts.additions[1]),
+            "/client.js": Minifier.script(joined("client.js", with: "client")),
+            "/worker.js": Minifier.script(joined("worker.js", with: "worker")),
             "/emoji.json": Bytes(page["emoji.json"]),
             "/icon.svg": Bytes(page["icon.svg"]),
             "/manifest.json": Bytes(page["manifest.json"]),
             "/docs/manual.css": joined("manual.css", with: "styles"),
-            "/docs/manual.js": Bytes(page["manual.js"]),
+            "/docs/manual.js": joined("manual.js", with: "manual"),
         ]
         for (name, table) in EmbeddedFolder("Page/languages").files.sorted(by: { $0.key < $1.key })
         {

@@ -30,6 +30,7 @@ enum ServedPages {
     private static func contentType(of path: String) -> String {
         switch path.split(separator: ".").last {
         case "svg": "image/svg+xml"
+        case "png": "image/png"
         case "json": "application/manifest+json"
         case "css": "text/css; charset=utf-8"
         case "js": "text/javascript; charset=utf-8"

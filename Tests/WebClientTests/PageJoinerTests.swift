@@ -37,20 +37,18 @@ struct PageJoinerTests {
         ]
         let joined = joiner.join(
             Array("import { c } from \"./a.js\";\n".utf8), at: "./main.js",
-            addition: Array("import { x } from \"./later/x.js\";".utf8),
+            additions: [Array("import { x } from \"./later/x.js\";".utf8)],
             additionParts: later.mapValues { Array($0.utf8) })
         #expect(joined.file.text == "let a, b, c;\nexport { a, b };\n")
-        #expect(joined.addition.text == "import { a, b } from \"./main.js\";\n\nlet y;\nlet x;")
+        #expect(joined.additions[0].text == "import { a, b } from \"./main.js\";\n\nlet y;\nlet x;")
     }
 
-    @Test("lose their comments, but no code and no line")
-    func comments() {
-        let code = ["a(\"http://b\"); // c", "/** @type {D} */ (d).e(); /** f */", "  * 2;"]
-        let comments = ["// a", "  /** b */", "/* b */", "/**", " * c", " */"]
-        let script = Bytes((comments + code).joined(separator: "\n"))
-        let unindented = code.map { String($0.drop { $0 == " " }) }
-        let expected = (comments.map { _ in "" } + unindented).joined(separator: "\n")
-        #expect(PageJoiner.compacted(script).text == expected)
+    @Test("pass on the exports of a part after `export *`, but not those of its parts")
+    func passedExports() {
+        let parts = [
+            "a.js": "import { b } from \"./b.js\";\nexport { b };", "b.js": "export let b;",
+        ]
+        #expect(join("export * from \"./parts/a.js\";", parts) == "let b;\nexport { b };")
     }
 
     @Test("may be style sheets, also ones that import each other")
