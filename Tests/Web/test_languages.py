@@ -64,7 +64,12 @@ class Languages(Check):
 
     def test_without_its_table_the_dates_are_english_too(self):
         self.cluster.proxies[0].pages[f"{PREFIX}/languages/de.json"] = "<h1>Bad gateway</h1>"
-        self.enter(locale="de-DE").expect_text(re.compile(r"^The beginning, [A-Z][a-z]+ \d+$"))
+        self.enter(locale="de-DE").expect_text(re.compile(r"^The beginning, \d+ [A-Z][a-z]+$"))
+
+    def test_a_french_browser_gets_english_with_its_own_clock_and_order_of_dates(self):
+        tab = self.enter(locale="fr-FR")
+        expect(tab.messages.last.locator("time")).to_have_text(re.compile(r"^\d\d:\d\d$"))
+        tab.expect_text(re.compile(r"^The beginning, \d+ [A-Z][a-z]+$"))
 
     def test_arabic_runs_from_the_right_and_has_its_own_plurals(self):
         tab = self.enter(locale="ar", **PHONE)

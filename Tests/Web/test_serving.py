@@ -9,8 +9,9 @@ import urllib.request
 from playwright.sync_api import expect
 
 from browser.check import LAUNCH, Check, shared_browser
+from browser.frames import FrameFilter
 from browser.proxy import PREFIX
-from browser.settings import PAGE, ROOT
+from browser.settings import PAGE, ROOT, SERVES_SOURCES
 from browser.users import PASSWORD
 from browser.waiting import wait_for
 
@@ -23,8 +24,10 @@ class Serving(Check):
         tab.wait_until("Boolean(navigator.serviceWorker.controller)")
         proxy = self.cluster.proxies[0]
         print(f"{proxy.bytes_served} bytes, {len(proxy.paths)} requests", end=" ", flush=True)
-        self.assertLessEqual(proxy.bytes_served, 100_000)
         self.assertLessEqual(len(proxy.paths), 8, proxy.paths)
+        if SERVES_SOURCES:
+            self.skipTest("only a node minifies the files")
+        self.assertLessEqual(proxy.bytes_served, 100_000)
 
     def test_the_later_screens_open_without_a_network(self):
         tab = self.log_in(self.anna)
@@ -37,12 +40,13 @@ class Serving(Check):
 
     def test_screens_that_did_not_load_are_tried_again(self):
         tab = self.new_tab(self.new_device(service_workers="block"))
-        tab.page.route("**/screens.js*", lambda route: route.abort())
+        tab.page.route("**/screens.*", lambda route: route.abort())
         tab.submit_login(self.anna.name)
         tab.button("Settings").click()
         expect(tab.alert).to_contain_text("No server answers")
         tab.page.unroute_all()
         tab.button("Settings").click()
+        expect(tab.dialog).to_have_css("display", "flex")
         expect(tab.button("Log out")).to_be_visible()
 
     def test_a_new_version_replaces_the_stored_page(self):
@@ -53,6 +57,18 @@ class Serving(Check):
         tab.wait_until("caches.match('.').then(async (page) => /Next/.test(await page.text()))")
         tab.page.reload()
         expect(tab.page).to_have_title("Next version")
+
+    def test_the_page_does_not_ask_for_unread_marks_that_were_never_stored(self):
+        def data_paths():
+            tab.next_frame()
+            return {frame["path"] for frame in sent if "/me/data" in frame.get("path", "")}
+
+        device, sent = self.new_device(), []
+        FrameFilter(device).outgoing = lambda frame: sent.append(frame) or frame
+        tab = self.log_in(self.anna, self.chat, device)
+        tab.write("Hello")
+        self.expect_history(tab, ["Hello"])
+        wait_for(data_paths, {"/v1/users/me/data"})
 
     def test_the_page_works_without_a_proxy(self):
         url = self.cluster.nodes[1].url

@@ -8,7 +8,7 @@ import { forgetLogIn, rememberLogIn, wasLoggedIn } from "./page/persistence.js";
 import { applyAppearance } from "./page/preferences.js";
 import { currentRoute, fullAddress, goToAddress, takeArrival } from "./page/routes.js";
 import { followHistory } from "./page/steps.js";
-import { addSurface, isEmbedded } from "./page/surface.js";
+import { addSurface, isBrowserSupported, isEmbedded } from "./page/surface.js";
 import { pageDirection, pageLanguage, t } from "./page/texts.js";
 
 const CLIENT_OPTIONS = {
@@ -65,4 +65,4 @@ function setUpPage() {
   }
 }
 
-if (!isEmbedded) setUpPage();
+if (!isEmbedded && isBrowserSupported) setUpPage();

@@ -13,6 +13,7 @@ import { Sidebar } from "./sidebar.js";
 import { connectionLine } from "./status.js";
 import { forgetLayers, replaceAddress } from "./steps.js";
 import { t } from "./texts.js";
+import { followKeyboard } from "./viewport.js";
 import { unlessConfined } from "./ways.js";
 
 /** The screen of a user who is logged in. It shows what the address names. */
@@ -44,6 +45,7 @@ export class Messenger {
     installShortcuts(client, this);
     watchAttention(client);
     watchReminders(client);
+    followKeyboard(visualViewport);
     // The user has clicked a notification.
     if (navigator.serviceWorker) navigator.serviceWorker.onmessage = ({ data }) => goTo(data.chat);
     const lastChat = preference("chat");

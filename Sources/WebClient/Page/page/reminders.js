@@ -30,7 +30,9 @@ export function watchReminders(client) {
 
 /** @param {import("../client.js").RookeryClient} client */
 export async function fetchReminders(client) {
-  const { value, version = 0 } = (await client.data.get(REMINDERS_KEY)) ?? {};
+  // Asking for a missing key would count as a refused request on the operator's page.
+  const exists = (await client.data.list()).some(({ key }) => key === REMINDERS_KEY);
+  const { value, version = 0 } = (exists ? await client.data.get(REMINDERS_KEY) : null) ?? {};
   return { chats: Array.isArray(value) ? value : [], version };
 }
 

@@ -34,10 +34,21 @@ async function loadLanguage() {
 export const [pageLanguage, translations] = await loadLanguage();
 export const pageDirection = pageLanguage === "ar" ? "rtl" : "ltr";
 
-/** For all formats of `Intl`: the page's language, with the user's region if there is one. */
-export const pageLocale =
-  navigator.languages.find((tag) => /^\w+-[A-Z]{2}$/.test(tag) && languageOf(tag) === pageLanguage)
-  ?? pageLanguage;
+/** The page's language, with the clock and the order of dates of the user's region. */
+function findLocale() {
+  const tags = navigator.languages.filter((tag) => /^[a-z]{2,3}(-\w+)*$/.test(tag));
+  const regional = tags.find((tag) => tag.startsWith(`${pageLanguage}-`)) ?? pageLanguage;
+  if (!tags[0] || languageOf(tags[0]) === pageLanguage) return regional;
+  // Browsers have no data for most pairs of a language and a foreign region.
+  const own = new Intl.DateTimeFormat(tags[0], { day: "numeric", month: "long", hour: "numeric" });
+  const order = own.formatToParts().map(({ type }) => type);
+  const english = order.indexOf("day") < order.indexOf("month") ? "en-GB" : "en-US";
+  const { hourCycle } = own.resolvedOptions();
+  return `${new Intl.Locale(pageLanguage === "en" ? english : regional, { hourCycle })}`;
+}
+
+/** For all formats of `Intl`. */
+export const pageLocale = findLocale();
 
 /** @type {Intl.PluralRules | undefined} */
 let pluralRules;

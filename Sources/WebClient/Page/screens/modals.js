@@ -37,6 +37,7 @@ export function openDialog(title, ...children) {
 function closeOnClickBeside(dialog) {
   /** @param {MouseEvent} event */
   function isBeside({ target, clientX: x, clientY: y }) {
+    if (dialog.getAttribute("closedby") === "closerequest") return false;
     const { left, right, top, bottom } = dialog.getBoundingClientRect();
     return target === dialog && (x < left || x > right || y < top || y > bottom);
   }
