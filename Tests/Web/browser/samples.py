@@ -42,7 +42,8 @@ def create_chats(anna: User, mara: User, direct: str) -> str:
     question = anna.send(walk, "Who has the big map?")
     jon.send(walk, "Not me, but I know the way")
     read = jon.send(walk, "The left path is closed after storms: https://coast.example/paths")
-    yuki.send(walk, f"I do! @{anna.name} should I bring the binoculars too?", reply_to=question)
+    offer = f"I do! @{anna.name} should I bring the binoculars too?"
+    yuki.send(walk, offer, reply_to=question, mentions=[anna.id])
     weather = tomek.send(walk, "Weather says 12 °C")
     tomek.change(walk, "edit", weather, text="Weather says 12 °C, wind from the west. Jackets!")
     tomek.send(walk, "And I can drive two people home afterwards")
