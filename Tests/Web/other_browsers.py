@@ -3,11 +3,12 @@
 import io
 import os
 import pathlib
+import re
 import tempfile
 import unittest
 
 from browser.cluster import shared_cluster
-from browser.drivers import CONTROL, DRIVERS, ENTER, ESCAPE, RELEASE, RIGHT_BUTTON
+from browser.drivers import DRIVERS, ENTER, RIGHT_BUTTON
 from browser.media import NOTE_PLAYED, NOTE_TONES, long_screenshot, transparent_logo
 from browser.photos import download, facts_of, photo
 from browser.samples import LINKS, MARKDOWN, MARKED, SAFARI_ENTER
@@ -15,10 +16,18 @@ from browser.settings import OUTPUT
 from browser.users import PASSWORD, User
 from browser.waiting import wait_for
 from PIL import Image
+from test_elements import EXAMPLE, POLICY, Customer
 
 BROWSER = os.environ["ROOKERY_WEB_BROWSER"]
 IS_SOUND_OVER = """async () =>
     (await navigator.locks.query()).held.every(({ name }) => name !== "rookery sound")"""
+SELECT_MESSAGES = """(first) => {
+    const last = [...first.getRootNode().querySelectorAll(".text")].at(-1);
+    first.closest("article").focus();
+    getSelection().setBaseAndExtent(first, 0, last, last.childNodes.length);
+}"""
+IN_ELEMENT = """(selector) =>
+    [...document.querySelector("rookery-chat").shadowRoot?.querySelectorAll(selector) ?? []]"""
 CENTRE = """(node) => {
     const { x, y, width, height } = node.getBoundingClientRect();
     return [x + width / 2, y + height / 2].map(Math.round);
@@ -87,6 +96,15 @@ class OtherBrowser(unittest.TestCase):
     def received_file(self):
         wait_for(lambda: len(self.mara.messages(self.chat)), 1)
         return download(self.mara, self.mara.messages(self.chat)[0]["attachments"][0])
+
+    def copied_messages(self, first_text, field):
+        """Copies all messages and pastes them into the field. Returns its text without times."""
+        self.evaluate(SELECT_MESSAGES, first_text)
+        self.browser.press_with_control("c")
+        field.click()
+        self.browser.press_with_control("v")
+        wait_for(lambda: bool(field.get_property("value")))
+        return re.sub(r"(?m), .*\d:\d\d.*$", ", TIME", field.get_property("value"))
 
     def test_a_group_needs_only_a_title(self):
         self.click("New chat")
@@ -190,3 +208,68 @@ class OtherBrowser(unittest.TestCase):
         self.expect("dialog", "open", [True])
         self.browser.click_at(20, 400)
         self.expect("dialog", "open", [])
+
+    def test_a_display_name_mentions_and_a_chosen_mention_can_be_undone(self):
+        group = self.mara.group("Choir", self.anna)
+        self.open(group)
+        wait_for(lambda: "Mara" in self.find(".heading small").text)
+        self.find("textarea").send_keys("@Mara and @all and @nobody sing", ENTER)
+        self.expect(".text .mention", "textContent", ["@Mara Oyelaran"])
+        wait_for(lambda: [one["mentions"] for one in self.mara.messages(group)], [[self.mara.id]])
+        self.find("textarea").send_keys("Hello @Oye", ENTER)
+        self.expect("textarea", "value", [f"Hello @{self.mara.name} "])
+        self.browser.press_with_control("z")
+        self.expect("textarea", "value", ["Hello @Oye"])
+
+    def test_paths_are_shown_and_messages_are_copied_as_they_were_typed(self):
+        paths, marked = r"del C:\temp\*.log \\nas\_archive __init__.py", "*See* https://a.example/b"
+        self.anna.change(self.chat, "react", self.mara.send(self.chat, paths), emoji="👍", on=True)
+        self.expect(".text", "textContent", [paths])
+        self.anna.send(self.chat, marked)
+        self.find(".own .text")
+        copied = self.copied_messages(self.find(".text"), self.find("textarea"))
+        self.assertEqual(copied, f"Mara Oyelaran, TIME\n{paths}\n\nAnna Lindholm, TIME\n{marked}")
+
+    def test_a_name_opens_a_card_a_right_click_a_menu_and_the_title_the_details(self):
+        group = self.mara.group("Choir", self.anna)
+        self.mara.send(group, "Coming?")
+        self.open(group)
+        self.expect(".sender", "textContent", ["Mara Oyelaran"])
+        self.find(".sender").click()
+        self.expect("dialog .profile b", "textContent", ["Mara Oyelaran"])
+        self.click("Close")
+        self.browser.click_at(*self.evaluate(CENTRE, self.find(".text")), RIGHT_BUTTON)
+        self.find("dialog .menu button").click()
+        self.expect(".composer .quote span", "textContent", ["Coming?"])
+        self.find(".heading h2").click()
+        self.expect(".details .member b", "textContent", ["Mara Oyelaran", "Anna Lindholm"])
+
+    def test_the_element_works_in_a_page_of_another_origin(self):
+        def inside(selector, count=1):
+            wait_for(lambda: len(self.evaluate(IN_ELEMENT, selector)), count)
+            return self.evaluate(IN_ELEMENT, selector)
+
+        cleo = Customer(self.cluster, "Cleo")
+        chat = self.mara.group("Order 17", cleo)
+        nodes = " ".join(proxy.origin for proxy in self.cluster.proxies)
+        policy = POLICY.replace("https://chat.example", nodes)
+        policy = policy.replace("wss://chat.example", nodes.replace("http", "ws"))
+        lines = EXAMPLE.replace('"17"', f'"{chat}"').replace("eyJ...", cleo.assertion())
+        self.cluster.site.pages["/"] = f"""<!doctype html>
+            <meta http-equiv="Content-Security-Policy" content="{policy}">
+            {lines.replace("https://chat.example", self.cluster.url)}"""
+        self.addCleanup(self.browser.navigate, f"{self.cluster.url}/")
+        self.browser.navigate(self.cluster.site.origin)
+        inside(".content:has(.entry)")
+        [field] = inside("textarea")
+        field.send_keys("Where is it?", ENTER)
+        wait_for(lambda: self.mara.texts(chat), ["Where is it?"])
+        self.mara.send(chat, "<b>On its way</b>")
+        question, answer = inside(".text", 2)
+        self.assertEqual(answer.get_property("textContent"), "<b>On its way</b>")
+        inside(".sender")[0].click()
+        inside("dialog[open] .profile")
+        self.browser.click_at(20, 400)
+        inside("dialog", 0)
+        expected = "Cleo, TIME\nWhere is it?\n\nMara Oyelaran, TIME\n<b>On its way</b>"
+        self.assertEqual(self.copied_messages(question, field), expected)

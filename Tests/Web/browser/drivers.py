@@ -10,8 +10,8 @@ from harness.nodes import free_ports
 
 from .settings import OUTPUT, TIMEOUT_SECONDS
 
-# WebDriver's codes for keys. RELEASE lets go of the modifier keys.
-ENTER, ESCAPE, CONTROL, RELEASE = "\ue006", "\ue00c", "\ue009", "\ue000"
+# WebDriver's codes for keys and buttons.
+ENTER, CONTROL = "\ue006", "\ue009"
 LEFT_BUTTON, RIGHT_BUTTON = 0, 2
 WINDOW = {"width": 1280, "height": 900}
 
@@ -49,6 +49,10 @@ class Firefox:
     def click_at(self, x, y, button=LEFT_BUTTON):
         mouse = self.session.actions.sequence("pointer", "mouse", {"pointerType": "mouse"})
         mouse.pointer_move(x, y).pointer_down(button).pointer_up(button).perform()
+
+    def press_with_control(self, key):
+        keys = self.session.actions.sequence("key", "keyboard")
+        keys.key_down(CONTROL).send_keys(key).key_up(CONTROL).perform()
 
     def screenshot(self):
         return self.session.screenshot(format="binary")
@@ -95,6 +99,11 @@ class WebKit:
         actions = ActionBuilder(self.session, duration=0)
         actions.pointer_action.move_to_location(x, y).pointer_down(button).pointer_up(button)
         actions.perform()
+
+    def press_with_control(self, key):
+        from selenium.webdriver import ActionChains
+
+        ActionChains(self.session).key_down(CONTROL).send_keys(key).key_up(CONTROL).perform()
 
     def screenshot(self):
         return self.session.get_screenshot_as_png()

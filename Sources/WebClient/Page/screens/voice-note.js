@@ -155,6 +155,9 @@ function keepVoiceBar(bar, root, signal) {
   observer.observe(root, { childList: true, subtree: true });
   signal.addEventListener("abort", () => {
     observer.disconnect();
+    /** @type {HTMLElement | null | undefined} */
+    const neighbour = bar.previousElementSibling?.querySelector("button:last-child");
+    if (bar.matches(":focus-within")) neighbour?.focus();
     bar.remove();
   });
 }
