@@ -76,8 +76,9 @@ class Elements(Check):
         self.expect_history(tab, ["For Cleo only", MARKUP])
         expect(tab.page.locator(".heading h2")).to_have_text(MARKUP)
         expect(tab.page.locator("img")).to_have_count(0)
-        picture = ROOT / "Sources/WebClient/WebClient.docc/web-client.png"
+        picture = ROOT / "Sources/Manual/web-client.png"
         tab.page.locator("[type=file]").set_input_files(picture)
+        expect(tab.page.locator(".uploads .row")).to_be_visible()
         tab.button("Send").click()
         tab.expect_all_sent()
         expect(tab.messages.locator("img")).to_be_visible()
@@ -102,6 +103,11 @@ class Elements(Check):
         tab.page.locator(".details").get_by_role("button", name="Anna").click()
         expect(tab.page.locator("#one dialog")).to_be_visible()
         self.expect_accessible(tab, "dialog in an element")
+        tab.press("Escape")
+        expect(tab.button("All")).to_be_hidden()
+        self.run_script("list.client.chats.changeSettings(list.chat, { archived: true })")
+        tab.button("Archived").click()
+        expect(tab.rows).to_have_text([re.compile("Order 17")])
 
     def test_the_next_user_sees_nothing_of_the_last_one(self):
         tab = self.visit(self.tag() + self.tag("chats", "list"))
@@ -124,7 +130,7 @@ class Elements(Check):
         wait_for(lambda: first.texts() and first.stored("Boolean(store.chats?.cursor)"))
         first.page.close()
         self.device.route("**/v1/**", lambda route: route.abort())
-        self.device.route("**/healthz", lambda route: route.abort())
+        self.device.route("**/icon.svg", lambda route: route.abort())
         self.cluster.set_network(blocks_sockets=True)
         tab = self.visit(f'<rookery-chat id="one" chat="{self.chat}"></rookery-chat>')
         give = "(text) => { one.assertion = text }"

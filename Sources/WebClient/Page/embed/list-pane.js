@@ -1,8 +1,14 @@
-import { element, fillIfChanged } from "../page/elements.js";
-import { ChatList } from "../page/list.js";
+import { element, fillIfChanged, setAttributes } from "../page/elements.js";
+import { button } from "../page/forms.js";
+import { ChatList, FILTERS } from "../page/list.js";
 import { connectionLine } from "../page/status.js";
 import { t } from "../page/texts.js";
 import { fire } from "./element-surface.js";
+
+/** Each chat is under one of these filters. They appear only if "All" leaves a chat out. */
+const PANE_FILTERS = /** @type {const} */ ([
+  ["All", t("All")], ["Archived", t("Archived")], ["Requests", t("Requests")],
+]);
 
 /** The content of `<rookery-chats>`. */
 export class ListPane {
@@ -10,6 +16,8 @@ export class ListPane {
   #surface;
   #list;
   #notice = element("div");
+  #chips = PANE_FILTERS.map(([name, label]) => button(label, () => this.#choose(name), "chip"));
+  #filters = element("div.filters", { role: "group", "aria-label": t("Show") }, this.#chips);
 
   /**
    * @param {import("../client.js").RookeryClient} client
@@ -19,7 +27,8 @@ export class ListPane {
     this.#client = client;
     this.#surface = surface;
     this.#list = new ChatList(client, surface.root);
-    const parts = [connectionLine(client, surface.signal), this.#notice, this.#list.node];
+    const line = connectionLine(client, surface.signal);
+    const parts = [line, this.#filters, this.#notice, this.#list.node];
     /** @type {HTMLElement} */
     this.node = element("nav.pane.sidebar", { "aria-label": t("Chats") }, parts);
     surface.onClose(client.on("chats", () => this.#draw()));
@@ -37,7 +46,23 @@ export class ListPane {
     if (chat && fire(this.#surface.host, "open", { chat, seq })) this.#list.select(chat);
   }
 
+  /** @param {string} filter */
+  #choose(filter) {
+    this.#list.setFilter(filter);
+    this.#drawFilters();
+  }
+
+  #drawFilters() {
+    for (const [index, [name]] of PANE_FILTERS.entries()) {
+      const isChosen = this.#list.filter === name;
+      const isNeeded = isChosen || name === "All" || this.#client.chats.list()?.some(FILTERS[name]);
+      setAttributes(this.#chips[index], { "aria-pressed": `${isChosen}`, hidden: !isNeeded });
+    }
+    this.#filters.hidden = this.#chips.slice(1).every((chip) => chip.hidden);
+  }
+
   #draw() {
+    this.#drawFilters();
     const { isLoaded, count, unreadTotal } = this.#client.chats;
     if (!isLoaded) return;
     const isEmpty = count === 0;
