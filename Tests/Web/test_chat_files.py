@@ -31,7 +31,7 @@ class ChatFiles(Check):
         self.mara.change(self.chat, "delete", pictures[-1])
         expect(tab.dialog.locator("img")).to_have_count(4)
         tab.button("Voice notes").click()
-        expect(tab.dialog.locator(".voice small")).to_have_text("0:03")
+        expect(tab.dialog.locator(".voice-note small")).to_have_text("0:03")
         tab.picture("screens/chat-voice-notes")
         tab.button("Files").click()
         send_file(self.anna, self.chat, document("tickets.pdf"))

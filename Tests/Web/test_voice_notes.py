@@ -20,7 +20,7 @@ class VoiceNotes(Check):
         seq = send_file(self.mara, self.chat, voice_note(240), duration_ms=240_000)
         tab = self.listening_tab(**PHONE)
         bar, slider = tab.page.locator(".voice-bar"), tab.input("Position").last
-        expect(tab.page.locator(".voice small")).to_have_text(["0:02", "4:00"])
+        expect(tab.page.locator(".voice-note small")).to_have_text(["0:02", "4:00"])
         slider.fill("60000")
         tab.button("Play").tap()
         tab.wait_until("audio.currentTime > 60")
@@ -56,7 +56,7 @@ class VoiceNotes(Check):
         tab.messages.first.get_by_label("Play").click()
         tab.wait_until("audio.currentTime > 0")
         tab.messages.nth(1).get_by_label("Play").click()
-        expect(tab.page.locator(".voice small")).to_have_text(["2:00", "0:01", "0:05"])
+        expect(tab.page.locator(".voice-note small")).to_have_text(["2:00", "0:01", "0:05"])
         expect(tab.button("Pause")).to_have_count(0)
         tab.button("Play").click()
         expect(tab.alert).to_have_text("This browser cannot play this voice note.")

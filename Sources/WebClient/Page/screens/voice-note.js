@@ -53,7 +53,7 @@ export class VoiceNoteView {
     const save = iconButton("save", t("Save"), { onclick: () => this.#save() });
     const facts = element("div.voice-facts", this.#time, this.#speed, save);
     const naming = { role: "group", "aria-label": t("Voice note"), "aria-live": "off" };
-    this.node = element("div.voice", naming, this.#play, this.#slider, facts, this.#failure);
+    this.node = element("div.voice-note", naming, this.#play, this.#slider, facts, this.#failure);
     this.#player.addEventListener("change", () => this.#draw(), { signal });
     this.#draw();
   }
@@ -149,7 +149,7 @@ function voiceBar(player, { album: { client, message } }, signal) {
 function keepVoiceBar(bar, root, signal) {
   const observer = new MutationObserver(() => {
     const header = root.querySelector(".chat > header") ?? root.querySelector(".sidebar > header");
-    if (root.querySelector(".voice.current")) bar.remove();
+    if (root.querySelector(".voice-note.current")) bar.remove();
     else if (bar.parentNode !== header?.parentNode) header?.after(bar);
   });
   observer.observe(root, { childList: true, subtree: true });
