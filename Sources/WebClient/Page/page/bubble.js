@@ -83,7 +83,7 @@ export class Bubble {
     const { isOwn, unsent, deleted, edited, changed, reactions } = (this.#item = item);
     const name = isOwn ? t("You") : fullName(this.#context.client, item.from);
     const isBot = !isOwn && this.#context.client.people.get(item.from)?.bot;
-    setClasses(this.node, { own: isOwn, first: isFirst, last: isLast, failed: unsent?.error });
+    setClasses(this.node, { own: isOwn, first: isFirst, failed: unsent?.error });
     fillIfChanged(this.#text, [edited, deleted, changed], () => this.#textNodes());
     if (item.attachments || this.#files) this.#drawFiles(item);
     if (item.data?.forwarded || this.#forwarded) this.#drawForwarded();

@@ -136,7 +136,9 @@ export class ChatList {
     const isFirstFrame = this.#items.size === 0;
     const beyond = isFirstFrame ? 0 : ROWS_BEYOND_VIEW;
     const scrollTop = isFirstFrame ? 0 : this.node.scrollTop;
-    const count = Math.ceil(innerHeight / this.#rowHeight) + 2 * beyond;
+    // An element in another page can be taller than the window.
+    const height = Math.max(innerHeight, isFirstFrame ? 0 : this.node.clientHeight);
+    const count = Math.ceil(height / this.#rowHeight) + 2 * beyond;
     const above = Math.floor(scrollTop / this.#rowHeight) - beyond;
     const first = Math.max(0, Math.min(above, rows.length - count));
     const shown = rows.slice(first, first + count);
@@ -158,6 +160,9 @@ export class ChatList {
     this.#list.style.paddingTop = `${first * this.#rowHeight}px`;
     arrange(this.#list, [...items.values()]);
     this.#drawNotice(rows.length === 0);
+    if (isFirstFrame && shown.length > 0 && shown.length < rows.length) {
+      requestAnimationFrame(() => this.#draw());
+    }
   }
 
   #drawNotice(isEmpty) {
