@@ -14,8 +14,12 @@ public enum Gzip {
         var finder = MatchFinder(input: input)
         var block = DeflateBlock()
         var position = 0
+        var longerMatch: DeflateMatch?
         while position < input.count {
-            let match = finder.longestMatch(at: position)
+            var match = longerMatch ?? finder.longestMatch(at: position)
+            // Source: RFC 1951 §4 — lazy matching prefers a longer match at the next byte.
+            longerMatch = match.flatMap { finder.longestMatch(at: position + 1, above: $0.length) }
+            if longerMatch != nil { match = nil }
             if let match { block.add(match) } else { block.add(symbol: Int(input[position])) }
             let end = position + (match?.length ?? 1)
             while position < end {
@@ -57,13 +61,15 @@ struct DeflateMatch {
     let distance: Int
 }
 
-/// Finds repetitions among the earlier positions that begin with the same three bytes.
+/// Finds repetitions among the earlier positions that begin with the same four bytes. In text, a
+/// match of three bytes saves next to nothing.
 private struct MatchFinder {
-    private static let candidatesMaximum = 64
+    private static let candidatesMaximum = 32
+    private static let hashedBytes = 4
     private static let chainsCount = 16_381
 
     private let input: [UInt8]
-    /// For each hash of three bytes, the newest position that has it; -1 for none.
+    /// For each hash of four bytes, the newest position that has it; -1 for none.
     private var newest: [Int]
     /// For each position, the one before it with the same hash.
     private var earlier: [Int]
@@ -80,11 +86,11 @@ private struct MatchFinder {
         newest[chain] = position
     }
 
-    func longestMatch(at position: Int) -> DeflateMatch? {
+    func longestMatch(at position: Int, above known: Int = hashedBytes - 1) -> DeflateMatch? {
         guard let chain = chain(at: position) else { return nil }
         let limit = min(DeflateMatch.lengthMaximum, input.count - position)
         let lowest = max(0, position - DeflateMatch.distanceMaximum)
-        var best = DeflateMatch(length: DeflateMatch.lengthMinimum - 1, distance: 0)
+        var best = DeflateMatch(length: known, distance: 0)
         var (start, triesLeft) = (newest[chain], Self.candidatesMaximum)
         while start >= lowest, triesLeft > 0, best.length < limit {
             // Most candidates differ at the byte that a longer match needs.
@@ -103,8 +109,9 @@ private struct MatchFinder {
     }
 
     private func chain(at position: Int) -> Int? {
-        guard position + DeflateMatch.lengthMinimum <= input.count else { return nil }
+        guard position + Self.hashedBytes <= input.count else { return nil }
         let pair = Int(input[position]) * 256 + Int(input[position + 1])
-        return (pair * 256 + Int(input[position + 2])) % Self.chainsCount
+        let nextPair = Int(input[position + 2]) * 256 + Int(input[position + 3])
+        return (pair * 65_536 + nextPair) % Self.chainsCount
     }
 }

@@ -22,7 +22,7 @@ struct GzipTests {
         let squares: [String] = (0..<2000).map { (number: Int) in String(number * number) }
         let bytes: [UInt8] = Gzip.compress(Bytes(squares.joined(separator: " "))).array
         let sum: Int = bytes.enumerated().reduce(0) { $0 + $1.offset * Int($1.element) }
-        #expect(bytes.count == 6742)
-        #expect(sum == 3_022_691_804)
+        #expect(bytes.count == 6448)
+        #expect(sum == 2_696_975_941)
     }
 }
