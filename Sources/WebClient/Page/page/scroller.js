@@ -61,9 +61,9 @@ export class Scroller {
     this.#settle();
   }
 
+  /** Centres a row. `scrollIntoView` would also scroll an embedding page. */
   scrollToRow(row) {
-    row.scrollIntoView({ block: "center" });
-    this.#settle();
+    this.placeRow(row, (this.node.clientHeight + row.offsetHeight) / 2);
   }
 
   /** How far the bottom of a row is below the top of the view. */
