@@ -1,8 +1,11 @@
 // The web client's parser. test_markup.py puts its modules beside this file.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { parseText } from "./markup.js";
 
+const TARGETS = new Map([["anna", "1"], ["ben.ode", "2"], ["anna maria", "3"]]);
+const parse = (text) => parseText(text, TARGETS);
 const shape = (part) => (part.tag ? `‹${part.tag} ${part.href ?? outline(part.parts)}›` : part);
 const outline = (parts) => parts.map(shape).join("");
 
@@ -30,23 +33,89 @@ const PARSED = {
   "http://[::1]:80/?a[]=1!": "‹a http://[::1]/?a[]=1›!",
   "a_b+c@d.org.": "‹a mailto:a_b+c@d.org›.",
   "[bank.org](https://a.org)": "‹span bank.org ›(‹a https://a.org/›)",
+  "@Anna Maria, @Anna Marias": "‹bdi.mention @Anna Maria›, ‹bdi.mention @Anna› Marias",
+  "\\*\\*a\\*\\* \\_b_ *c\\* d*": "**a** _b_ ‹strong c* d›",
+  "\\> \\`a\\` \\@anna \\[b](http://c.org)": "> `a` @anna [b](‹a http://c.org/›)",
+  "*del C:\\temp\\* now*": "‹strong del C:\\temp\\* now›",
+  "**.env** *a.txt* __a b__ ...*c*": "‹strong .env› ‹strong a.txt› ‹strong a b› ...‹strong c›",
+  "*https://a.org/* **$5**/month": "‹strong ‹a https://a.org/›› ‹strong $5›/month",
+  "@annas @all": "‹bdi @annas› ‹bdi @all›",
 };
 const PLAIN = [
   "2*3*4, 2 ** 3, snake_case_name, src/*/*.c", "~5 or ~6", "¯\\_(ツ)_/¯", ">_<", "-5", "*a\nb*",
   "```", "a\n\n\nb", "[a](javascript:b) data:text/html,c ftp://www.d.org", "https://bank.org@a.org",
-  "https:// www.", "<b>a</b>",
+  "https:// www.", "<b>a</b>", "01. May", "[a](mailto:b)", "a \\* b \\` \\[c] \\>",
+  "if __name__ == self.__dict__", "_draft_(1).pdf", "*_*", "(a)*(b)*(c)", "a.*b.*", "**/lib/**",
 ];
 
 test("marks, links and mentions", () => {
-  for (const [text, parts] of Object.entries(PARSED)) assert.equal(outline(parseText(text)), parts);
+  for (const [text, parts] of Object.entries(PARSED)) assert.equal(outline(parse(text)), parts);
 });
 
 test("other text stays as it is", () => {
-  for (const text of PLAIN) assert.equal(outline(parseText(text)), text);
+  for (const text of PLAIN) assert.equal(outline(parse(text)), text);
 });
 
 test("a host in another script shows its real name", () => {
-  assert.deepEqual(parseText("https://\u0430pple.com")[1].parts, ["xn--pple-43d.com/"]);
+  assert.deepEqual(parseText("https://\u0430pple.com")[1].parts, ["https://xn--pple-43d.com/"]);
+});
+
+/** Yields texts of up to twelve random pieces. `ROOKERY_WEB_SEED` picks other ones. */
+function* randomTexts(pieces, separator, count) {
+  let state = Number(process.env.ROOKERY_WEB_SEED ?? 1);
+  const below = (bound) => (state = (state * 48_271 + 1) % 2_147_483_647) % bound;
+  const piece = () => pieces[below(pieces.length)];
+  while (count-- > 0) yield Array.from({ length: 1 + below(12) }, piece).join(separator);
+}
+
+test("paths, patterns and faces stay as they are, in any order", () => {
+  const pieces = readFileSync("literal-texts.txt", "utf8").trim().split("\n");
+  const words = (part) => part.parts?.map(words).join("") ?? part;
+  for (const text of randomTexts(pieces, " ", 3000)) {
+    assert.equal(parse(text).map(words).join(""), text);
+  }
+});
+
+const SIGNS = [..."***__~``[]()>-./:@ab1é字😀    \n", "**", "```", "\n> ", "\n- ", "\n1. ", "@anna"];
+const LINKS = [" https://a.org/", "](http://a.org/)", " mailto:a@b.org "];
+/** What the source of each element may have before and after its content. */
+const MARKS_OF_TAGS = {
+  strong: ["(\\*\\*?|__)", "(\\*\\*?|__)"], "strong.slanted": ["\\*{3}", "\\*{3}"],
+  em: ["_", "_"], s: ["~~?", "~~?"], code: ["``?", "``?"], "code.block": ["`{3,}", "(`{3,})?"],
+  span: ["\\[", "\\]"], li: ["[-*.)]", ""], blockquote: [">+", ">*"],
+};
+
+/** A pattern for the texts, without their spaces, that have nothing but this part and its marks. */
+function sourcePattern(part, gap = "") {
+  if (!part.tag) {
+    const escape = (sign) => ("*_~`[@>".includes(sign) ? "\\\\?" : "");
+    const pattern = (sign) => `${gap}${escape(sign)}\\u{${sign.codePointAt(0).toString(16)}}`;
+    return [...part.replace(/\s/g, "")].map(pattern).join("");
+  }
+  const [open, close] = MARKS_OF_TAGS[part.tag] ?? ["", ""];
+  const inner = (child) => sourcePattern(child, part.tag === "blockquote" ? ">*" : gap);
+  const content = [part.title ?? "", ...part.parts].map(inner).join("");
+  return `${gap}${part.value ?? ""}${open}${content}${gap}${close}`;
+}
+
+test("a random text loses only the marks of its elements", () => {
+  for (const text of randomTexts([...SIGNS, ...LINKS, "\\", "\\"], "", 4000)) {
+    const pattern = parse(text).map((part) => sourcePattern(part)).join("");
+    assert.match(text.replace(/\s/g, ""), new RegExp(`^${pattern}$`, "u"), JSON.stringify(text));
+  }
+});
+
+test("a backslash goes only if a mark would act without it", () => {
+  let escapes = 0;
+  for (const text of randomTexts([..."**_~`aa  .>[", " @anna ", "\\"], "", 10_000)) {
+    const shown = outline(parse(text));
+    if (text.split("\\").length !== 2 || shown.includes("\\")) continue;
+    // Here the backslash divides a run of marks, and the whole run would be another mark.
+    if (/([*_~`])\\\1|\\([*_~])\2/.test(text)) continue;
+    escapes += 1;
+    assert.notEqual(outline(parse(text.replace("\\", ""))), shown, JSON.stringify(text));
+  }
+  assert.ok(escapes > 20, `${escapes} escapes`);
 });
 
 test("time is linear and nesting is shallow", () => {
@@ -54,11 +123,12 @@ test("time is linear and nesting is shallow", () => {
     parts.reduce((most, part) => Math.max(most, part.tag ? 1 + depth(part.parts) : 0), 0);
   const pieces = [
     "*", "*a ", "_", "a_", "`", "` ``\n", "a```\n", "[", "[a](", ">", "> ", "- ", "- a\n", " ",
-    "\n", "@", "@a", "a@a.", "www.", "http://[", "http://a)", "(", ".",
+    "\n", "@", "@a", "a@a.", "www.", "http://[", "http://a)", "(", ".", "\\", "\\*", "\\*a ",
+    " \\`", " \\[", "\\>", " @a", "@anna ", "[a](http://a", "__a ", "_a-",
   ];
   for (const piece of pieces) {
     const start = process.cpuUsage();
-    const parts = parseText("".padEnd(100_000, piece) + " a*".repeat(100));
+    const parts = parse("".padEnd(100_000, piece) + " a*".repeat(100));
     // Quadratic work would take many seconds.
     assert.ok(process.cpuUsage(start).user < 1e6, piece);
     assert.ok(depth(parts) < 30, piece);

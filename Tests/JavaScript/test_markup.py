@@ -17,4 +17,5 @@ class Markup(unittest.TestCase):
         (folder / "package.json").write_text('{"type": "module"}')
         for file in (PAGE / "markup.js", PAGE / "links.js", HERE / "markup.mjs"):
             shutil.copy(file, folder)
+        shutil.copy(HERE / "literal-texts.txt", folder)
         subprocess.run(["node", "--test-reporter=spec", "markup.mjs"], cwd=folder, check=True)

@@ -111,7 +111,7 @@ class Door(Check):
         tab = self.log_in(self.anna, chat)
         expect(tab.page.locator(".heading small")).to_contain_text("Ольга")
         tab.type("@Eva\n@Vega\n@Ол\nand not `@José_Ruiz`\n")
-        expect(tab.page.locator(".mention")).to_have_text(["@Eva", "@José_Vega", "@Ольга"])
+        expect(tab.page.locator(".mention")).to_have_text(["@Eva Novak", "@José Vega", "@Ольга"])
         tab.expect_all_sent()
         self.assertCountEqual(self.anna.messages(chat)[0]["mentions"], [users[0], *users[2:]])
 

@@ -48,7 +48,7 @@ class Input(Check):
             self.expect_unharmed(tab)
             tab.messages.last.scroll_into_view_if_needed()
             tab.button("About this chat").click()
-            expect(tab.page.locator(".details button.row")).to_contain_text(MARKUP)
+            expect(tab.page.locator(".details button.member")).to_contain_text(MARKUP)
             self.expect_unharmed(tab)
             tab.press("Control+k")
             tab.type("script")
@@ -57,9 +57,10 @@ class Input(Check):
 
     def test_links_mentions_bold_and_code(self):
         tab = self.log_in(self.anna, self.chat)
-        tab.write("*Look* (https://map.example/a?b=1), @mara: `*x*` 2*3*4 me@home")
+        tab.write("*Look* (https://map.example/a?b=1), @Mara: `*x*` 2*3*4 me@home")
         text = tab.messages.last.locator(".text")
-        expect(text.locator("*")).to_have_text(["Look", "map.example/a?b=1", "@mara", "*x*"])
+        parts = ["Look", "https://map.example/a?b=1", "@Mara Oyelaran", "*x*"]
+        expect(text.locator("*")).to_have_text(parts)
         expect(text.locator("a")).to_have_attribute("href", "https://map.example/a?b=1")
 
     def test_links_and_code_mention_nobody(self):

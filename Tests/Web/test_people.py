@@ -53,7 +53,7 @@ class People(Check):
         tab.field.press_sequentially("@all and @Oye")
         expect(tab.page.get_by_role("option")).to_contain_text("Mara Oyelaran")
         tab.type("\nlook\n")
-        tab.expect_newest(f"@all and @{self.mara.name} look")
+        tab.expect_newest("@all and @Mara Oyelaran look")
         tab.expect_all_sent()
         chat = tab.page.url.split("/")[-1]
         [message] = self.mara.messages(chat)

@@ -153,7 +153,7 @@ class PresentState(Check):
         tab.messages.last.press("e")
         tab.write(f"@{self.mara.name} sings")
         wait_for(lambda: self.mara.row(chat).get("mentions"), 1)
-        expect(tab.row(chat)).to_contain_text(f"You: @{self.mara.name} sings")
+        expect(tab.row(chat)).to_contain_text("You: @Mara Oyelaran sings")
 
     def test_the_library_counts_and_notifies_as_the_server_does(self):
         def expect_counts(unread, mentions):

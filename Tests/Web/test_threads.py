@@ -56,6 +56,7 @@ class Threads(Check):
         expect_texts(self.thread, texts)
         expect_texts(self.main, ["Where do we sing?", "Bring your scores"])
         self.expect_unread(0)
+        self.assertGreater(field.bounding_box()["width"], 320)
         self.examine(tab, "thread")
         self.expect_accessible(tab, "thread")
         tab.press("Escape")

@@ -39,6 +39,21 @@ class Writing(Check):
         expect(tab.row(self.chat)).to_contain_text("You: bold italic strike")
         self.examine(tab, "marks")
 
+    def test_a_chosen_mention_or_emoji_can_be_undone(self):
+        tab = self.tab
+        tab.open(self.anna.group("Choir", self.mara))
+        expect(tab.page.locator(".heading small")).to_contain_text("Mara")
+        tab.type("Hello @Oye\n")
+        expect(tab.field).to_have_value(f"Hello @{self.mara.name} ")
+        tab.press("Control+z")
+        expect(tab.field).to_have_value("Hello @Oye")
+        tab.press("End")
+        tab.button("Emoji").click()
+        tab.dialog.get_by_text("😀").click()
+        expect(tab.field).to_have_value("Hello @Oye😀")
+        tab.press("Control+z")
+        expect(tab.field).to_have_value("Hello @Oye")
+
     def test_all_emoji_load_on_demand_with_search_and_recent_ones(self):
         tab, symbols = self.tab, self.tab.page.locator(".symbols button")
         self.assertNotIn("/emoji.json", self.cluster.proxies[0].paths)

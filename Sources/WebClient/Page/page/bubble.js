@@ -15,7 +15,7 @@ import { linkTo } from "./routes.js";
 import { t } from "./texts.js";
 import { clockTime, dateAndTime, exactTime } from "./times.js";
 import { uploadRefusals } from "./uploads.js";
-import { formatText, plainText } from "./words.js";
+import { formatText, mentionedNames, plainText } from "./words.js";
 
 const FOLDED_LENGTH = 2000;
 const SEND_REFUSALS = { not_allowed: t("You cannot write in this chat.") };
@@ -28,7 +28,7 @@ function isUploading(unsent) {
 
 /** The sender and the start of a message, above a reply to it. */
 export function quotation(client, entry) {
-  const text = element("span.line", { dir: "auto" }, messageExcerpt(entry));
+  const text = element("span.line", { dir: "auto" }, messageExcerpt(client, entry));
   return [element("b.line", fullName(client, entry.from)), text];
 }
 
@@ -84,7 +84,8 @@ export class Bubble {
     const name = isOwn ? t("You") : fullName(this.#context.client, item.from);
     const isBot = !isOwn && this.#context.client.people.get(item.from)?.bot;
     setClasses(this.node, { own: isOwn, first: isFirst, failed: unsent?.error });
-    fillIfChanged(this.#text, [edited, deleted, changed], () => this.#textNodes());
+    const mentioned = mentionedNames(this.#context.client, item);
+    fillIfChanged(this.#text, [edited, deleted, changed, mentioned], () => this.#textNodes());
     if (item.attachments || this.#files) this.#drawFiles(item);
     if (item.data?.forwarded || this.#forwarded) this.#drawForwarded();
     this.#drawStamp(isBot ? t("{name} (bot)", { name }) : name);
@@ -155,14 +156,14 @@ export class Bubble {
 
   #drawStamp(name) {
     const { client, timeline } = this.#context;
-    const { isOwn, unsent, deleted, edited, changed, seq, text, time, expires } = this.#item;
+    const { isOwn, unsent, deleted, edited, changed, seq, time, expires } = this.#item;
     const delivery = isOwn && !unsent?.error && !deleted && this.#delivery;
     const isPinned = !deleted && client.properties.get(timeline.chat).pins.includes(seq);
     const state = [name, time, delivery, deleted, edited, changed, isPinned, expires];
-    fillIfChanged(this.#stamp, state, () => {
+    fillIfChanged(this.#stamp, [state, mentionedNames(client, this.#item)], () => {
       const clock = clockTime(time);
       const moment = edited && !deleted ? t("edited {time}", { time: clock }) : clock;
-      const words = describeMissingText(this.#item) ?? plainText(text.slice(0, 500));
+      const words = describeMissingText(this.#item) ?? plainText(client, this.#item, 500);
       this.node.ariaLabel = `${name}, ${moment}: ${words}`;
       const pin = isPinned && icon("pinned", t("pinned"));
       const end = expires && t("disappears on {time}", { time: dateAndTime(expires) });
@@ -243,19 +244,19 @@ export class Bubble {
       const { edited, seq } = this.#item;
       const whole = (this.#item.more && (await this.#context.timeline.entry(seq))) || this.#item;
       if (this.#item.edited !== edited || this.#item.deleted) return;
-      fill(this.#text, formatText(whole.text ?? ""));
+      fill(this.#text, formatText(this.#context.client, whole));
       if (this.#files) this.#drawFiles(whole);
       this.node.focus({ preventScroll: true });
     };
     const rest = isFolded && ["… ", actionButton(t("Show all"), unfold, "link")];
-    return [formatText(text.slice(0, FOLDED_LENGTH)), rest];
+    return [formatText(this.#context.client, this.#item, FOLDED_LENGTH), rest];
   }
 
   #drawQuote(quoted) {
     const { client } = this.#context;
     setAttributes(this.#quote, { hidden: Boolean(this.#item.deleted) });
     const state = quoted && [fullName(client, quoted.from), quoted.edited, quoted.deleted];
-    fillIfChanged(this.#quote, state, () => {
+    fillIfChanged(this.#quote, [state, quoted && mentionedNames(client, quoted)], () => {
       if (quoted) return quotation(client, quoted);
       return [element("b.line", t("Reply")), element("span.line", t("to an earlier message"))];
     });

@@ -1,18 +1,20 @@
 import { quotation } from "./bubble.js";
 import { showFailure, showToast } from "./dialogs.js";
 import { element, fill, fillIfChanged, isTouchScreen, setAttributes } from "./elements.js";
+import { focusedElement } from "./elements.js";
 import { button, problem } from "./forms.js";
 import { iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
-import { Mentions } from "./mentions.js";
+import { changedMentions, mentionFields } from "./mentions.js";
 import { messageExcerpt } from "./names.js";
 import { explain } from "./refusals.js";
 import { perClient } from "./surface.js";
 import { t } from "./texts.js";
 import { fileInput } from "./uploads.js";
+import { RIGHT_TO_LEFT_AFTER_MENTIONS } from "./words.js";
 
-/** The browser would take the field's direction from the name in a mention. */
-const RIGHT_TO_LEFT_AFTER_MENTIONS = /^(@\S+\s+)+\P{L}*[\u0590-\u08ff]/u;
+/** Browsers insert an undoable text line by line, which is slow for a long one. */
+const UNDOABLE_LENGTH_MAXIMUM = 2000;
 /** Chosen files stay while another chat is open. */
 const traysOfChats = perClient(() => new Map());
 /** So does a reply or an edit that the user has begun: `{replied, edited, text}`. */
@@ -49,7 +51,8 @@ export class Composer {
   #place;
   #cancelExpiry;
   #log;
-  #mentions;
+  #members;
+  #suggestions;
   #stopListening;
   #repliedEntry = null;
   /** The message whose text is in the field. The draft waits meanwhile. */
@@ -77,11 +80,11 @@ export class Composer {
     this.#thread = thread;
     this.#place = thread ? `${chat}/${thread}` : chat;
     this.#log = log;
+    this.#members = members;
     this.#limit.id = `limit-${this.#place}`;
     setAttributes(this.#input, { id: `text-${this.#place}`, "aria-describedby": this.#limit.id });
     const label = t("Reply in thread");
     if (thread) setAttributes(this.#input, { placeholder: t("Reply"), "aria-label": label });
-    this.#mentions = new Mentions(client, members, this.#input, (text) => this.insert(text));
     const send = iconButton("send", t("Send"), {
       class: "icon send",
       onclick: () => this.#send(),
@@ -102,7 +105,7 @@ export class Composer {
     const controls = element("div.controls", this.#input, attach, chooser, emoji, voice, send);
     const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply, this.#files];
     this.#buttons = [attach, emoji, voice, send];
-    this.node = element("div.composer", this.#mentions.node, notes, controls);
+    this.node = element("div.composer", notes, controls);
     this.#stopListening = client.on("draft", () => this.#showDraft());
     this.#showDraft();
     const { replied, edited, text } = begunInChats(this.#client).get(this.#place) ?? {};
@@ -129,10 +132,12 @@ export class Composer {
     this.#input.focus();
   }
 
-  /** Replaces the selection. */
+  /** Replaces the selection. Only `execCommand` keeps the browser's history for undoing. */
   insert(text) {
-    this.#input.setRangeText(text, this.#input.selectionStart, this.#input.selectionEnd, "end");
     this.focus();
+    const isUndoable = focusedElement() === this.#input && text.length <= UNDOABLE_LENGTH_MAXIMUM;
+    if (isUndoable && document.execCommand("insertText", false, text)) return;
+    this.#input.setRangeText(text, this.#input.selectionStart, this.#input.selectionEnd, "end");
     this.#edited();
   }
 
@@ -189,7 +194,7 @@ export class Composer {
     this.#editedEntry = entry;
     this.#watchExpiry(entry);
     const cancel = iconButton("close", t("Cancel the edit"), { onclick: () => this.#endEdit() });
-    const words = element("span.line", { dir: "auto" }, messageExcerpt(entry));
+    const words = element("span.line", { dir: "auto" }, messageExcerpt(this.#client, entry));
     fill(this.#reply, element("div.quote", element("b.line", t("Edit message")), words), cancel);
     fill(this.#refusedEdit);
     this.#input.value = text;
@@ -211,7 +216,7 @@ export class Composer {
     if (text === entry.text) return;
     const edit = (fields) => this.#client.messages.edit(entry, text, undefined, fields);
     try {
-      await edit(this.#mentions.changesBetween(entry.text, text)).catch((error) => {
+      await edit(changedMentions(this.#members, entry.text, text)).catch((error) => {
         // Until its upgrade is finished, a cluster changes only the text.
         if (!error.field?.startsWith("mention")) throw error;
         return edit();
@@ -247,8 +252,17 @@ export class Composer {
     else drafts.set(this.#place, this.#input.value);
     if (this.#input.value && !this.#editedEntry) typing.start(this.#chat);
     else typing.stop(this.#chat);
-    this.#mentions.suggest();
+    if (this.#suggestions || this.#input.value.includes("@")) this.#suggest();
     this.#showProblem();
+  }
+
+  #suggest() {
+    withScreens(({ MentionSuggestions }) => {
+      const [client, insert] = [this.#client, (text) => this.insert(text)];
+      this.#suggestions ??= new MentionSuggestions(client, this.#members, this.#input, insert);
+      if (!this.#suggestions.node.parentNode) this.node.prepend(this.#suggestions.node);
+      this.#suggestions.suggest();
+    });
   }
 
   #showProblem(text) {
@@ -274,7 +288,7 @@ export class Composer {
 
   #handleKey(event) {
     if (event.isComposing || event.altKey || event.shiftKey) return;
-    if (this.#mentions.handleKey(event.key)) return event.preventDefault();
+    if (this.#suggestions?.handleKey(event.key)) return event.preventDefault();
     if (event.key === "Enter" && !isTouchScreen()) this.#send();
     else if (event.key === "Escape" && this.#repliedEntry) this.replyTo(null);
     else if (event.key === "Escape" && this.#editedEntry) this.#endEdit();
@@ -297,7 +311,7 @@ export class Composer {
     // Before format 4, what she has seen of a thread would count for the whole chat.
     const hasPosition = !this.#thread || this.#client.chats.get(this.#chat)?.active;
     const fields = {
-      ...this.#mentions.fieldsFor(text),
+      ...mentionFields(this.#members, text),
       reply_to: this.#repliedEntry?.seq,
       thread: this.#thread,
       seen: (hasPosition && this.#log.lastVisibleSeq) || undefined,

@@ -3,6 +3,7 @@ import { positionIn, threadCounts } from "./counts.js";
 import { arrange, element, fillIfChanged, setAttributes, walkByKey } from "./elements.js";
 import { focusedElement } from "./elements.js";
 import { describeReply, foldEntries, replyLine, shownKind } from "./folding.js";
+import { withScreens } from "./loader.js";
 import { describeChange } from "./names.js";
 import { t } from "./texts.js";
 import { dayName, isSameDay } from "./times.js";
@@ -58,6 +59,11 @@ export class EntryRows {
     if (index < 0) return 0;
     const next = this.#rows[index + 1]?.item.seq;
     return next ? next - 1 : this.#lastSeq;
+  }
+
+  copySelection(event) {
+    const rows = this.#rows.filter((row) => row.bubble);
+    withScreens((screens) => screens.copyMessages(event, this.#context, rows));
   }
 
   focusLast() {
@@ -124,7 +130,8 @@ export class EntryRows {
   #items() {
     const { client, timeline } = this.#context;
     const hasWords = (entry) => entry.kind === "message" || describeChange(client, entry);
-    const asEntry = (unsent) => {
+    const asEntry = (snapshot) => {
+      const unsent = client.outbox.live(snapshot);
       return { ...unsent.content, kind: "message", from: client.user, time: unsent.time, unsent };
     };
     const unsent = timeline.isFollowing || !timeline.hasNewer ? timeline.unsent : [];

@@ -61,7 +61,7 @@ export function describeReply(client, reply, first) {
     ? t("{name} mentioned you in a thread", { name })
     : t("{name} replied in a thread", { name });
   const deed = reply.isOwn ? t("You replied in a thread") : others;
-  return [deed, first ? messageExcerpt(first) : t("An earlier message")];
+  return [deed, first ? messageExcerpt(client, first) : t("An earlier message")];
 }
 
 /** @type {(words: string[], counts: object, open: () => void) => HTMLElement} */

@@ -40,5 +40,5 @@ export function linkPart(address, scheme) {
   // What stands before an `@` looks like the host, and so may letters of another script.
   if (username || password) return address;
   const isPlain = address.toLowerCase().replace(/^https?:\/\//, "").startsWith(hostname);
-  return { tag: "a", href, parts: [(isPlain ? address : href).replace(/^https:\/\//i, "")] };
+  return { tag: "a", href, parts: [isPlain ? address : href] };
 }

@@ -17,6 +17,7 @@ import { Scroller } from "./scroller.js";
 import { perClient } from "./surface.js";
 import { t } from "./texts.js";
 import { calendarDate } from "./times.js";
+import { unlessConfined } from "./ways.js";
 
 /** The newest page of a timeline has at least so many entries. */
 const NEWEST_ENTRIES = 40;
@@ -92,6 +93,7 @@ export class MessageLog {
     const seenSeq = () => (this.#wantedPlace || !isWatched(this.node) ? 0 : this.lastVisibleSeq);
     this.#reading = watchReading(client, this.#timeline, seenSeq);
     this.node = element("div.log", this.#scroller.node, this.#mention, this.#newest);
+    this.node.oncopy = (event) => this.#rows.copySelection(event);
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
     const names = ["chats", "people", "receipts", "status", "properties", "features", "threads"];
@@ -280,7 +282,8 @@ export class MessageLog {
   #invitation() {
     const share = (screens) => screens.shareInvite(this.#client, this.#timeline.chat);
     const invite = button(t("Invite people"), () => withScreens(share));
-    return element("div.empty", element("p", t("Nobody else is in this chat.")), invite);
+    const words = element("p", t("Nobody else is in this chat."));
+    return element("div.empty", words, unlessConfined(this.#client, invite));
   }
 
   #failure(offline, retry) {

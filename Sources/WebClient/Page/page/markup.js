@@ -4,13 +4,17 @@ import { UNSPACED_SCRIPT, endOfLink, linkPart } from "./links.js";
 
 /**
  * @typedef {string | MarkedText} TextPart
- * @typedef {{tag: string, parts: TextPart[], href?: string, value?: string, title?: string}}
- *     MarkedText
+ * @typedef {{tag: string, parts: TextPart[], href?: string, value?: string, title?: string,
+ *     user?: string}} MarkedText
+ * @typedef {Map<string, string | undefined>} MentionTargets Users by the keys of their names.
+ * @typedef {{users: MentionTargets, lengths: number[]}} NameIndex The longest names come first.
  */
 
 const NESTING_MAXIMUM = 6;
+/** How far the parser looks around a mark. It also limits the name in a mention. */
+export const LOOKAROUND_LENGTH = 64;
 const QUOTE_START = /^>( |$|(?=>+ ))/;
-const ITEM_START = /^ ?(?:[-*]|(\d{1,3})[.)]) (?=\S)/;
+const ITEM_START = /^ ?(?:[-*]|(0|[1-9]\d{0,2})[.)]) (?=\S)/;
 const FENCE_START = /^([^`]*)(`{3,20})([^`]*)$/;
 /** @type {Record<string, string | undefined>} */
 const TAGS_OF_MARKS = {
@@ -18,22 +22,36 @@ const TAGS_OF_MARKS = {
   _: "em", __: "strong", "~": "s", "~~": "s",
 };
 const TOKENS = [
-  /\n|¯\\_\(ツ\)_|\\(?<escaped>[*_~`[@>])/,
-  /(?<ticks>`+)|(?<mark>\*+|_+|~+)/,
-  /\[(?<label>[^[\]\n]{1,300})\](?=\((https?:\/\/|mailto:))/,
+  // Faces and the keycap emoji contain no marks.
+  /\n|¯\\_\(ツ\)_|>_<|\*\p{M}/u,
+  /(?<ticks>`+)|(?<mark>\*+(?!\p{M})|_+|~+|(\\\*){1,3}|(\\_){1,3}|(\\~){1,3})|\\(?=[`[@>])/u,
+  /\[(?<label>[^[\]\n]{1,300})\](?=\((?<target>(https?:\/\/|mailto:)[^\s[\]]{1,300}))/,
   /(?<![a-z\d])(?<web>https?:\/\/|(?<![./@-])www\.)(?=[\p{L}\d[])/u,
   /(?<![a-z\d.+@/-])(mailto:)?(?<mail>[a-z\d][\w.+-]{0,63}@([a-z\d-]{1,63}\.){1,8}[a-z]{2,24})/,
-  /(?<![a-z\d@])@(?<name>[\w\p{sc=Latn}.-]{0,63}[\w\p{sc=Latn}]|\p{L}[\p{L}\p{M}\w]{0,63})/u,
+  /(?<![a-z\d@\\])@(?<name>[\w\p{sc=Latn}.-]{0,63}[\w\p{sc=Latn}]|\p{L}[\p{L}\p{M}\w]{0,63})/u,
 ];
 const NEXT_TOKEN = new RegExp(TOKENS.map(({ source }) => source).join("|"), "giu");
+/** Ends the text before a backslash that may escape. In `dir\_old` it belongs to a path. */
+const BEFORE_ESCAPE = /(^|[\s("'*_~\p{Pi}\p{Ps}])$/u;
+const WINDOWS_PATH = /\\([^*_~`]|$)|\b[a-z]:$/i;
+/** A mark between equal signs, as in `^_^` and `"*"`. */
+const ENCLOSING_SIGNS = /^([-^"'])\1/;
 
-/** @param {string} text */
-export function parseText(text) {
-  return parseBlocks(text.split(/\r?\n/), 0);
+/** @param {string} name The key keeps its length, although a lower-case İ has two characters. */
+export function nameKey(name) {
+  return name.replaceAll("İ", "i").toLowerCase();
 }
 
-/** @type {(lines: string[], depth: number) => TextPart[]} */
-function parseBlocks(lines, depth) {
+/** @type {(text: string, targets?: MentionTargets) => TextPart[]} */
+export function parseText(text, targets = new Map()) {
+  const lengths = [...new Set([...targets.keys()].map(({ length }) => length))]
+    .filter((length) => length <= LOOKAROUND_LENGTH)
+    .sort((left, right) => right - left);
+  return parseBlocks(text.split(/\r?\n/), 0, { users: targets, lengths });
+}
+
+/** @type {(lines: string[], depth: number, names: NameIndex) => TextPart[]} */
+function parseBlocks(lines, depth, names) {
   const parts = /** @type {TextPart[][]} */ ([]);
   const paragraph = /** @type {string[]} */ ([]);
   const lastFence = lines.findLastIndex((line) => line.includes("```"));
@@ -48,7 +66,7 @@ function parseBlocks(lines, depth) {
 
   /** @param {MarkedText[]} blocks */
   function endParagraph(...blocks) {
-    parts.push(new SpanParser(paragraph.splice(0).join("\n")).parse(), blocks);
+    parts.push(new SpanParser(paragraph.splice(0).join("\n"), names).parse(), blocks);
   }
 
   /** @param {string} line */
@@ -57,7 +75,7 @@ function parseBlocks(lines, depth) {
     const rest = takeLines((line) => line.startsWith("  "));
     const indent = new RegExp(`^ {0,${Math.max(rest[0]?.search(/\S/) ?? 0, 2)}}`);
     const content = [line.slice(start.length), ...rest.map((line) => line.replace(indent, ""))];
-    return { tag: "li", value, parts: parseBlocks(content, depth + 1) };
+    return { tag: "li", value, parts: parseBlocks(content, depth + 1, names) };
   }
 
   /** @type {(fence: string, first: string) => MarkedText} */
@@ -81,7 +99,7 @@ function parseBlocks(lines, depth) {
     if (depth < NESTING_MAXIMUM && QUOTE_START.test(line)) {
       const quoted = [line, ...takeLines((line) => QUOTE_START.test(line))];
       const content = quoted.map((line) => line.replace(QUOTE_START, ""));
-      endParagraph({ tag: "blockquote", parts: parseBlocks(content, depth + 1) });
+      endParagraph({ tag: "blockquote", parts: parseBlocks(content, depth + 1, names) });
     } else if (depth < NESTING_MAXIMUM && ITEM_START.test(line)) {
       const items = [listItem(line)];
       while (ITEM_START.test(lines[next] ?? "")) items.push(listItem(lines[next++]));
@@ -97,9 +115,30 @@ function parseBlocks(lines, depth) {
   return parts.flat();
 }
 
+function isInWord(letter = "") {
+  return /[\p{L}\p{N}]/u.test(letter) && !UNSPACED_SCRIPT.test(letter);
+}
+
+/** @type {(run: string, before: string, after: string) => boolean} */
+function canOpenMark(run, before, after) {
+  // `src/*`, `a.*`, `(a)*b` and `count(*)` have no marks.
+  const isCode = /([/\\)\]}]|(?<!\.)\.)$/.test(before) || /^[)\]},;]/.test(after);
+  // Nor do `~/notes`, `*.log`, `*.*` and `*_*`.
+  const isPattern = /^(.)(\/|[.\\][\p{L}\d]|[._-]\\?\1)/u.test(run + after);
+  const isIdentifier = /^__[a-z][a-z\d_]*__/.test(run + after);
+  return /^\S/.test(after) && !isInWord(before.at(-1)) && !isCode && !isPattern && !isIdentifier;
+}
+
+/** @type {(run: string, before: string, after: string) => boolean} */
+function canCloseMark(run, before, after) {
+  const restOfFileName = run[0] === "_" ? /^[\p{L}\w()-]*[./\\][\p{L}\d]/u : /^[.\\][a-z\d]/i;
+  return /[^\s/\\]$/.test(before) && !isInWord(after[0]) && !restOfFileName.test(after);
+}
+
 /** Parses one paragraph. */
 class SpanParser {
   #text;
+  #names;
   #at = 0;
   /** @type {TextPart[]} */
   #parts = [];
@@ -107,10 +146,17 @@ class SpanParser {
   #open = [];
   /** @type {Map<number, number>} From each run of backticks to the next one of its length. */
   #codeEnds = new Map();
+  /** Where the last link has ended, and where the last escaped code would end. */
+  #linkEnd = -1;
+  #escapedCodeEnd = -1;
 
-  /** @param {string} text */
-  constructor(text) {
+  /**
+   * @param {string} text
+   * @param {NameIndex} names
+   */
+  constructor(text, names) {
     this.#text = text;
+    this.#names = names;
     const starts = new Map();
     for (const { 0: run, index } of text.matchAll(/`+|\n/g)) {
       if (run === "\n") starts.clear();
@@ -131,21 +177,26 @@ class SpanParser {
   }
 
   /** @type {(match: RegExpExecArray) => TextPart} */
-  #read({ 0: token, index: start, groups: { escaped, ticks, mark, label, web, mail, name } = {} }) {
+  #read({ 0: token, index: start, groups: { ticks, mark, label, target, web, mail, name } = {} }) {
     const text = this.#text;
     const openMarks = this.#open.map(({ mark }) => mark).join("");
     const codeEnd = ticks && this.#codeEnds.get(start);
-    if (mark) return this.#readMark(mark, text[start - 1] ?? " ", text[this.#at] ?? " ");
-    if (mail) return linkPart(mail, "mailto:");
-    // The target follows as a link of its own, so no label can hide it.
-    if (label) return { tag: "span", parts: [...new SpanParser(label).parse(), " "] };
+    if (mark) return this.#readMark(mark, start);
+    if (token === "\\") return this.#readBackslash(start);
+    if (mail) return linkPart(token, token === mail ? "mailto:" : "");
+    if (label) {
+      // The target follows as a link of its own, so no label can hide it.
+      if (this.#isLink(target)) return { tag: "span", parts: [...this.#parseInner(label), " "] };
+      this.#at = start + 1;
+      return "[";
+    }
     if (web) {
-      this.#at = Math.max(endOfLink(text, start, openMarks), this.#at);
+      this.#at = this.#linkEnd = Math.max(endOfLink(text, start, openMarks), this.#at);
       return linkPart(text.slice(start, this.#at), web.endsWith(".") ? "https://" : "");
     }
     if (name) {
       while (openMarks.includes("_") && text[this.#at - 1] === "_") this.#at--;
-      return { tag: "bdi.mention", parts: [text.slice(start, this.#at)] };
+      return this.#readMention(start);
     }
     if (codeEnd) {
       const code = text.slice(this.#at, codeEnd).replace(/^ (.+) $/, "$1");
@@ -153,25 +204,86 @@ class SpanParser {
       return { tag: ticks.length < 3 ? "code" : "code.block", parts: [code] };
     }
     if (token === "\n") this.#open = [];
-    return escaped ?? token;
+    return token;
   }
 
-  /** @type {(run: string, before: string, after: string) => string} Returns what stays text. */
-  #readMark(run, before, after) {
-    const isInWord = (letter = "") => /[\p{L}\p{N}]/u.test(letter) && !UNSPACED_SCRIPT.test(letter);
-    while (before.trim() && !isInWord(after) && TAGS_OF_MARKS[run]) {
+  /** @type {(text: string) => TextPart[]} */
+  #parseInner(text) {
+    return new SpanParser(text, this.#names).parse();
+  }
+
+  #isLink(target = "") {
+    return typeof this.#parseInner(target)[1] === "object";
+  }
+
+  /** @param {number} start Returns the text before and after the token that begins there. */
+  #around(start) {
+    const before = this.#text.slice(Math.max(0, start - LOOKAROUND_LENGTH), start);
+    return [before, this.#text.slice(this.#at, this.#at + LOOKAROUND_LENGTH)];
+  }
+
+  /** @type {(start: number) => TextPart} Takes the longest name, which may have several words. */
+  #readMention(start) {
+    const text = this.#text;
+    for (const length of this.#names.lengths) {
+      const end = start + 1 + length;
+      const user = this.#names.users.get(nameKey(text.slice(start + 1, end)));
+      if (!user || end < this.#at || isInWord(text[end])) continue;
+      this.#at = end;
+      return { tag: "bdi.mention", user, parts: [text.slice(start, end)] };
+    }
+    // A name that mentions nobody has no say in the text's direction either.
+    return { tag: "bdi", parts: [text.slice(start, this.#at)] };
+  }
+
+  /** @param {number} start A backslash stays unless code, a label, a name or a quote follows. */
+  #readBackslash(start) {
+    const [before, after] = this.#around(start);
+    const next = NEXT_TOKEN.exec(this.#text);
+    const { ticks, target } = (next?.index === this.#at && next.groups) || {};
+    const codeEnd = this.#codeEnds.get(this.#at);
+    const isQuote = /(^|\n)$/.test(before) && QUOTE_START.test(after);
+    const wouldAct = codeEnd || isQuote || /^@[\p{L}\d]/u.test(after) || this.#isLink(target);
+    if (!(wouldAct && BEFORE_ESCAPE.test(before)) && this.#at !== this.#escapedCodeEnd) return "\\";
+    if (codeEnd) this.#escapedCodeEnd = codeEnd;
+    this.#at += ticks?.length ?? 1;
+    return this.#text.slice(start + 1, this.#at);
+  }
+
+  /**
+   * Returns what stays text. An escaped mark pairs like any other, and loses its backslash only
+   * when it finds its partner.
+   *
+   * @type {(token: string, start: number) => string}
+   */
+  #readMark(token, start) {
+    let run = token.replaceAll("\\", "");
+    const isEscaped = run !== token;
+    const [before, after] = this.#around(start);
+    const isInPath = isEscaped && WINDOWS_PATH.test(before.split(/\s/).at(-1) ?? "");
+    if (isInPath || ENCLOSING_SIGNS.test(before.slice(-1) + after.slice(0, 1))) return token;
+    const canClose = start === this.#linkEnd || canCloseMark(run, before, after);
+    while (canClose && TAGS_OF_MARKS[run]) {
       const closed = this.#open.findLastIndex(({ mark }) => run.startsWith(mark));
       if (closed < 0) break;
-      const [{ mark, index }] = this.#open.splice(closed);
-      const parts = this.#parts.splice(index).slice(1);
-      this.#parts.push({ tag: `${TAGS_OF_MARKS[mark]}`, parts });
+      const { mark, index } = this.#open[closed];
+      if (this.#parts[index] !== mark) {
+        this.#open.splice(closed, 1);
+        this.#parts.push((this.#parts[index] = mark));
+      } else if (isEscaped) {
+        return run;
+      } else {
+        this.#open.splice(closed);
+        const parts = this.#parts.splice(index).slice(1);
+        this.#parts.push({ tag: `${TAGS_OF_MARKS[mark]}`, parts });
+      }
       run = run.slice(mark.length);
     }
-    // Paths such as `src/*/*.c` have no marks.
-    if (TAGS_OF_MARKS[run] && after.trim() && !isInWord(before) && before !== "/") {
+    const canOpen = TAGS_OF_MARKS[run] && canOpenMark(run, before, after);
+    if (canOpen && (!isEscaped || BEFORE_ESCAPE.test(before))) {
       this.#open.push({ mark: run, index: this.#parts.length });
       if (this.#open.length > NESTING_MAXIMUM) this.#open.shift();
     }
-    return run;
+    return isEscaped ? token.slice(0, 2 * run.length) : run;
   }
 }

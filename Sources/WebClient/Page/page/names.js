@@ -192,21 +192,21 @@ export function fileSize(bytes) {
   return `${(Math.round(bytes / 1e5) / 10).toLocaleString(pageLocale)} MB`;
 }
 
-export function messageExcerpt(message) {
-  return describeMissingText(message) ?? plainText(message.text.slice(0, 200));
+export function messageExcerpt(client, message) {
+  return describeMissingText(message) ?? plainText(client, message, 200);
 }
 
-/** One line about an entry, for the chat list, search results and notifications. */
-export function describeEntry(client, entry) {
+/** One line about an entry, for the chat list and notifications. It ends with `text`, if any. */
+export function describeEntry(client, entry, text = messageExcerpt(client, entry)) {
   const actor = actorName(client, entry);
   switch (entry.kind) {
     case "message": {
       const isPlain = entry.from !== client.user && client.chats.get(entry.chat)?.kind === "direct";
       const sender = entry.from === client.user ? t("You") : actor;
-      return isPlain ? messageExcerpt(entry) : `${sender}: ${messageExcerpt(entry)}`;
+      return isPlain ? text : `${sender}: ${text}`;
     }
     case "edit":
-      return t("{actor} edited: {text}", { actor, text: messageExcerpt(entry) });
+      return t("{actor} edited: {text}", { actor, text });
     case "delete":
       return t("{actor} deleted a message", { actor });
     case "react":

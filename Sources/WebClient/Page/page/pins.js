@@ -23,7 +23,7 @@ export class PinnedLine {
     const seq = (this.#shownSeq = pins.includes(this.#chosenSeq) ? this.#chosenSeq : pins.at(-1));
     setAttributes(this.node, { hidden: !seq, href: addressOf(this.#timeline.chat, seq) });
     const entry = seq && this.#timeline.peek(seq);
-    const text = entry ? messageExcerpt(entry) : t("An earlier message");
+    const text = entry ? messageExcerpt(this.#client, entry) : t("An earlier message");
     const place = { number: pins.indexOf(seq) + 1, total: pins.length };
     const title = pins.length > 1 ? t("Pinned {number} of {total}", place) : t("Pinned");
     fillIfChanged(this.node, [seq, title, text], () => {

@@ -6,8 +6,14 @@ import { deliveryIcon, icon } from "./icons.js";
 import { describeEntry, describeTyping, fullName, messageExcerpt } from "./names.js";
 import { describeExpiry } from "./names.js";
 import { isMarkedUnread } from "./reminders.js";
-import { pageDirection, t } from "./texts.js";
+import { t } from "./texts.js";
 import { briefTime } from "./times.js";
+
+/** A text after a lead such as "Mara: ". It has its own direction, so it is cut at its end. */
+export function excerptLine(selector, lead, text) {
+  const words = element("span.line", { dir: "auto" }, text);
+  return element(`${selector}.excerpt`, lead && element("span.line", lead), words);
+}
 
 export function drawPreview(node, client, row, { isOpen }) {
   const { pinned } = row;
@@ -15,16 +21,16 @@ export function drawPreview(node, client, row, { isOpen }) {
   const look = chatLook(client, row);
   const time = row.last && briefTime(client.chats.time(row.chat));
   const muted = client.chats.isMuted(row.chat);
-  const { text, style = "quiet", delivery } = latestActivity(client, row, { isOpen });
+  const { lead, text, style = "quiet", delivery } = latestActivity(client, row, { isOpen });
   const isMarked = !counts.count && isMarkedUnread(client, row.chat);
   setClasses(node, { unread: counts.count || isMarked, muted });
   const expiry = describeExpiry(row);
   const marks = [delivery, counts, isMarked, pinned, muted, expiry, row.sealed];
-  fillIfChanged(node, [look, time, text, style, marks], () => [
+  fillIfChanged(node, [look, time, lead, text, style, marks], () => [
     avatar(look),
     nameLine("b.name", look),
     element("time", time),
-    element(`span.preview.line.${style}`, { dir: pageDirection === "rtl" && "auto" }, text),
+    excerptLine(`span.preview.${style}`, lead, text),
     element(
       "span.marks",
       row.sealed && icon("lock"),
@@ -48,11 +54,11 @@ function latestActivity(client, row, { isOpen }) {
   const places = [row.chat, ...client.drafts.threads(row.chat).map((seq) => `${row.chat}/${seq}`)];
   const drafts = places.map((place) => client.drafts.get(place).slice(0, 200).trim());
   const draft = !isOpen && drafts.find(Boolean);
-  if (draft) return { text: t("Draft: {text}", { text: draft }), style: "danger" };
+  if (draft) return { lead: t("Draft: {text}", { text: "" }), text: draft, style: "danger" };
   const unsent = client.outbox.list(row.chat).at(-1);
-  const unsentText = unsent && messageExcerpt(unsent.content);
-  if (unsent?.error) return { text: t("Not sent: {text}", { text: unsentText }), style: "danger" };
-  if (unsent) return { text: `${t("You")}: ${unsentText}`, delivery: "waiting" };
+  const text = unsent && messageExcerpt(client, unsent.content);
+  if (unsent?.error) return { lead: t("Not sent: {text}", { text: "" }), text, style: "danger" };
+  if (unsent) return { lead: `${t("You")}: `, text, delivery: "waiting" };
   // A row with `preview` has messages that do not concern the user, and perhaps changes of them.
   const isForOthers = row.preview && (row.last?.kind === "message" || row.last?.target);
   const last = client.chats.preview(row.chat) ?? (isForOthers ? undefined : row.last);
@@ -60,5 +66,8 @@ function latestActivity(client, row, { isOpen }) {
   const isHidden = last?.target <= row.hidden_through || (last?.kind === "edit" && !last.text);
   if (!last || last.seq <= row.hidden_through || isHidden) return { text: "" };
   const isOwn = last.kind === "message" && last.from === client.user && !last.deleted;
-  return { text: describeEntry(client, last), delivery: isOwn && client.receipts.state(last) };
+  const lead = describeEntry(client, last, "");
+  if (last.kind !== "message" && last.kind !== "edit") return { text: lead };
+  const delivery = isOwn && client.receipts.state(last);
+  return { lead, text: messageExcerpt(client, last), delivery };
 }

@@ -2,6 +2,8 @@ import { isAdminOf } from "./rules.js";
 
 /** Browsers run a timer at once if it is set for more than 24 days. */
 const SILENCE_TIMER_MILLISECONDS_MAXIMUM = 86_400_000;
+/** So many profiles load with the members, so that a pasted name mentions at once. */
+const PRELOADED_PROFILES = 200;
 
 /** @typedef {{user: string, role: string, silenced_until?: number}} Member */
 
@@ -33,6 +35,20 @@ export class Roster {
     return this.list.map(({ user }) => user).filter((user) => user !== this.#client.user);
   }
 
+  /** @returns {any[]} The loaded profiles of the other members, also in a direct chat. */
+  get profiles() {
+    const users = this.list.length > 0 ? this.others : this.#client.chats.get(this.#chat)?.users;
+    const profiles = [...(users ?? [])].map((user) => this.#client.people.get(user));
+    return profiles.filter((profile) => profile?.name);
+  }
+
+  /** Until a group's members have loaded, any known account is mentioned by its exact name. */
+  get mentionable() {
+    const { chats, people } = this.#client;
+    if (this.list.length > 0 || chats.get(this.#chat)?.kind === "direct") return this.profiles;
+    return people.list().map(({ user, name }) => ({ user, name }));
+  }
+
   get isAdmin() {
     return isAdminOf(this.#client, this.#chat);
   }
@@ -61,6 +77,7 @@ export class Roster {
       if (version !== this.#version) return;
       this.list = list;
       this.error = null;
+      for (const user of this.others.slice(0, PRELOADED_PROFILES)) this.#client.people.get(user);
     } catch (error) {
       this.error = error;
     }

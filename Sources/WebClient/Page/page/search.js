@@ -1,24 +1,16 @@
-import { card, chatLook } from "./avatars.js";
 import { element, fill, walkByKey } from "./elements.js";
-import { loading, section } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
-import { loadScreens } from "./loader.js";
-import { chatTitle, handleOf, partnerOf } from "./names.js";
-import { TYPING_PAUSE_MILLISECONDS, includesText } from "./picker.js";
-import { goTo, linkTo } from "./routes.js";
+import { withScreens } from "./loader.js";
+import { goTo } from "./routes.js";
 import { addLayer } from "./steps.js";
 import { t } from "./texts.js";
 
-const CHAT_RESULTS_MAXIMUM = 8;
-
-/** The search field and its results: chats at once, people and messages after a pause. */
+/** The search field, and the place of its results. */
 export class Search {
   #client;
   /** The only chat to search in, if there is one. */
   #chat;
-  #timer;
-  /** Each cancels the wait for the expiry of a hit. */
-  #expiries = [];
+  #shown;
   #layer = { isOpen: () => this.isActive, close: () => this.end() };
   #input = element("input", {
     type: "search",
@@ -35,7 +27,8 @@ export class Search {
     this.box = element("label.search", icon("search"), this.#input, shortcut, end);
     this.results = element("div.results", {
       hidden: true,
-      onkeydown: (event) => walkByKey(event, [this.#input, ...this.#hits]),
+      // The fields of the filters need the arrow keys themselves.
+      onkeydown: (event) => event.target.form || walkByKey(event, [this.#input, ...this.#hits]),
     });
   }
 
@@ -44,6 +37,7 @@ export class Search {
   }
 
   begin(chat) {
+    if (chat !== this.#chat) this.#clear();
     this.#chat = chat;
     // On a phone the chat covers the field.
     if (!this.box.offsetParent) goTo();
@@ -58,12 +52,8 @@ export class Search {
     this.#draw();
   }
 
-  get #rows() {
-    return this.#client.chats.list().filter((row) => !row.declined);
-  }
-
   get #hits() {
-    return [...this.results.querySelectorAll("a, button")];
+    return [...this.results.querySelectorAll("a, button:not(.chip)")];
   }
 
   #handleKey(event) {
@@ -73,49 +63,21 @@ export class Search {
     else this.#hits[0]?.focus();
   }
 
+  #clear() {
+    this.#shown?.close();
+    this.#shown = undefined;
+    fill(this.results);
+  }
+
   #draw() {
-    clearTimeout(this.#timer);
-    for (const cancel of this.#expiries.splice(0)) cancel();
-    const words = this.#input.value.trim();
-    const row = this.#client.chats.get(this.#chat);
-    const title = row && chatTitle(this.#client, row);
-    const messages = section(row ? t("Messages in {title}", { title }) : t("Messages"));
-    this.results.hidden = !words && !row;
-    if (this.isActive) addLayer(this.#layer);
-    fill(this.results, words && !row && this.#findChats(words), messages);
-    if (!words) return;
-    this.#timer = setTimeout(() => {
-      if (!row) messages.before(loading(() => this.#findPeople(words)));
-      messages.append(loading(() => this.#findMessages(words)));
-    }, TYPING_PAUSE_MILLISECONDS);
-  }
-
-  #findChats(words) {
-    const client = this.#client;
-    const accountName = (row) => partnerOf(row) && handleOf(client, partnerOf(row));
-    const matches = (row) => includesText([chatTitle(client, row), accountName(row)], words);
-    const hits = this.#rows.filter(matches).slice(0, CHAT_RESULTS_MAXIMUM).map((row) => {
-      const content = card(chatLook(client, row), partnerOf(row) ? accountName(row) : t("Group"));
-      const link = element("a.row", linkTo(row.chat), content);
-      link.addEventListener("click", () => this.end());
-      return link;
+    this.results.hidden = !this.#input.value.trim() && !this.#client.chats.get(this.#chat);
+    if (!this.isActive) return this.#clear();
+    addLayer(this.#layer);
+    withScreens(({ SearchResults }) => {
+      if (!this.isActive) return;
+      this.#shown ??= new SearchResults(this.#client, this.#chat, () => this.end());
+      if (!this.results.firstChild) fill(this.results, this.#shown.nodes);
+      this.#shown.show(this.#input.value.trim());
     });
-    return hits.length > 0 && section(t("Chats"), hits);
-  }
-
-  async #findPeople(words) {
-    const client = this.#client;
-    const open = async (user) => {
-      goTo(await client.chats.openDirect(user));
-      this.end();
-    };
-    const { findPeople } = await loadScreens();
-    const hits = await findPeople(client, words, this.#rows.map(partnerOf), open);
-    return hits.length > 0 ? [section(t("People"), hits)] : [];
-  }
-
-  async #findMessages(words) {
-    const search = { words, chat: this.#chat, expiries: this.#expiries };
-    return (await loadScreens()).findMessages(this.#client, search);
   }
 }

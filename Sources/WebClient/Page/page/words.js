@@ -1,45 +1,90 @@
 // Draws and reads the result of the parser.
 import { element } from "./elements.js";
-import { parseText } from "./markup.js";
+import { LOOKAROUND_LENGTH, parseText } from "./markup.js";
+import { EVERYBODY, mentionTargets } from "./mentions.js";
+import { fullName, handleOf } from "./names.js";
+import { fullAddress, linkTo, routeOf } from "./routes.js";
+import { isEmbedded } from "./surface.js";
 
-const ATTRIBUTES_OF_TAGS = {
-  a: { target: "_blank", rel: "noreferrer", dir: "ltr" },
-  code: { dir: "ltr" },
-  "code.block": { dir: "ltr" },
-};
+/** The parser reads this far beyond a cut, so that the cut changes no link or mark before it. */
+const OVERHANG_LENGTH = 2000;
+const EMOJI = /\p{RI}{2}|(\p{Emoji}(\ufe0f|\p{EMod})|\p{EPres})(\u200d.|[\p{M}\p{Cf}\p{EMod}])*/gu;
+const LARGE_EMOJI_MAXIMUM = 3;
+/** The browser would take the direction of such a text from the name in a mention. */
+export const RIGHT_TO_LEFT_AFTER_MENTIONS = /^(@\S+\s+)+\P{L}*[\u0590-\u08ff]/u;
 
-/** The account names that follow an `@`, in lower case. Links and code mention nobody. */
-export function mentionedNames(text) {
-  const names = ({ tag, parts = [] }) =>
-    tag === "bdi.mention" ? parts[0].slice(1).toLowerCase() : parts.flatMap(names);
-  return parseText(text).flatMap(names);
+/** A view draws a message again when these change. */
+export function mentionedNames(client, { mentions }) {
+  return mentions?.map((user) => fullName(client, user));
 }
 
-/** Turns a text into nodes. Mentions, links and code have no say in its direction. */
-export function formatText(text) {
-  return withParts(new DocumentFragment(), parseText(text));
-}
-
-function withParts(node, children) {
-  let words = "";
-  for (const child of children) {
-    if (!child.tag) {
-      words += child;
-      continue;
+/** Only the message's fields decide what is a mention, because only they notify. */
+function parseMessage(client, { text = "", mentions = [], mention_all }, limit) {
+  const targets = mentionTargets(mentions.map((user) => client.people.get(user)), mention_all);
+  let room = limit;
+  function shown(part) {
+    if (room <= 0) return [];
+    if (part.user && part.user !== EVERYBODY) {
+      part.parts = [`@${startOfText(fullName(client, part.user), LOOKAROUND_LENGTH)}`];
     }
-    const { tag, parts, ...own } = child;
-    node.append(words, withParts(element(tag, { ...ATTRIBUTES_OF_TAGS[tag], ...own }), parts));
-    words = "";
+    if (part.tag) return { ...part, parts: part.parts.flatMap(shown) };
+    const words = startOfText(part, room);
+    room -= part.length;
+    return words;
   }
-  node.append(words);
-  return node;
+  return parseText(text.slice(0, limit + OVERHANG_LENGTH), targets).flatMap(shown);
 }
 
-/** A text without its marks, for one line. */
-export function plainText(text) {
+/** Does not cut a surrogate pair in two. */
+function startOfText(text, length) {
+  return text.slice(0, text.codePointAt(length - 1) > 0xffff ? length + 1 : length);
+}
+
+/**
+ * Turns a message's text into nodes, and cuts it if it is longer than `limit`. Mentions, links and
+ * code have no say in its direction.
+ */
+export function formatText(client, message, limit = Infinity) {
+  const { text = "", attachments, from } = message;
+  const hasFewEmoji = text.length < 100 && text.match(EMOJI)?.length <= LARGE_EMOJI_MAXIMUM;
+  if (hasFewEmoji && !attachments && !text.replace(EMOJI, "").trim()) {
+    return element("span.large-emoji", text);
+  }
+  function draw({ tag, parts, user, ...own }) {
+    if (own.href) return withParts(element(tag, { dir: "ltr", ...linkTarget(own.href) }), parts);
+    if (user && user !== EVERYBODY) [own["data-user"], own.title] = [user, handleOf(client, user)];
+    const isMine = user === client.user || (user === EVERYBODY && from !== client.user);
+    const attributes = { dir: tag.startsWith("code") && "ltr", ...own };
+    return withParts(element(isMine ? `${tag}.mine` : tag, attributes), parts);
+  }
+  function withParts(node, parts) {
+    let words = "";
+    for (const part of parts) {
+      if (part.tag) node.append(words, draw(part));
+      words = part.tag ? "" : words + part;
+    }
+    node.append(words);
+    return node;
+  }
+  const parts = parseMessage(client, message, text.length > limit ? limit : Infinity);
+  return withParts(new DocumentFragment(), parts);
+}
+
+function linkTarget(href) {
+  const [page, hash] = href.split("#");
+  const { chat, seq, thread } = page === fullAddress(".") ? routeOf(`#${hash}`) : {};
+  if (!chat) return { href, target: "_blank", rel: "noreferrer" };
+  // An element has no addresses, so it shows the thread's first message.
+  return thread && !isEmbedded ? { href } : linkTo(chat, seq ?? thread);
+}
+
+/** The start of a message's text for one line. Only lists and quotes keep a mark. */
+export function plainText(client, message, limit) {
   const plain = (part) => {
     const words = part.parts?.map(plain).join("") ?? part;
-    return /^li|block/.test(part.tag) ? ` ${part.value ? `${part.value}. ` : ""}${words} ` : words;
+    const lead = part.value ? `${part.value}.` : { li: "•", blockquote: ">" }[part.tag];
+    return /^li|block/.test(part.tag) ? ` ${lead ?? part.title ?? ""} ${words} ` : words;
   };
-  return parseText(text).map(plain).join("").trim();
+  const words = parseMessage(client, message, limit).map(plain).join("").trim();
+  return RIGHT_TO_LEFT_AFTER_MENTIONS.test(message.text?.slice(0, 200)) ? `\u200f${words}` : words;
 }

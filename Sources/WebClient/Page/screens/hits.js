@@ -1,19 +1,34 @@
 // The people and messages that a search finds. Both need the cluster.
-import { card, chatLook, userCard } from "../page/avatars.js";
+import { avatar, chatLook, nameLine, userCard, userLook } from "../page/avatars.js";
 import { element } from "../page/elements.js";
-import { actionButton } from "../page/forms.js";
-import { describeEntry } from "../page/names.js";
+import { actionButton, problem } from "../page/forms.js";
+import { describeEntry, filesOf, messageExcerpt } from "../page/names.js";
 import { includesText } from "../page/picker.js";
+import { excerptLine } from "../page/preview.js";
 import { linkTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { briefTime } from "../page/times.js";
+import { plainText } from "../page/words.js";
+import { firstMessageSince } from "./date-jump.js";
+import { markedExcerpt } from "./matches.js";
 import { REACH_REFUSALS } from "./reach.js";
 
 /** @typedef {{user: string, name?: string, display_name?: string}} FoundProfile */
-/** @typedef {{words: string, chat?: string, expiries: (() => void)[]}} MessageSearch */
+/**
+ * @typedef {object} MessageSearch
+ * @property {string} words May be empty in one chat.
+ * @property {string} [chat]
+ * @property {import("./search-filters.js").SearchFilters} filters
+ * @property {AbortSignal} signal Aborts when the hits are no longer shown.
+ */
+/** @typedef {{entries: any[], cursor?: string | number, done: boolean}} PageOfHits */
 
 const PEOPLE_RESULTS_MAXIMUM = 6;
 const MORE_PEOPLE_MAXIMUM = 20;
+/** A search reads pages until it has this many hits, but only a few pages for each click. */
+const ENOUGH_HITS = 10;
+const HIT_PAGES_PER_CLICK = 5;
+const MESSAGES_PER_FILTERED_PAGE = 100;
 
 /**
  * Resolves to buttons for the users whom the server finds, and for known ones with `words` in their
@@ -57,34 +72,61 @@ function personButton(client, user, choose) {
 }
 
 /**
- * Resolves to links to messages. For each, `expiries` gains what cancels the wait for its expiry.
+ * Resolves to links to messages. The protocol has no filters, so they apply to its pages here.
  *
- * @type {(client: any, search: MessageSearch, cursor?: string) => Promise<HTMLElement[]>}
+ * @type {(client: any, search: MessageSearch, cursor?: string | number) => Promise<HTMLElement[]>}
  */
 export async function findMessages(client, search, cursor) {
-  const page = await client.search(search.words, { chat: search.chat, cursor });
-  const hits = page.entries.flatMap((/** @type {any} */ one) => messageHit(client, search, one));
-  if (page.done) return hits.length > 0 ? hits : [element("small", t("Nothing found."))];
+  const { sender, since, until } = search.filters.values;
+  if (since >= until) return [problem(t("The last day is before the first day."))];
+  /** @param {{from: string, time: number}} message */
+  const fits = ({ from, time }) => (!sender || from === sender) && time >= since && time < until;
+  const hits = [];
+  for (let count = 0; count < HIT_PAGES_PER_CLICK && hits.length < ENOUGH_HITS; count++) {
+    const page = await pageOfHits(client, search, cursor);
+    if (search.signal.aborted) return [];
+    search.filters.offerSenders(page.entries.map(({ from }) => from));
+    hits.push(...page.entries.filter(fits).flatMap((entry) => messageHit(client, search, entry)));
+    const isDone = page.done || (search.chat && page.entries.at(-1)?.time < since);
+    if (isDone) return hits.length > 0 ? hits : [element("small", t("Nothing found."))];
+    cursor = page.cursor;
+  }
+  const note = hits.length > 0 ? [] : [element("small", t("Nothing found so far."))];
   const more = actionButton(t("Search older messages"), async () => {
-    const older = await findMessages(client, search, page.cursor);
+    const older = await findMessages(client, search, cursor);
+    note[0]?.remove();
     more.replaceWith(...older);
-    older[0].focus();
+    older.find((node) => node.matches("a, button"))?.focus();
   });
-  return [...hits, more];
+  return [...hits, ...note, more];
+}
+
+/** @type {(client: any, search: MessageSearch, cursor?: string | number) => Promise<PageOfHits>} */
+async function pageOfHits(client, { words, chat, filters }, cursor) {
+  if (words || !chat) return client.search(words, { chat, cursor });
+  const { until } = filters.values;
+  if (until < Infinity) cursor ??= await firstMessageSince(client, chat, until);
+  const position = { before: cursor, limit: MESSAGES_PER_FILTERED_PAGE };
+  const messages = await client.messages.list(chat, position);
+  const oldest = messages[0]?.seq ?? 0;
+  const done = oldest <= (client.chats.get(chat)?.hidden_through ?? 0);
+  return { entries: messages.toReversed(), cursor: oldest, done };
 }
 
 /** @type {(client: any, search: MessageSearch, entry: any) => HTMLElement | []} */
-function messageHit(client, { words, expiries }, entry) {
+function messageHit(client, { words, chat, signal }, entry) {
   const row = client.chats.get(entry.chat);
-  if (!row || row.declined || entry.seq <= row.hidden_through) return [];
-  const near = entry.text.toLowerCase().indexOf(words.toLowerCase().split(" ")[0]) - 12;
-  // The excerpt begins with a whole word, in scripts that have spaces.
-  const start = Math.max(entry.text.lastIndexOf(" ", near) + 1, near - 8);
-  const text = start > 0 ? `…${entry.text.slice(start)}` : entry.text;
-  const excerpt = describeEntry(client, { ...entry, text });
-  const content = card(chatLook(client, row), excerpt);
-  const time = element("time", briefTime(entry.time));
-  const hit = element("a.row", linkTo(entry.chat, entry.seq), content, time);
-  expiries.push(client.messages.onExpiry(entry, () => hit.remove()));
+  if (!row || row.declined || entry.deleted || entry.seq <= row.hidden_through) return [];
+  const names = filesOf(entry).map(({ name }) => name);
+  // The account's name in a mention is only in the source text.
+  const texts = words ? [plainText(client, entry, Infinity), entry.text ?? "", ...names] : [];
+  const excerpt = markedExcerpt(texts, words) ?? messageExcerpt(client, entry);
+  /** @type {any} */
+  const look = chat ? userLook(client, entry.from) : chatLook(client, row);
+  const line = excerptLine("small", !chat && describeEntry(client, entry, ""), excerpt);
+  const head = element("span.marked", nameLine("b", look), element("time", briefTime(entry.time)));
+  const content = [avatar(look), element("span.lines", head, line)];
+  const hit = element("a.row.hit", linkTo(entry.chat, entry.seq), content);
+  signal.addEventListener("abort", client.messages.onExpiry(entry, () => hit.remove()));
   return hit;
 }

@@ -86,7 +86,7 @@ function drawThreadRow(client, link, { chat, thread, first, replies, active }) {
   if (!row) return;
   const look = chatLook(client, row);
   const count = t("{count} reply|{count} replies", { count: replies.count });
-  const excerpt = first ? messageExcerpt(first) : t("An earlier message");
+  const excerpt = first ? messageExcerpt(client, first) : t("An earlier message");
   const counts = threadCounts(client, chat, thread);
   fillIfChanged(link, [look, excerpt, counts], () => [
     card(look, [count, " · ", element("bdi", excerpt)]),

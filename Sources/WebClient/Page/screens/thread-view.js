@@ -6,6 +6,7 @@ import { button } from "../page/forms.js";
 import { iconButton } from "../page/icons.js";
 import { MessageLog } from "../page/log.js";
 import { chatTitle, messageExcerpt } from "../page/names.js";
+import { excerptLine } from "../page/preview.js";
 import { writingLimit } from "../page/rules.js";
 import { addLayer } from "../page/steps.js";
 import { t } from "../page/texts.js";
@@ -23,7 +24,7 @@ export class ThreadView {
   #composer;
   #layer;
   #stopListening;
-  #subtitle = element("small.line");
+  #subtitle = element("small");
   #follow = button("", () => showFailure(() => this.#toggleFollowing()), "chip");
 
   /**
@@ -39,7 +40,7 @@ export class ThreadView {
     const anchor = seq ?? (unread >= NEWEST_REPLIES ? read + 1 : undefined);
     const thread = (this.#thread = client.openThread(chat, first, anchor));
     const actions = composerActions(() => this.#composer);
-    this.#log = new MessageLog(client, chat, seq, { ...actions, thread });
+    this.#log = new MessageLog(client, chat, seq, { ...actions, members, thread });
     this.#composer = new Composer(client, chat, members, this.#log, first);
     const header = element(
       "header",
@@ -80,9 +81,9 @@ export class ThreadView {
     const { chat, first } = this.#thread;
     const row = this.#client.chats.get(chat);
     if (!row) return;
-    const words = [chatTitle(this.#client, row), first && messageExcerpt(first)];
+    const words = [chatTitle(this.#client, row), first && messageExcerpt(this.#client, first)];
     fillIfChanged(this.#subtitle, words, () => {
-      return [element("bdi", words[0]), first && [" · ", element("bdi", words[1])]];
+      return excerptLine("span", first && `${words[0]} · `, words[1] || words[0]);
     });
     const state = row.active && this.#client.threads.get(chat, this.first);
     const label = state?.following ? t("Unfollow") : t("Follow");

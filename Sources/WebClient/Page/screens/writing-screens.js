@@ -1,5 +1,7 @@
 // The later screens for writing and finding messages.
-import { findMessages, findPeople } from "./hits.js";
+import { copyMessages } from "./copying.js";
+import { SearchResults } from "./search-results.js";
+import { MentionSuggestions } from "./suggestions.js";
 import { ThreadView } from "./thread-view.js";
 
-export { ThreadView, findMessages, findPeople };
+export { MentionSuggestions, SearchResults, ThreadView, copyMessages };
