@@ -1,17 +1,12 @@
 """The library without a cluster, on an unlisted site, and after the browser closes its database."""
 
-import base64
-import hmac
-import json
-import time
-
 from playwright.sync_api import expect
 
 from browser.check import Check
-from browser.cluster import Cluster
 from browser.proxy import Proxy
 from browser.users import PASSWORD
 from browser.waiting import wait_for
+from harness.apps import assertion
 
 LOAD = "async (url) => { window.library = await import(`${url}/client.js`) }"
 CONNECT = """async (options) => {
@@ -19,7 +14,7 @@ CONNECT = """async (options) => {
     try {
         return (window.client = await library.connect(options)).user;
     } catch ({ code, field, message }) {
-        return field ? message : code;
+        return field === "origin" ? message : code;
     }
 }"""
 REMEMBER_DATABASE = """{
@@ -30,16 +25,6 @@ REMEMBER_DATABASE = """{
     };
 }"""
 LOSE_DATABASE = "database.close(), database.dispatchEvent(new Event('close'))"
-
-
-def assertion(cluster, subject):
-    def encode(data):
-        return base64.urlsafe_b64encode(data).rstrip(b"=")
-
-    parts = [{"alg": "HS256"}, {"sub": subject, "exp": int(time.time()) + 600}]
-    text = b".".join(encode(json.dumps(part).encode()) for part in parts)
-    secret = (cluster.servers.secrets / "app-app").read_bytes().strip()
-    return (text + b"." + encode(hmac.digest(secret, text, "sha256"))).decode()
 
 
 class Connecting(Check):
@@ -55,12 +40,11 @@ class Connecting(Check):
         return device
 
     def test_an_assertion_continues_only_its_own_log_in_without_a_cluster(self):
-        self.cluster = Cluster("assertions", size=1, appKeys=["app"])
-        self.addCleanup(self.cluster.kill)
+        secret = (self.cluster.servers.secrets / "app-app").read_bytes().strip()
         page = self.load_library(self.cluster.site).page
-        anna, ben = ({"assertion": assertion(self.cluster, name)} for name in ("anna", "ben"))
+        anna, ben = ({"assertion": assertion(secret, sub=name)} for name in ("anna", "ben"))
         user = page.evaluate(CONNECT, anna)
-        forged = {"assertion": anna["assertion"][:-43] + ben["assertion"][-43:]}
+        forged = {"assertion": assertion(b"another secret", sub="anna")}
         self.assertEqual(page.evaluate(CONNECT, forged), "wrong_credentials")
         self.cluster.set_network(is_down=True)
         self.assertEqual([page.evaluate(CONNECT, one) for one in (ben, anna)], ["offline", user])
