@@ -56,13 +56,18 @@ class Cards(Check):
         tab.button("Settings").click()
         expect(hint).to_contain_text("if you forget your password")
 
+
+class SharedChat(Check):
+    def setUp(self):
+        self.cluster = Cluster("confined", size=1, reach="shared_chat")
+        self.addCleanup(self.cluster.kill)
+        self.tabs, self.errors = [], []
+
     def test_users_are_not_offered_what_only_the_app_may_do(self):
         def expect_hidden(*labels):
             for label in labels:
                 expect(tab.button(label)).to_have_count(0)
 
-        self.cluster = Cluster("confined", size=1, reach="shared_chat")
-        self.addCleanup(self.cluster.kill)
         anna, mara, app = (User(name, cluster=self.cluster) for name in ("Anna", "Mara", "App"))
         key = self.cluster.control("key", "create", "shop", "--may", "chats,read,write,members")
         app.token = key.stdout.strip()
