@@ -21,6 +21,25 @@ from test_elements import EXAMPLE, POLICY, Customer
 BROWSER = os.environ["ROOKERY_WEB_BROWSER"]
 IS_SOUND_OVER = """async () =>
     (await navigator.locks.query()).held.every(({ name }) => name !== "rookery sound")"""
+CAN_STORE_FILES = """() => new Promise((resolve) => {
+    const request = indexedDB.open("trial");
+    request.onupgradeneeded = () => request.result.createObjectStore("files");
+    request.onsuccess = () => {
+        const transaction = request.result.transaction("files", "readwrite");
+        transaction.objectStore("files").put(new Blob(["Pier"]), 1).onerror = () => resolve(false);
+        transaction.oncomplete = () => resolve(true);
+    };
+})"""
+IS_CHAT_STORED = """async (chat) => {
+    const result = (request) => new Promise((resolve) => {
+        request.onsuccess = () => resolve(request.result);
+    });
+    const { name } = (await indexedDB.databases()).find(({ name }) => name !== "trial");
+    const database = await result(indexedDB.open(name));
+    const chats = await result(database.transaction("values").objectStore("values").get("chats"));
+    database.close();
+    return JSON.parse(chats?.list ?? "[]").some((row) => row.chat === chat);
+}"""
 SELECT_MESSAGES = """(first) => {
     const last = [...first.getRootNode().querySelectorAll(".text")].at(-1);
     first.closest("article").focus();
@@ -97,6 +116,9 @@ class OtherBrowser(unittest.TestCase):
         wait_for(lambda: len(self.mara.messages(self.chat)), 1)
         return download(self.mara, self.mara.messages(self.chat)[0]["attachments"][0])
 
+    def brightness_at(self, *point):
+        return Image.open(io.BytesIO(self.browser.screenshot())).convert("L").getpixel(point)
+
     def copied_messages(self, first_text, field):
         """Copies all messages and pastes them into the field. Returns its text without times."""
         self.evaluate(SELECT_MESSAGES, first_text)
@@ -137,6 +159,9 @@ class OtherBrowser(unittest.TestCase):
         self.expect("textarea", "value", ["x"])
 
     def test_an_unsent_photo_survives_a_reload_and_the_end_of_the_node(self):
+        if not self.evaluate(CAN_STORE_FILES):
+            self.skipTest("the driver's window is private, and its database takes no files")
+        wait_for(lambda: self.evaluate(IS_CHAT_STORED, self.chat))
         wait_for(lambda: self.evaluate("() => caches.match('screens.js').then(Boolean)"))
         self.cluster.set_network(is_down=True)
         self.cluster.cut()
@@ -157,7 +182,9 @@ class OtherBrowser(unittest.TestCase):
             self.expect(f".entry:last-child .text {tag}", "textContent", [text])
 
     def test_composed_text_and_an_emoji(self):
-        self.find("textarea").send_keys("にほん")
+        # WebKit's driver types only what the keyboard has.
+        self.find("textarea").click()
+        self.evaluate("() => document.execCommand('insertText', false, 'にほん')")
         self.evaluate(SAFARI_ENTER, self.find("textarea"))
         self.click("Emoji")
         self.find("[title=flamingo]")
@@ -169,9 +196,11 @@ class OtherBrowser(unittest.TestCase):
         wait_for(lambda: self.find("[role=timer]").text >= "0:02")
         self.click("Send")
         self.assertGreater(len(self.received_file()), 500)
+        self.find("article .delivery.sent")
         self.evaluate(f"() => {NOTE_PLAYED}")
         self.click("Play")
-        wait_for(lambda: self.evaluate("() => self.playedSeconds > 0"))
+        wait_for(lambda: self.evaluate("() => self.playedSeconds > 1"))
+        self.expect(".voice-note.current", "textContent", [])
 
     def test_a_message_sounds_long_after_the_last_click(self):
         group = self.mara.group("Choir", self.anna)
@@ -191,6 +220,7 @@ class OtherBrowser(unittest.TestCase):
         self.find(".file:has(img)").click()
         self.expect("dialog img", "naturalWidth", [1170])
         self.expect("dialog img", "width", [1170])
+        wait_for(lambda: self.brightness_at(1180, 300), 255)
         self.find(".stage").send_keys("+")
         self.expect("dialog img", "width", [1755])
         self.browser.click_at(600, 300)
@@ -212,7 +242,7 @@ class OtherBrowser(unittest.TestCase):
     def test_a_display_name_mentions_and_a_chosen_mention_can_be_undone(self):
         group = self.mara.group("Choir", self.anna)
         self.open(group)
-        wait_for(lambda: "Mara" in self.find(".heading small").text)
+        wait_for(lambda: "Mara" in self.find(".heading").text)
         self.find("textarea").send_keys("@Mara and @all and @nobody sing", ENTER)
         self.expect(".text .mention", "textContent", ["@Mara Oyelaran"])
         wait_for(lambda: [one["mentions"] for one in self.mara.messages(group)], [[self.mara.id]])
@@ -239,7 +269,7 @@ class OtherBrowser(unittest.TestCase):
         self.expect("dialog .profile b", "textContent", ["Mara Oyelaran"])
         self.click("Close")
         self.browser.click_at(*self.evaluate(CENTRE, self.find(".text")), RIGHT_BUTTON)
-        self.find("dialog .menu button").click()
+        self.find("dialog .menu button").send_keys("r")
         self.expect(".composer .quote span", "textContent", ["Coming?"])
         self.find(".heading h2").click()
         self.expect(".details .member b", "textContent", ["Mara Oyelaran", "Anna Lindholm"])

@@ -267,3 +267,4 @@ class Uploads(FileCheck):
         tab.page.evaluate(NOTE_PLAYED)
         tab.button("Play").tap()
         tab.wait_until("self.playedSeconds > 0")
+        expect(tab.page.locator(".voice-note.current")).to_have_count(0)

@@ -51,6 +51,8 @@ export class ZoomStage {
   showPicture(picture, { width, height }) {
     this.#widthPixels = width;
     picture.draggable = false;
+    // WebKit would leave the stage black while it decodes a large picture.
+    picture.decoding = "sync";
     picture.style.setProperty("--ratio", `${width / height}`);
     picture.style.setProperty("--width", `${width}px`);
     setClasses(picture, { tall: height > TALL_PICTURE_RATIO * width });
