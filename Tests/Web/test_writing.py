@@ -49,7 +49,7 @@ class Writing(Check):
         expect(tab.field).to_have_value("Hello @Oye")
         tab.press("End")
         tab.button("Emoji").click()
-        tab.dialog.get_by_text("😀").click()
+        tab.dialog.get_by_text("😀").first.click()
         expect(tab.field).to_have_value("Hello @Oye😀")
         tab.press("Control+z")
         expect(tab.field).to_have_value("Hello @Oye")

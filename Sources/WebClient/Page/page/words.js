@@ -19,7 +19,7 @@ export function mentionedNames(client, { mentions }) {
 }
 
 /** Only the message's fields decide what is a mention, because only they notify. */
-function parseMessage(client, { text = "", mentions = [], mention_all }, limit) {
+function parseMessage(client, { text = "", mentions = [], mention_all, more }, limit) {
   const targets = mentionTargets(mentions.map((user) => client.people.get(user)), mention_all);
   let room = limit;
   function shown(part) {
@@ -32,7 +32,17 @@ function parseMessage(client, { text = "", mentions = [], mention_all }, limit) 
     room -= part.length;
     return words;
   }
-  return parseText(text.slice(0, limit + OVERHANG_LENGTH), targets).flatMap(shown);
+  const start = text.slice(0, limit + OVERHANG_LENGTH);
+  // The library and the cluster cut previews too. Code that has lost its end stays as typed.
+  const end = more || text.length >= limit ? startOfOpenCode(start) : start.length;
+  return [...parseText(start.slice(0, end), targets), start.slice(end)].flatMap(shown);
+}
+
+/** Where the last line has a backtick without a partner, else the end of the text. */
+function startOfOpenCode(text) {
+  const line = text.slice(text.lastIndexOf("\n") + 1);
+  const isOpen = !line.includes("``") && line.split("`").length % 2 === 0;
+  return isOpen ? text.lastIndexOf("`") : text.length;
 }
 
 /** Does not cut a surrogate pair in two. */
