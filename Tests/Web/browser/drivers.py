@@ -54,6 +54,9 @@ class Firefox:
         keys = self.session.actions.sequence("key", "keyboard")
         keys.key_down(CONTROL).send_keys(key).key_up(CONTROL).perform()
 
+    def undo(self):
+        self.press_with_control("z")
+
     def screenshot(self):
         return self.session.screenshot(format="binary")
 
@@ -104,6 +107,10 @@ class WebKit:
         from selenium.webdriver import ActionChains
 
         ActionChains(self.session).key_down(CONTROL).send_keys(key).key_up(CONTROL).perform()
+
+    def undo(self):
+        """Ctrl Z has no effect in the driver's browser, so this gives the command itself."""
+        self.run("document.execCommand('undo')", [])
 
     def screenshot(self):
         return self.session.get_screenshot_as_png()
