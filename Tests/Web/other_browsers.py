@@ -193,7 +193,7 @@ class OtherBrowser(unittest.TestCase):
 
     def test_a_voice_note_is_recorded_and_played(self):
         self.click("Record a voice note")
-        wait_for(lambda: self.find("[role=timer]").text >= "0:02")
+        wait_for(lambda: self.find("[role=timer]").text >= "0:04")
         self.click("Send")
         self.assertGreater(len(self.received_file()), 500)
         self.find("article .delivery.sent")

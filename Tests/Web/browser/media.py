@@ -10,8 +10,8 @@ import wave
 from PIL import Image, ImageDraw
 
 # Counts the notes of the sound for a message that have played to their end.
-NOTE_TONES = """void (self.tones = 0, OscillatorNode = class extends OscillatorNode {
-    listener = this.addEventListener("ended", () => { tones += 1 });
+NOTE_TONES = """void (self.tones = 0, self.OscillatorNode = class extends OscillatorNode {
+    listener = this.addEventListener("ended", () => { self.tones += 1 });
 })"""
 # Keeps how far any sound has played. A short one could end between two looks at the page.
 NOTE_PLAYED = """void (Audio.prototype.play = function () {
