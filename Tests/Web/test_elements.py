@@ -125,6 +125,31 @@ class Elements(Check):
         self.expect_value("fired.error", ["erased", "not_found"])
         self.assertFalse(tab.stored("JSON.stringify(store).includes('For Cleo')"))
 
+    def test_an_outdated_assertion_does_not_bring_the_last_user_back(self):
+        self.mara.send(self.mara.group("Order 18", self.cleo), "Unread")
+        tab = self.visit(self.tag("chats") + self.tag("chat", "two") + self.tag("chat", "slow"))
+        expect(tab.messages).to_have_count(2)
+        self.run_script("""() => {
+            (window.kept = two).remove();
+            slow.assertion = () => new Promise((resolve) => (window.answer = resolve));
+        }""")
+        dan = Customer(self.cluster, "Dan")
+        give = """(text) => {
+            one.assertion = null;
+            one.assertion = text;
+            return fired.unread.findLast(({ chat }) => !chat);
+        }"""
+        with self.subTest("the badge"):
+            self.assertEqual(self.run_script(give, dan.assertion()), {"count": 0})
+        self.expect_value("one.client?.user", dan.id)
+        self.run_script("(text) => answer(text)", self.cleo.assertion())
+        self.run_script("document.body.append(kept)")
+        with self.subTest("after another user's log-in"):
+            self.expect_value("[fired.error, one.client?.user]", [["erased"] * 2, dan.id])
+        self.run_script("(window.kept = one).remove(), two.logOut()")
+        self.run_script("fired.error.length = 0, document.body.append(kept)")
+        self.expect_value("[fired.error, Boolean(one.client)]", [["erased"], False])
+
     def test_without_a_cluster_only_the_stored_user_sees_the_stored_chat(self):
         first = self.visit(self.tag())
         wait_for(lambda: first.texts() and first.stored("Boolean(store.chats?.cursor)"))

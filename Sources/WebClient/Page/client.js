@@ -128,6 +128,7 @@ class Client {
   #context;
   #history;
   #closed = null;
+  #erasure = null;
 
   static async start(account, store, hello) {
     const client = new Client(account, store, hello);
@@ -176,7 +177,7 @@ class Client {
     this.data = new OwnData(context);
     this.backEnd = new BackEnd(account, this);
     events.on("refused", ({ chat }) => this.people.outdate(this.chats.get(chat)?.users ?? []));
-    events.on("ended", (reason) => events.background(this.#erase(reason)));
+    events.on("ended", (reason) => events.background((this.#erasure = this.#erase(reason))));
     store.user = account.user;
     store.onErased = () => events.emit("ended", "erased");
   }
@@ -312,7 +313,8 @@ class Client {
    * connection, and the tokens stay valid until another device removes this one.
    */
   async logOut({ locally = false } = {}) {
-    if (locally) await this.#end();
+    if (this.#erasure) await this.#erasure;
+    else if (locally) await this.#end();
     else await this.#end("/v1/sessions/current");
   }
 
@@ -359,6 +361,7 @@ class Client {
 
   async #end(path, body) {
     const { events, link } = this.#context;
+    if (link.isStopped) throw RookeryError.offline("the client is closed");
     const erased = new Promise((resolve) => events.on("logout", resolve));
     try {
       if (path) await link.whileLeaving(() => this.call("DELETE", path, body));

@@ -25,6 +25,7 @@ export class RookeryElement extends HTMLElement {
   #logIns;
   /** @type {AssertionSource | undefined} */
   #assertion;
+  #assertionSerial = 0;
   /** @type {Client | undefined} */
   #givenClient;
   /** @type {{surface: ElementSurface, client: Client, subject?: string} | undefined} */
@@ -59,6 +60,7 @@ export class RookeryElement extends HTMLElement {
   set assertion(source) {
     if (source === this.#assertion) return;
     this.#assertion = source;
+    this.#assertionSerial = this.#logIns.nextSerial();
     if (!this.#givenClient) this.#start();
   }
 
@@ -118,10 +120,12 @@ export class RookeryElement extends HTMLElement {
   }
 
   #clear() {
+    const surface = this.#shown?.surface;
     this.#lifetime.abort();
     this.#lifetime = new AbortController();
     this.#shown = undefined;
     this.#shadow.replaceChildren();
+    if (connectedElements.has(this)) surface?.resetUnread();
   }
 
   #restart() {
@@ -131,11 +135,9 @@ export class RookeryElement extends HTMLElement {
 
   /** Without its credentials, the element cannot undo the log-out when it is inserted again. */
   #forgetUser() {
-    const surface = this.#shown?.surface;
     this.#assertion = this.#givenClient = undefined;
     this.removeAttribute("assertion");
     this.#restart();
-    surface?.resetUnread();
   }
 
   async #start() {
@@ -157,8 +159,14 @@ export class RookeryElement extends HTMLElement {
   async #logIn(isCurrent) {
     if (this.#givenClient) return this.#show(this.#givenClient, isCurrent);
     if (!this.#assertion) return;
+    // A function answers for the user at the time of its call.
+    if (typeof this.#assertion === "function") this.#assertionSerial = this.#logIns.nextSerial();
     const identity = await identify(this.#assertion);
     if (!isCurrent()) return;
+    if (!this.#logIns.admit(this.#urls, identity.subject, this.#assertionSerial)) {
+      this.#clear();
+      return this.#loseUser("erased");
+    }
     if (identity.subject === this.#shown?.subject) return this.#shown.surface.reveal();
     this.#clear();
     this.#shadow.append(surfaceRoot(skeleton(t("One moment …"))));

@@ -53,9 +53,11 @@ export class ListPane {
   }
 
   #drawFilters() {
+    /** @type {object[]} */
+    const rows = this.#client.chats.list() ?? [];
     for (const [index, [name]] of PANE_FILTERS.entries()) {
       const isChosen = this.#list.filter === name;
-      const isNeeded = isChosen || name === "All" || this.#client.chats.list()?.some(FILTERS[name]);
+      const isNeeded = isChosen || name === "All" || rows.some(FILTERS[name]);
       setAttributes(this.#chips[index], { "aria-pressed": `${isChosen}`, hidden: !isNeeded });
     }
     this.#filters.hidden = this.#chips.slice(1).every((chip) => chip.hidden);

@@ -44,12 +44,11 @@ export function storageName(urls) {
 /** @param {Client} client Loses its local data even if no node answers. */
 export async function endLogIn(client) {
   const timeout = new Promise((resolve) => setTimeout(resolve, LOG_OUT_TIMEOUT_MILLISECONDS));
-  const ended = new Promise((resolve) => client.on("logout", resolve));
   const revoked = client.logOut().catch((error) => {
     console.info("The cluster did not confirm the log-out.", error);
   });
   await Promise.race([revoked, timeout]);
-  await Promise.race([ended, client.logOut({ locally: true })]);
+  await client.logOut({ locally: true });
 }
 
 /** One client for each cluster. Its database holds one user, so another user replaces it. */
@@ -59,10 +58,35 @@ export class SharedLogIns {
   #logIns = new Map();
   /** @type {Promise<unknown>} Log-ins and log-outs change the same database, so they take turns. */
   #lastTurn = Promise.resolve();
+  /**
+   * For each database, the page's newest assertion. After a log-out it has no subject.
+   *
+   * @type {Map<string, {subject?: string, serial: number}>}
+   */
+  #newest = new Map();
+  #lastSerial = 0;
 
   /** @param {typeof import("../client.js").connect} connect */
   constructor(connect) {
     this.#connect = connect;
+  }
+
+  /** Orders the page's assertions and log-outs. */
+  nextSerial() {
+    return ++this.#lastSerial;
+  }
+
+  /**
+   * Refuses an assertion from before a log-out or a change of user. An element still has one if it
+   * was outside the page at that time, or was waiting for its function or for its next attempt.
+   *
+   * @type {(urls: string[], subject: string, serial: number) => boolean}
+   */
+  admit(urls, subject, serial) {
+    const newest = this.#newest.get(storageName(urls));
+    if (newest && serial <= newest.serial) return subject === newest.subject;
+    this.#newest.set(storageName(urls), { subject, serial });
+    return true;
   }
 
   /**
@@ -75,7 +99,7 @@ export class SharedLogIns {
   hold(urls, identity, { signal, onReplaced }) {
     const name = storageName(urls);
     const earlier = this.#logIns.get(name);
-    if (earlier && earlier.subject !== identity.subject) this.logOut(urls).catch(reportError);
+    if (earlier && earlier.subject !== identity.subject) this.#end(urls).catch(reportError);
     const logIn = this.#logIns.get(name) ?? this.#begin(urls, identity);
     clearTimeout(logIn.closingTimer);
     logIn.holders.add(onReplaced);
@@ -89,6 +113,12 @@ export class SharedLogIns {
 
   /** @param {string[]} urls Also ends a log-in that an earlier page has stored. */
   logOut(urls) {
+    this.#newest.set(storageName(urls), { serial: this.nextSerial() });
+    return this.#end(urls);
+  }
+
+  /** @param {string[]} urls */
+  #end(urls) {
     const storage = storageName(urls);
     const logIn = this.#logIns.get(storage);
     this.#logIns.delete(storage);
@@ -109,8 +139,12 @@ export class SharedLogIns {
     const client = /** @type {Promise<Client>} */ (this.#inTurn(open));
     const logIn = { subject, client, holders: new Set() };
     const forget = () => this.#forget(storage, logIn);
+    const onClosed = () => {
+      // If it is still the current log-in, then another tab or the cluster has ended it.
+      if (forget()) delete this.#newest.get(storage)?.subject;
+    };
     // The holders report a failure.
-    client.then((opened) => opened.on("closed", forget), forget);
+    client.then((opened) => opened.on("closed", onClosed), forget);
     this.#logIns.set(storage, logIn);
     return logIn;
   }
