@@ -25,6 +25,15 @@ REMEMBER_DATABASE = """{
     };
 }"""
 LOSE_DATABASE = "database.close(), database.dispatchEvent(new Event('close'))"
+HOLD_LOG_IN = """(options) => new Promise((isHeld) => {
+    const realFetch = fetch;
+    window.fetch = async (...request) => {
+        window.fetch = realFetch;
+        await new Promise((release, fail) => isHeld(void Object.assign(window, { release, fail })));
+        return realFetch(...request);
+    };
+    window.held = library.connect(options);
+})"""
 
 
 class Connecting(Check):
@@ -50,6 +59,38 @@ class Connecting(Check):
         self.assertEqual([page.evaluate(CONNECT, one) for one in (ben, anna)], ["offline", user])
         self.cluster.set_network(is_down=False)
         wait_for(lambda: page.evaluate("client.session?.user"), user)
+
+    def test_a_slow_log_in_notices_what_has_happened_to_its_database(self):
+        secret = (self.cluster.servers.secrets / "app-app").read_bytes().strip()
+        anna, ben = ({"assertion": assertion(secret, sub=name)} for name in ("anna", "ben"))
+        tab = self.load_library(self.cluster.site, self.watched_device())
+        run = tab.page.evaluate
+        with self.subTest("another user logs in"):
+            run(HOLD_LOG_IN, anna)
+            run(CONNECT, ben)
+            run("release(), held.then((late) => late.close())")
+            self.assertTrue(run("client.isClosed"))
+        with self.subTest("the browser closes the database"):
+            run("client.close()")
+            run(HOLD_LOG_IN, anna)
+            run(f"{LOSE_DATABASE}, release(), held.then((late) => void (window.client = late))")
+            run("client.drafts.set('1', 'Kept')")
+            self.assertIn("draft/1", tab.stored("Object.keys(store)"))
+        with self.subTest("the user logs out"):
+            run(CONNECT, anna)
+            run(HOLD_LOG_IN, anna)
+            run("client.logOut({ locally: true })")
+            outcome = "fail(new Error()), held.then(({ user }) => user, ({ code }) => code)"
+            self.assertEqual(run(outcome), "offline")
+
+    def test_a_log_out_of_a_closed_client_gets_an_answer(self):
+        page = self.load_library(self.cluster.site).page
+        log_out = "client.logOut().then(() => 'done', ({ code }) => code)"
+        for ending, outcome in [("close", "offline"), ("logOut", "done")]:
+            page.evaluate(CONNECT, {"name": self.anna.name, "password": PASSWORD})
+            page.evaluate(f"client.{ending}()")
+            page.evaluate(f"void {log_out}.then((outcome) => (window.outcome = outcome))")
+            wait_for(lambda: page.evaluate("window.outcome"), outcome)
 
     def test_an_unlisted_origin_learns_the_setting(self):
         site = Proxy(None)

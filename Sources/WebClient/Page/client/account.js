@@ -50,18 +50,19 @@ export class Account {
     }
     const earlier = await this.#store.get("account");
     const device = name && earlier?.name === name ? earlier.device : undefined;
-    const session = await this.#createSession({ ...credentials, device }).catch((error) => {
+    const [answer] = await Promise.allSettled([this.#createSession({ ...credentials, device })]);
+    // Another tab may have logged in or out during the request.
+    const stored = await this.#store.get("account");
+    if (answer.status === "rejected") {
       // Without a cluster, an assertion continues the stored log-in of its own subject.
-      const isUnreachable = error.isTemporary && error.field !== "origin";
-      if (assertion === undefined || device === undefined || !isUnreachable) throw error;
-    });
-    if (!session) {
-      this.#state = earlier;
+      const isUnreachable = answer.reason.isTemporary && answer.reason.field !== "origin";
+      if (assertion === undefined || stored?.name !== name || !isUnreachable) throw answer.reason;
+      this.#state = stored;
       return;
     }
-    const { gateway, ...login } = session;
-    if (!earlier) await this.#store.clear();
-    else if (earlier.user !== login.user) await this.#store.recreate();
+    const { gateway, ...login } = answer.value;
+    if (!earlier && !stored) await this.#store.clear();
+    else if (stored?.user !== login.user) await this.#store.recreate();
     this.#state = { ...login, name, refreshedAt: Date.now() };
     await this.#store.put("account", this.#state);
     await this.rememberNodes([gateway?.url, ...(gateway?.others ?? [])]);

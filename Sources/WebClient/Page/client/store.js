@@ -23,7 +23,7 @@ function openDatabase(name) {
 }
 
 class DatabaseStore {
-  /** The id of the user whose log-in is stored. */
+  /** The id of the user whose log-in is stored. It is unset until the log-in has succeeded. */
   user;
   /** Called when another page or the browser deletes the database. */
   onErased = null;
@@ -138,7 +138,7 @@ class DatabaseStore {
       const lookup = database.transaction("values").objectStore("values").get("account");
       const account = await resultOf(lookup);
       this.#use(database);
-      if (account?.user !== this.user) this.#reportErased();
+      if (this.user && account?.user !== this.user) this.#reportErased();
     };
     return (this.#reconnection ??= connect().finally(() => (this.#reconnection = null)));
   }
