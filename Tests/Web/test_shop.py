@@ -118,6 +118,11 @@ class Shop(Check):
         anna.page.goto(f"{self.origin}/login/ben")
         expect(annas.get_by_role("heading", name="Order")).to_have_text(["Order A-3"])
 
+        anna.page.route("**/embed.js", lambda route: route.abort())
+        anna.page.reload()
+        anna.button("Log out").click()
+        anna.expect_text("Log in at")
+
     @unittest.skipUnless(all(map(os.path.exists, REACT_FILES)), "needs Debian's node-react-dom")
     def test_the_examples_for_react_work_in_strict_mode(self):
         hooks = section((PAGES / "javascript.md").read_text(), "React")
