@@ -89,8 +89,9 @@ class Check(unittest.TestCase):
         tab = self.new_tab(device, url or f"{user.cluster.url}/")
         tab.submit_login(user.name)
         expect(tab.page.locator("main .empty h2")).to_be_attached()
-        # No fault that a check brings about may hit this download.
+        # No fault that a check brings about may hit these downloads.
         tab.page.evaluate("import('./screens.js').then(Boolean)")
+        tab.wait_until("[...document.styleSheets].some(({ href }) => /screens/.test(href))")
         if chat:
             tab.open(chat)
         return tab
