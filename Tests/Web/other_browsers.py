@@ -123,7 +123,7 @@ class OtherBrowser(unittest.TestCase):
         """Copies all messages and pastes them into the field. Returns its text without times."""
         self.evaluate(SELECT_MESSAGES, first_text)
         self.browser.press_with_control("c")
-        field.click()
+        self.browser.click_at(*self.evaluate(CENTRE, field))
         self.browser.press_with_control("v")
         wait_for(lambda: bool(field.get_property("value")))
         return re.sub(r"(?m), .*\d:\d\d.*$", ", TIME", field.get_property("value"))
