@@ -397,6 +397,18 @@ check("a key creates users, imports, and acts on behalf of them", async () => {
   await assert.rejects((await person()).backEnd.findUser("1"), /server key/);
 });
 
+check("a profile keeps its `about` through a sync, and loses it once it is cleared", async () => {
+  const { anna, ben } = await pair();
+  await ben.people.changeOwn({ about: "At sea" });
+  const { name } = await anna.people.fetch(ben.user);
+  const chat = await ben.chats.openDirect(anna.user);
+  await shows(anna, "chats", () => Boolean(anna.chats.get(chat)), true);
+  assert.equal(anna.people.get(ben.user).about, "At sea");
+  await ben.people.changeOwn({ about: "" });
+  await anna.people.find(name);
+  assert.equal(anna.people.get(ben.user).about, undefined);
+});
+
 check("a key manages a chat by the app's ids, without being a member", async () => {
   const { backEnd, user: bot } = await open({ key });
   const [customer, order] = [`Åsa/${randomUUID()}`, `order/%?#${randomUUID()}`];

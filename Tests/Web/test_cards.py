@@ -33,6 +33,7 @@ class Cards(Check):
         wait_for(lambda: self.anna.call("GET", "/v1/blocks")["blocks"], [jon.id])
         tab.button("Unblock").click()
         expect(tab.button("Add as friend")).to_be_visible()
+        expect(tab.dialog.locator(".about")).to_have_text(MARKUP)
         tab.button("Send a message").click()
         tab.expect_text("Say hello to Jon")
 

@@ -52,7 +52,7 @@ export class People {
   /** @param {string} user Resolves to the profile as the cluster has it now. */
   async fetch(user) {
     const profile = await this.#context.server.call("GET", `/v1/users/${user}`);
-    this.add([profile]);
+    this.#replace([profile]);
     return profile;
   }
 
@@ -60,7 +60,7 @@ export class People {
   async find(name) {
     if (!/^[\w.-]{1,64}$/.test(name)) return undefined;
     const { users = [] } = await this.#context.server.call("GET", `/v1/users?name=${name}`);
-    this.add(users);
+    this.#replace(users);
     return users[0];
   }
 
@@ -110,14 +110,29 @@ export class People {
     await this.fetch(user);
   }
 
-  /** Takes the `people` of an answer. */
+  /** Takes the `people` of an answer. They lack `about` and `data`, so the known values stay. */
   add(profiles = []) {
-    if (profiles.length === 0) return;
+    for (const profile of profiles) {
+      const { about, data } = (!profile.deleted && this.#profiles.get(profile.user)) || {};
+      const kept = { ...(about && { about }), ...(data && { data }) };
+      this.#profiles.set(profile.user, { ...kept, ...profile });
+      // Kept values go on aging, so that `get` fetches them again.
+      if (!about && !data) this.#checkedAt.set(profile.user, Date.now());
+    }
+    if (profiles.length > 0) this.#changed();
+  }
+
+  /** Takes whole profiles. */
+  #replace(profiles = []) {
     for (const profile of profiles) {
       this.#profiles.set(profile.user, profile);
       this.#checkedAt.set(profile.user, Date.now());
       this.#wanted.delete(profile.user);
     }
+    if (profiles.length > 0) this.#changed();
+  }
+
+  #changed() {
     this.#saveSoon();
     this.#context.events.emit("people");
   }
@@ -129,7 +144,7 @@ export class People {
       const rest = cursor ? `&cursor=${encodeURIComponent(cursor)}` : "";
       const path = `/v1/users?q=${encodeURIComponent(words.toWellFormed())}${rest}`;
       const page = await features.use("directory", server.call("GET", path), "not_allowed");
-      this.add(page.users);
+      this.#replace(page.users);
       return page;
     } catch (error) {
       // The directory is off, the node has none, or no name can begin with these words.
@@ -144,7 +159,7 @@ export class People {
       const ids = [...this.#wanted].slice(0, PROFILES_PER_REQUEST);
       const { users } = await server.call("GET", `/v1/users?ids=${ids.join(",")}`);
       for (const id of ids) this.#wanted.delete(id);
-      this.add(users);
+      this.#replace(users);
     }
   }
 }
