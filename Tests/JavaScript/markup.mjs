@@ -46,6 +46,7 @@ const PLAIN = [
   "```", "a\n\n\nb", "[a](javascript:b) data:text/html,c ftp://www.d.org", "https://bank.org@a.org",
   "https:// www.", "<b>a</b>", "01. May", "[a](mailto:b)", "a \\* b \\` \\[c] \\>",
   "if __name__ == self.__dict__", "_draft_(1).pdf", "*_*", "(a)*(b)*(c)", "a.*b.*", "**/lib/**",
+  "copy *2024 backup\\*", "move _old build\\_", "del ~tmp cache\\~",
 ];
 
 test("marks, links and mentions", () => {

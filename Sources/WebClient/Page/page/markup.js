@@ -142,7 +142,11 @@ class SpanParser {
   #at = 0;
   /** @type {TextPart[]} */
   #parts = [];
-  /** @type {{mark: string, index: number}[]} Until it closes, a mark is text in `parts`. */
+  /**
+   * Until it closes, a mark is text in `parts`. Then `escapes` replace the parts at their indices.
+   *
+   * @type {{mark: string, index: number, escapes: Map<number, string>}[]}
+   */
   #open = [];
   /** @type {Map<number, number>} From each run of backticks to the next one of its length. */
   #codeEnds = new Map();
@@ -266,13 +270,18 @@ class SpanParser {
     while (canClose && TAGS_OF_MARKS[run]) {
       const closed = this.#open.findLastIndex(({ mark }) => run.startsWith(mark));
       if (closed < 0) break;
-      const { mark, index } = this.#open[closed];
+      const { mark, index, escapes } = this.#open[closed];
       if (this.#parts[index] !== mark) {
         this.#open.splice(closed, 1);
         this.#parts.push((this.#parts[index] = mark));
       } else if (isEscaped) {
-        return run;
+        // In `copy *2024 backup\*` nothing closes the first mark, so the backslash stays.
+        escapes.set(this.#parts.length, run);
+        // A span that began in between would move this part.
+        this.#open.length = closed + 1;
+        return token.slice(0, 2 * run.length);
       } else {
+        for (const [place, plain] of escapes) this.#parts[place] = plain;
         this.#open.splice(closed);
         const parts = this.#parts.splice(index).slice(1);
         this.#parts.push({ tag: `${TAGS_OF_MARKS[mark]}`, parts });
@@ -281,7 +290,7 @@ class SpanParser {
     }
     const canOpen = TAGS_OF_MARKS[run] && canOpenMark(run, before, after);
     if (canOpen && (!isEscaped || BEFORE_ESCAPE.test(before))) {
-      this.#open.push({ mark: run, index: this.#parts.length });
+      this.#open.push({ mark: run, index: this.#parts.length, escapes: new Map() });
       if (this.#open.length > NESTING_MAXIMUM) this.#open.shift();
     }
     return isEscaped ? token.slice(0, 2 * run.length) : run;
