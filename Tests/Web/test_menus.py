@@ -69,10 +69,10 @@ class Menus(Check):
         def touch(kind, *points):
             session.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": points})
 
-        def hold(target):
+        def hold(target, end="touchEnd"):
             touch("touchStart", middle(target))
             expect(tab.dialog).to_be_visible()
-            touch("touchEnd")
+            touch(end)
 
         self.mara.send(self.chat, "Who has the map?")
         device = self.new_device(**PHONE)
@@ -80,6 +80,11 @@ class Menus(Check):
         tab = self.log_in(self.anna, device=device)
         session = device.new_cdp_session(tab.page)
         tab.page.evaluate(AS_ON_IOS)
+        # The system may cancel a touch. The next tap on that row must still open the chat.
+        hold(tab.row(self.chat), "touchCancel")
+        tab.button("Close").tap()
+        tab.row(self.chat).tap()
+        tab.button("Back to chats").tap()
         hold(tab.row(self.chat))
         tab.picture("screens/phone-row-menu")
         tab.button("Pin to the top").tap()
@@ -96,6 +101,23 @@ class Menus(Check):
         hold(tab.messages.last.locator(".text"))
         tab.button("Select text").tap()
         expect(tab.dialog).to_contain_text("Who has the map?")
+
+    def test_the_text_for_selecting_closes_when_its_message_is_deleted_or_expires(self):
+        self.mara.call("PATCH", f"/v1/chats/{self.chat}", expire_s=3600)
+        self.mara.send(self.chat, "Secret code")
+        plan = self.mara.send(self.chat, "Secret plan")
+        device = self.new_device(**PHONE)
+        device.clock.install()
+        tab = self.log_in(self.anna, self.chat, device)
+        choose(tab, tab.messages.get_by_text("Secret plan"), "Select text")
+        expect(tab.dialog).to_contain_text("Secret plan")
+        self.mara.change(self.chat, "delete", plan)
+        expect(tab.dialog).to_have_count(0)
+        choose(tab, tab.messages.get_by_text("Secret code"), "Select text")
+        expect(tab.dialog).to_contain_text("Secret code")
+        self.set_offline(tab, True)
+        device.clock.fast_forward(2 * HOUR_MILLISECONDS)
+        expect(tab.dialog).to_have_count(0)
 
     def test_the_menu_of_a_row_marks_and_archives_but_does_not_answer_a_request(self):
         self.mara.send(self.chat, "Hello")

@@ -26,6 +26,8 @@ export function menuListeners(open) {
   /** @param {any} event */
   function onpointerdown({ currentTarget, target, pointerType, isPrimary, x, y }) {
     press?.abort();
+    // The last long press may have ended without `touchend`.
+    target.removeEventListener("touchend", suppressClick);
     // On macOS, a right click itself selects the word under the pointer.
     wasSelected = hasSelection(currentTarget);
     if (pointerType === "mouse" || !isPrimary || target.closest(KEEPS_BROWSER_MENU)) return;

@@ -35,30 +35,6 @@ export async function loadFile({ album, index }, { wantsThumbnail, ...options })
   return blob.slice(0, offset || blob.size, blob.type);
 }
 
-/**
- * Calls the listener when the file's message expires, is deleted or cleared, or loses the file, and
- * when the user loses the chat.
- *
- * @type {(place: FilePlace, signal: AbortSignal, listener: () => void) => void}
- */
-export function watchRemoval({ album, index }, signal, listener) {
-  const { client } = album;
-  const { chat } = album.message.unsent ?? album.message;
-  /** @param {{chat: string, kind: string, target: number, attachments?: string[]}} change */
-  const checkChange = (change) => {
-    if (change.chat !== chat || change.target !== album.message.seq) return;
-    const isDetached = change.attachments?.includes(album.files[index].id) === false;
-    if (change.kind === "delete" || isDetached) listener();
-  };
-  const checkChat = () => {
-    const row = client.chats.get(chat);
-    if (!row || row.hidden_through >= (album.message.seq ?? Infinity)) listener();
-  };
-  signal.addEventListener("abort", client.on("change", checkChange));
-  signal.addEventListener("abort", client.on("chats", checkChat));
-  signal.addEventListener("abort", client.messages.onExpiry(album, listener));
-}
-
 /** @param {unknown} error */
 export function explainDownload(error) {
   const words = { not_found: t("This file is gone."), unreadable: t("This file cannot be read.") };

@@ -7,6 +7,7 @@ import { t } from "../page/texts.js";
 import { COMMON_EMOJI, openEmoji } from "./emoji.js";
 import { confirmAction, openDialog } from "./modals.js";
 import { openMenu, openPopup } from "./popup.js";
+import { watchMessageRemoval } from "./removal.js";
 
 const FIRST_REACTIONS = ["👍", "❤️", "😂", "😮", "😢", "🙏"];
 /** @type {Record<string, number>} */
@@ -19,25 +20,36 @@ const DANGEROUS_ACTION_KEYS = ["-", "Delete", "!"];
  * @param {import("../page/presses.js").Point} point
  */
 export function openMessageMenu(context, message, point) {
-  const { client, timeline } = context;
+  const { client } = context;
   /** @type {import("./popup.js").MenuItem[]} */
   const items = messageActions(context, message).map((action) => {
     const isDanger = DANGEROUS_ACTION_KEYS.includes(action.key);
     return { ...action, isDanger, run: () => action.run(point) };
   });
-  // On a touch screen, the long press that would select words opens this menu.
-  async function showText() {
-    const text = await wholeText(timeline, message);
-    openDialog(t("Select text"), element("p.about", { dir: "auto", tabindex: 0 }, text));
-  }
   if (isTouchScreen() && message.text) {
     const place = items.findIndex(({ icon }) => icon === "copy");
-    items.splice(place, 0, { icon: "select", label: t("Select text"), run: showText });
+    const run = () => openSelectableText(context, message);
+    items.splice(place, 0, { icon: "select", label: t("Select text"), run });
   }
   const mayReact = items.some(({ key }) => key === "+");
   const quick = mayReact && reactionGrid(client, message, FIRST_REACTIONS, () => dialog.close());
   /** @type {HTMLDialogElement} */
   const dialog = openMenu(t("Message"), point, items, quick);
+}
+
+/**
+ * On a touch screen, the long press that would select words opens the menu, which leads here.
+ *
+ * @param {{client: import("../client.js").RookeryClient, timeline: unknown}} context
+ * @param {any} message
+ */
+async function openSelectableText({ client, timeline }, message) {
+  const text = element("p.about", { dir: "auto", tabindex: 0 }, await wholeText(timeline, message));
+  const dialog = openDialog(t("Select text"), text);
+  const lifetime = new AbortController();
+  dialog.addEventListener("close", () => lifetime.abort());
+  const shown = { client, message, expires: message.expires };
+  watchMessageRemoval(shown, lifetime.signal, () => dialog.close());
 }
 
 /**

@@ -6,8 +6,9 @@ import { iconButton } from "../page/icons.js";
 import { isolated } from "../page/names.js";
 import { goTo } from "../page/routes.js";
 import { pageDirection, t } from "../page/texts.js";
-import { explainDownload, loadFile, saveFile, watchRemoval } from "./downloads.js";
+import { explainDownload, loadFile, saveFile } from "./downloads.js";
 import { openDialog } from "./modals.js";
+import { watchFileRemoval } from "./removal.js";
 import { ZoomStage } from "./zoom.js";
 
 const SWIPE_PIXELS = 50;
@@ -64,7 +65,7 @@ class Viewer {
     if (view.isConnected) this.#showThumbnail(view.querySelector("img"), width);
     this.#loading.abort();
     const { signal } = (this.#loading = new AbortController());
-    watchRemoval(place, signal, () => this.#dialog.close());
+    watchFileRemoval(place, signal, () => this.#dialog.close());
     this.#load(place, name, signal).catch((error) => {
       if (signal.aborted) return;
       const again = error.isTemporary && button(t("Try again"), () => this.show(index));

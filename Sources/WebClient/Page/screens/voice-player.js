@@ -2,7 +2,8 @@
 import { preference, setPreference } from "../page/preferences.js";
 import { perClient } from "../page/surface.js";
 import { t } from "../page/texts.js";
-import { explainDownload, loadFile, watchRemoval } from "./downloads.js";
+import { explainDownload, loadFile } from "./downloads.js";
+import { watchFileRemoval } from "./removal.js";
 
 /** @typedef {import("./downloads.js").FilePlace} FilePlace */
 
@@ -63,7 +64,7 @@ export class VoicePlayer extends EventTarget {
     this.stop();
     const { signal } = (this.#lifetime = new AbortController());
     [this.note, this.#startMilliseconds] = [place, startMilliseconds];
-    watchRemoval(place, signal, () => this.stop());
+    watchFileRemoval(place, signal, () => this.stop());
     this.#load(place, signal).catch((error) => {
       if (!signal.aborted) this.#fail(explainDownload(error));
     });
