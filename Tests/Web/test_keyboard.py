@@ -50,7 +50,9 @@ class Keyboard(Check):
         tab.type(f"{PASSWORD}\n")
         expect(tab.rows).to_have_count(2)
         tab.press("Control+k")
-        tab.type("lighth\n")
+        tab.type("lighth")
+        expect(tab.page.locator(".results a")).to_have_count(1)
+        tab.press("Enter")
         tab.type("One")
         tab.press("Shift+Enter")
         tab.type("moment\n")
@@ -90,6 +92,7 @@ class Keyboard(Check):
         tab.page.mouse.move(0, 0)
         tab.open(self.chat)
         expect(tab.page.locator(".quote")).to_contain_text("Who has the map?")
+        expect(tab.button("Notify me")).to_be_visible()
         if "REWRITE" in os.environ:
             KEPT_TREE.write_text(accessibility_tree(tab))
         self.assertEqual(accessibility_tree(tab), KEPT_TREE.read_text())
