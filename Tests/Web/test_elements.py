@@ -244,6 +244,26 @@ class Elements(Check):
         self.assertEqual(self.run_script(state), ["Shop", *before[1:]])
         self.assertEqual(self.run_script("navigator.serviceWorker.getRegistrations()"), [])
 
+    def test_its_menus_and_scrolling_do_not_trap_the_page(self):
+        self.cleo.send(self.chat, "Line\n" * 50)
+        other = self.mara.group("Order 18", self.cleo)
+        self.mara.send(other, "Packed")
+        tab = self.visit(f'{self.tag()}<dialog id="modal"></dialog>{"<br>" * 80}')
+        expect(tab.messages).to_have_count(2)
+        tab.page.mouse.move(500, 250)
+        wait_for(lambda: tab.page.mouse.wheel(0, 200) or self.run_script("scrollY > 0"))
+        for change in (f"one.chat = '{other}'", "one.hidden = true"):
+            tab.messages.last.press("m")
+            expect(tab.dialog).to_be_visible()
+            self.run_script(change)
+            expect(tab.page.locator("#one dialog")).to_have_count(0)
+        self.run_script("one.hidden = false; one.style.width = '400px'")
+        self.run_script("modal.append(one); modal.showModal()")
+        tab.button("About this chat").click()
+        tab.page.locator(".details").press("Escape")
+        expect(tab.page.locator(".details")).to_be_hidden()
+        self.assertTrue(self.run_script("modal.open"))
+
     def test_it_reads_and_is_in_front_only_while_in_view(self):
         def fronts():
             self.run_script("one.client.call('GET', '/v1/users/me')")
@@ -271,6 +291,7 @@ class Elements(Check):
             ("one.assertion = () => Promise.reject('No session')", "No session"),
             (f"one.assertion = '{late}'", "could not log you in"),
             ("one.client = Promise.resolve()", '"client" must be'),
+            ("one.client = { chats: {}, outbox: {} }", "a library as new as"),
         ]:
             self.run_script(f"void ({script})")
             expect(tab.alert).to_contain_text(words)

@@ -52,6 +52,10 @@ export class ChatPane {
   /** @type {(chat?: string, seq?: number) => void} */
   #open(chat, seq) {
     if (this.#surface.signal.aborted) return;
+    for (const dialog of this.#surface.root.querySelectorAll("dialog")) {
+      // A menu acts on the view that closes. A recording or a report can still be sent.
+      if (dialog.matches(".popup")) dialog.close();
+    }
     this.#view?.close();
     this.#shownChat = chat;
     this.node.classList.toggle("visiting", chat !== this.#ownChat);
@@ -98,6 +102,9 @@ export class ChatPane {
 
   /** @param {KeyboardEvent} event */
   #handleKey(event) {
-    if (event.key === "Escape" && !event.defaultPrevented) this.#view?.escape();
+    if (event.key !== "Escape" || event.defaultPrevented) return;
+    // The key that closes the details or a thread must not also close a dialog around the element.
+    if (this.node.querySelector(".details:not([hidden])")) event.preventDefault();
+    this.#view?.escape();
   }
 }

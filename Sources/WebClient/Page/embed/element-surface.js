@@ -62,7 +62,7 @@ export class ElementSurface {
     this.root.append(this.pane.node);
     this.#watchSight(this.#joinAudience(client));
     this.onClose(() => {
-      for (const dialog of this.root.querySelectorAll("dialog")) dialog.close();
+      this.#closeDialogs();
       this.root.remove();
     });
   }
@@ -92,7 +92,7 @@ export class ElementSurface {
   /** @type {(chat?: string, seq?: number) => void} */
   goTo(chat, seq) {
     if (this.signal.aborted) return;
-    for (const dialog of this.root.querySelectorAll("dialog")) dialog.close();
+    this.#closeDialogs();
     this.pane.goTo(chat, seq);
   }
 
@@ -137,10 +137,16 @@ export class ElementSurface {
     return report;
   }
 
+  #closeDialogs() {
+    for (const dialog of this.root.querySelectorAll("dialog")) dialog.close();
+  }
+
   /** @param {() => void} report */
   #watchSight(report) {
     let wasInView = false;
     const compare = () => {
+      // A modal dialog blocks the whole page, even if the page has hidden its element.
+      if (!this.root.checkVisibility()) this.#closeDialogs();
       if (wasInView === this.isInView) return;
       wasInView = !wasInView;
       report();
