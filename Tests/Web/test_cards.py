@@ -31,6 +31,7 @@ class Cards(Check):
         for label in ("Block", "Block"):
             tab.button(label).click()
         wait_for(lambda: self.anna.call("GET", "/v1/blocks")["blocks"], [jon.id])
+        expect(tab.button("Send a message")).to_have_count(0)
         tab.button("Unblock").click()
         expect(tab.button("Add as friend")).to_be_visible()
         expect(tab.dialog.locator(".about")).to_have_text(MARKUP)

@@ -43,8 +43,10 @@ export function blockAndReportRows(client, user) {
   ];
 }
 
-/** @type {(client: CardClient, user: string) => HTMLElement} */
+/** @type {(client: CardClient, user: string) => HTMLElement | undefined} */
 function directChatRow(client, user) {
+  // The refusal would blame the other person for the user's own block.
+  if (client.contacts.relation(user) === "blocked") return undefined;
   const open = async () => goTo(await client.chats.openDirect(user));
   const row = optionRow("chat", t("Send a message"), open, REACH_REFUSALS);
   const partners = (client.chats.list() ?? []).map(partnerOf);
