@@ -65,6 +65,21 @@ class Menus(Check):
         choose(tab, text)
         expect(tab.dialog).to_have_count(0)
 
+    def test_a_menu_follows_the_window_and_a_deletion_ends_menu_reply_and_hit(self):
+        seq = self.anna.send(self.chat, "Wrong ferry")
+        tab = self.log_in(self.anna, self.chat)
+        tab.page.get_by_role("searchbox").fill("ferry")
+        choose(tab, tab.messages.locator(".text"), "Reply")
+        tab.field.fill("My draft")
+        choose(tab, tab.messages.locator(".text"))
+        traces = tab.page.locator("dialog, .reply .quote, .hit")
+        expect(traces).to_have_count(3)
+        tab.page.set_viewport_size({"width": 900, "height": 600})
+        expect(tab.dialog).to_be_in_viewport(ratio=0.99)
+        self.anna.change(self.chat, "delete", seq)
+        expect(traces).to_have_count(0)
+        expect(tab.field).to_have_value("My draft")
+
     def test_a_long_press_opens_a_menu_and_a_swipe_does_not(self):
         def touch(kind, *points):
             session.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": points})

@@ -17,11 +17,24 @@ import { RIGHT_TO_LEFT_AFTER_MENTIONS } from "./words.js";
 const UNDOABLE_LENGTH_MAXIMUM = 2000;
 /** Chosen files stay while another chat is open. */
 const traysOfChats = perClient(() => new Map());
-/** So does a reply or an edit that the user has begun: `{replied, edited, text}`. */
+/** So does a reply or an edit that the user has begun: `{replied, edited, text, stop}`. */
 const begunInChats = perClient(() => new Map());
 
 function hasFiles({ dataTransfer }) {
   return dataTransfer.types.includes("Files");
+}
+
+/**
+ * Reports that a message is deleted, or that a restore may have given its `seq` to another.
+ *
+ * @type {(client: any, entry: {chat: string, seq: number}, listener: () => void) => () => void}
+ */
+function watchQuoted(client, { chat, seq }, listener) {
+  const stopChanges = client.on("change", (change) => {
+    if (change.kind === "delete" && change.chat === chat && change.target === seq) listener();
+  });
+  const stops = [stopChanges, client.on("reset", listener)];
+  return () => stops.forEach((stop) => stop());
 }
 
 /** What a log asks of its composer, which is created after it. */
@@ -50,6 +63,7 @@ export class Composer {
   /** The key of the draft and the chosen files. Each thread has its own. */
   #place;
   #cancelExpiry;
+  #stopWatchingQuoted;
   #log;
   #members;
   #suggestions;
@@ -94,10 +108,11 @@ export class Composer {
     const emoji = iconButton("emoji", t("Emoji"), {
       onclick: () => withScreens((screens) => screens.openEmoji((text) => this.insert(text))),
     });
+    const sendNote = (note) => this.#send([note]);
     const voice = iconButton("microphone", t("Record a voice note"), {
       class: "icon voice",
       hidden: !navigator.mediaDevices,
-      onclick: () => withScreens((screens) => screens.openRecorder((note) => this.#send([note]))),
+      onclick: () => withScreens((screens) => screens.openRecorder(client, sendNote)),
     });
     const chooser = fileInput({ multiple: true }, (files) => this.attach(files));
     const attach = iconButton("clip", t("Attach files"), { onclick: () => chooser.click() });
@@ -108,7 +123,8 @@ export class Composer {
     this.node = element("div.composer", notes, controls);
     this.#stopListening = client.on("draft", () => this.#showDraft());
     this.#showDraft();
-    const { replied, edited, text } = begunInChats(this.#client).get(this.#place) ?? {};
+    const { replied, edited, text, stop } = begunInChats(this.#client).get(this.#place) ?? {};
+    stop?.();
     if (edited) this.#beginEdit(edited, text);
     else if (replied) this.replyTo(replied);
   }
@@ -159,6 +175,11 @@ export class Composer {
     this.#showProblem();
     this.#repliedEntry = entry;
     this.#watchExpiry(entry);
+    this.#stopWatchingQuoted?.();
+    this.#stopWatchingQuoted = entry && watchQuoted(this.#client, entry, () => {
+      this.#repliedEntry = null;
+      fill(this.#reply);
+    });
     const onclick = () => this.replyTo(null);
     const cancel = iconButton("close", t("Cancel the reply"), { onclick });
     fill(this.#reply, entry && [element("div.quote", quotation(this.#client, entry)), cancel]);
@@ -172,8 +193,12 @@ export class Composer {
 
   close() {
     const [replied, edited, text] = [this.#repliedEntry, this.#editedEntry, this.#input.value];
-    if (replied || edited) begunInChats(this.#client).set(this.#place, { replied, edited, text });
-    else begunInChats(this.#client).delete(this.#place);
+    const begun = begunInChats(this.#client);
+    const stop = replied && watchQuoted(this.#client, replied, () => (kept.replied = null));
+    const kept = { replied, edited, text, stop };
+    if (replied || edited) begun.set(this.#place, kept);
+    else begun.delete(this.#place);
+    this.#stopWatchingQuoted?.();
     this.#stopListening();
     this.#cancelExpiry?.();
     this.#client.typing.stop(this.#chat);

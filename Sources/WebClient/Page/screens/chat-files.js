@@ -66,6 +66,8 @@ class ChatFiles {
     this.#list.parentNode.before(element("div.buttons", naming, choices));
     this.#dialog.addEventListener("close", () => lifetime.abort());
     this.#dialog.addEventListener("close", listen(client, ["chats", "people"], changed));
+    // After a restore, the listed messages may no longer exist.
+    this.#dialog.addEventListener("close", client.on("reset", () => this.#dialog.close()));
   }
 
   /** @param {typeof FILE_KINDS.picture} kind */

@@ -12,6 +12,7 @@ import { plainText } from "../page/words.js";
 import { firstMessageSince } from "./date-jump.js";
 import { markedExcerpt } from "./matches.js";
 import { REACH_REFUSALS } from "./reach.js";
+import { watchMessageRemoval } from "./removal.js";
 
 /** @typedef {{user: string, name?: string, display_name?: string}} FoundProfile */
 /**
@@ -127,6 +128,7 @@ function messageHit(client, { words, chat, signal }, entry) {
   const head = element("span.marked", nameLine("b", look), element("time", briefTime(entry.time)));
   const content = [avatar(look), element("span.lines", head, line)];
   const hit = element("a.row.hit", linkTo(entry.chat, entry.seq), content);
-  signal.addEventListener("abort", client.messages.onExpiry(entry, () => hit.remove()));
+  const shown = { client, message: entry, expires: entry.expires };
+  watchMessageRemoval(shown, signal, () => hit.remove());
   return hit;
 }

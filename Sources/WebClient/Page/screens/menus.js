@@ -35,6 +35,7 @@ export function openMessageMenu(context, message, point) {
   const quick = mayReact && reactionGrid(client, message, FIRST_REACTIONS, () => dialog.close());
   /** @type {HTMLDialogElement} */
   const dialog = openMenu(t("Message"), point, items, quick);
+  closeWithMessage(client, message, dialog);
 }
 
 /**
@@ -45,7 +46,17 @@ export function openMessageMenu(context, message, point) {
  */
 async function openSelectableText({ client, timeline }, message) {
   const text = element("p.about", { dir: "auto", tabindex: 0 }, await wholeText(timeline, message));
-  const dialog = openDialog(t("Select text"), text);
+  closeWithMessage(client, message, openDialog(t("Select text"), text));
+}
+
+/**
+ * @param {import("../client.js").RookeryClient} client
+ * @param {any} message
+ * @param {HTMLDialogElement} dialog
+ */
+function closeWithMessage(client, message, dialog) {
+  // The first message of a thread has a menu even after its content has gone.
+  if (message.deleted) return;
   const lifetime = new AbortController();
   dialog.addEventListener("close", () => lifetime.abort());
   const shown = { client, message, expires: message.expires };
@@ -75,6 +86,7 @@ export function openReactionChoice(client, message, point) {
     openEmoji((emoji) => toggleReaction(client, message, emoji));
   });
   const dialog = openPopup(t("React"), point, grid, all);
+  closeWithMessage(client, message, dialog);
 }
 
 /** @type {(client: unknown, message: unknown, symbols: string[], close: () => void) => any} */

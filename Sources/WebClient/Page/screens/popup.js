@@ -15,7 +15,7 @@ import { optionContent } from "./option-rows.js";
 const POPUP_MARGIN_PIXELS = 8;
 
 /** @type {(title: string, point: MenuPoint, ...children: unknown[]) => HTMLDialogElement} */
-export function openPopup(title, { x, y }, ...children) {
+export function openPopup(title, point, ...children) {
   const dialog = openDialog(title, children);
   let wasPressed = false;
   setAttributes(dialog, {
@@ -27,11 +27,19 @@ export function openPopup(title, { x, y }, ...children) {
       if (wasPressed && event.target === dialog) dialog.close();
     },
   });
+  const place = () => placePopup(dialog, point);
+  addEventListener("resize", place);
+  dialog.addEventListener("close", () => removeEventListener("resize", place));
+  place();
+  return dialog;
+}
+
+/** @type {(dialog: HTMLElement, point: MenuPoint) => void} */
+function placePopup(dialog, { x, y }) {
   const { offsetWidth: width, offsetHeight: height } = dialog;
   const left = pageDirection === "rtl" || x + width > innerWidth ? x - width : x;
   dialog.style.setProperty("--left", offsetWithin(innerWidth, left, width));
   dialog.style.setProperty("--top", offsetWithin(innerHeight, y, height));
-  return dialog;
 }
 
 /** @type {(room: number, wanted: number, size: number) => string} */

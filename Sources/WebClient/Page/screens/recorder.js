@@ -3,6 +3,7 @@ import { element, fill } from "../page/elements.js";
 import { button, problem } from "../page/forms.js";
 import { t } from "../page/texts.js";
 import { openDialog } from "./modals.js";
+import { voicePlayerOf } from "./voice-player.js";
 
 /** @typedef {{blob: Blob, name: string, type: string, duration_ms: number}} VoiceNote */
 
@@ -16,8 +17,14 @@ export function playingTime(milliseconds) {
   return `${Math.floor(seconds / 60)}:${`${seconds % 60}`.padStart(2, "0")}`;
 }
 
-/** @param {(note: VoiceNote) => void} send */
-export async function openRecorder(send) {
+/**
+ * @param {import("../client.js").RookeryClient} client
+ * @param {(note: VoiceNote) => void} send
+ */
+export async function openRecorder(client, send) {
+  // The microphone would record a playing note, and the dialog blocks that note's controls.
+  const player = voicePlayerOf(client);
+  if (player.isPlaying) player.toggle();
   const content = element("div.stack.recorder", t("Allow the microphone to begin."));
   const dialog = openDialog(t("Voice note"), content);
   // A stray tap beside the dialog must not discard the recording.

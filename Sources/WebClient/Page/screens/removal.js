@@ -11,7 +11,8 @@ function isChangeOf({ chat, target }, { message }) {
 
 /**
  * Calls the listener when the message expires, is deleted or cleared, and when the user loses the
- * chat. An unsent `shown.message` may be replaced by its entry meanwhile.
+ * chat. It also does so after a restore, which can give the `seq` to another message. An unsent
+ * `shown.message` may be replaced by its entry meanwhile.
  *
  * @type {(shown: ShownMessage, signal: AbortSignal, listener: () => void) => void}
  */
@@ -28,6 +29,7 @@ export function watchMessageRemoval(shown, signal, listener) {
   };
   signal.addEventListener("abort", client.on("change", checkChange));
   signal.addEventListener("abort", client.on("chats", checkChat));
+  signal.addEventListener("abort", client.on("reset", listener));
   signal.addEventListener("abort", client.messages.onExpiry(shown, listener));
 }
 

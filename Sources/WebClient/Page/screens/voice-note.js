@@ -65,7 +65,7 @@ export class VoiceNoteView {
     const signal = player.start(this.#place, position < this.#lengthMilliseconds ? position : 0);
     const surface = activeSurface();
     surface.signal.addEventListener("abort", () => player.stop(), { signal });
-    keepVoiceBar(voiceBar(player, this.#place, signal), surface.root, signal);
+    keepVoiceBar(player, voiceBar(player, this.#place, signal), surface.root, signal);
   }
 
   #seek() {
@@ -143,14 +143,16 @@ function voiceBar(player, { album: { client, message } }, signal) {
 /**
  * Keeps the bar below the header of the open chat, or else of the list, while the note has no view.
  * It observes the page only while a note plays, so the first load needs no code for the bar.
+ * An element without a chat has no place for the controls, so there the note stops.
  *
- * @type {(bar: HTMLElement, root: ParentNode, signal: AbortSignal) => void}
+ * @type {(player: VoicePlayer, bar: HTMLElement, root: ParentNode, signal: AbortSignal) => void}
  */
-function keepVoiceBar(bar, root, signal) {
+function keepVoiceBar(player, bar, root, signal) {
   const observer = new MutationObserver(() => {
     const header = root.querySelector(".chat > header") ?? root.querySelector(".sidebar > header");
     if (root.querySelector(".voice-note.current")) bar.remove();
-    else if (bar.parentNode !== header?.parentNode) header?.after(bar);
+    else if (!header) player.stop();
+    else if (bar.parentNode !== header.parentNode) header.after(bar);
   });
   observer.observe(root, { childList: true, subtree: true });
   signal.addEventListener("abort", () => {
