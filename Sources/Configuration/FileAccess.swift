@@ -3,10 +3,10 @@ import Glibc
 import SystemIO
 
 /// The few files that programs read or create before a node runs.
-enum FileAccess {
+public enum FileAccess {
     /// Why a file cannot be used, as text for people.
-    struct Failure: Error {
-        let message: String
+    public struct Failure: Error {
+        public let message: String
 
         /// Describes the error of the last system call.
         static func last(_ what: String) -> Failure {
@@ -33,8 +33,8 @@ enum FileAccess {
         return String(cString: buffer)
     }
 
-    /// Reads a file of at most `bytesMaximum` bytes.
-    static func read(_ path: String, bytesMaximum: Int) throws(Failure) -> [UInt8] {
+    /// Reads a file or a pipe of at most `bytesMaximum` bytes.
+    public static func read(_ path: String, bytesMaximum: Int) throws(Failure) -> [UInt8] {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw .last("cannot be opened") }
         defer { close(descriptor) }

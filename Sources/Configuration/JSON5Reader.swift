@@ -52,12 +52,13 @@ public struct JSON5Reader {
     private mutating func object() throws(JSON5Failure) -> [LocatedMember] {
         try descend()
         var members: [LocatedMember] = []
+        var keyLines: [String: Int] = [:]
         while !scanner.take("}") {
             let line = scanner.line
             let key = try key()
-            if let earlier = members.first(where: { $0.key == key }) {
+            if let earlier = keyLines.updateValue(line, forKey: key) {
                 throw JSON5Failure(
-                    line: line, message: "duplicate key \"\(key)\", first on line \(earlier.line)")
+                    line: line, message: "duplicate key \"\(key)\", first on line \(earlier)")
             }
             try scanner.skipSpace()
             guard scanner.take(":") else { throw scanner.unexpected("\":\" after \"\(key)\"") }

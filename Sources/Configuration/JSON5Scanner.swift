@@ -13,9 +13,12 @@ struct JSON5Scanner {
     /// The next byte; zero at the end, since no value starts with it.
     var peek: UInt8 { offset < bytes.count ? bytes[offset] : 0 }
 
+    /// Deviates: JSON5 — U+2028 and U+2029 end no line, because few editors break lines there.
+    private var isAtLineEnd: Bool { peek == UInt8(ascii: "\n") || peek == UInt8(ascii: "\r") }
+
     mutating func advance() {
         guard offset < bytes.count else { return }
-        if bytes[offset] == UInt8(ascii: "\n") { line += 1 }
+        if isAtLineEnd, !starts(with: "\r\n") { line += 1 }
         offset += 1
     }
 
@@ -40,7 +43,7 @@ struct JSON5Scanner {
     mutating func skipSpace() throws(JSON5Failure) {
         while !isAtEnd {
             if starts(with: "//") {
-                while !isAtEnd, peek != UInt8(ascii: "\n") { offset += 1 }
+                while !isAtEnd, !isAtLineEnd { offset += 1 }
             } else if starts(with: "/*") {
                 try skipBlockComment()
             } else if let length = spaceLength {
@@ -53,6 +56,7 @@ struct JSON5Scanner {
 
     private mutating func skipBlockComment() throws(JSON5Failure) {
         let start = line
+        offset += 2
         while !starts(with: "*/") {
             guard !isAtEnd else {
                 throw JSON5Failure(line: start, message: "unterminated comment")
@@ -66,6 +70,7 @@ struct JSON5Scanner {
     private var spaceLength: Int? {
         switch peek {
         case 0x09, 0x0A, 0x0B, 0x0C, 0x0D, 0x20: return 1
+        case ..<0x80: return nil
         default: break
         }
         // No-break space, byte order mark, line and paragraph separator.
@@ -122,7 +127,7 @@ struct JSON5Scanner {
         var text: [UInt8] = []
         advance()
         while peek != quote || isAtEnd {
-            guard !isAtEnd, peek != UInt8(ascii: "\n"), peek != UInt8(ascii: "\r") else {
+            guard !isAtEnd, !isAtLineEnd else {
                 throw JSON5Failure(line: start, message: "unterminated string")
             }
             if peek == UInt8(ascii: "\\") {
@@ -158,13 +163,29 @@ struct JSON5Scanner {
         }
     }
 
-    /// Deviates: JSON5 §5.1 — scalars beyond U+FFFF must be written directly, not as two escapes.
+    /// Source: JSON5 §5.1 — a character beyond U+FFFF is two escapes, a surrogate pair.
     private mutating func appendScalar(digits: Int, to text: inout [UInt8]) throws(JSON5Failure) {
+        var value = try codeUnit(digits: digits)
+        if (0xD800..<0xDC00).contains(value), starts(with: "\\u") {
+            offset += 2
+            let low = try codeUnit(digits: 4)
+            if (0xDC00..<0xE000).contains(low) {
+                value = 0x10000 + ((value & 0x3FF) << 10 | low & 0x3FF)
+            }
+        }
+        guard let scalar = Unicode.Scalar(value) else {
+            let word = String(value, radix: 16)
+            throw JSON5Failure(line: line, message: "\"\\u\(word)\" is only half of a character")
+        }
+        text.append(contentsOf: String(scalar).utf8)
+    }
+
+    private mutating func codeUnit(digits: Int) throws(JSON5Failure) -> UInt32 {
         let word = String(decoding: bytes[offset...].prefix(digits), as: UTF8.self)
-        guard word.utf8.count == digits, word.utf8.allSatisfy({ $0 != UInt8(ascii: "+") }),
-            let value = UInt32(word, radix: 16), let scalar = Unicode.Scalar(value)
+        guard word.utf8.count == digits, word.allSatisfy(\.isHexDigit),
+            let value = UInt32(word, radix: 16)
         else { throw JSON5Failure(line: line, message: "\"\\u\(word)\" is not a character") }
         offset += digits
-        text.append(contentsOf: String(scalar).utf8)
+        return value
     }
 }

@@ -1,5 +1,7 @@
 /// Reads the members of one object and collects all errors.
 public struct ObjectReader {
+    private static let unknownKeysNamedMaximum = 20
+
     /// The name of the object in error messages; nil for the top level.
     let name: String?
     public let line: Int
@@ -210,12 +212,16 @@ public struct ObjectReader {
 
     // MARK: Unknown keys
 
-    /// Reports each key that was not read.
+    /// Reports the keys that were not read: the first ones by name, and the number of the others.
     public mutating func finish() {
-        for member in members where !(knownKeys + aliases).contains(member.key) {
+        let accepted = Set(knownKeys + aliases)
+        let unknown = members.filter { !accepted.contains($0.key) }
+        for member in unknown.prefix(Self.unknownKeysNamedMaximum) {
             let hint = Self.hint(for: member.key, among: knownKeys)
             report(member.line, "unknown key \(named(member.key))\(hint)")
         }
+        let others = unknown.dropFirst(Self.unknownKeysNamedMaximum)
+        if let next = others.first { report(next.line, "further unknown keys: \(others.count)") }
     }
 
     private static func hint(for word: String, among known: [String]) -> String {
