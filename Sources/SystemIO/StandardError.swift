@@ -1,3 +1,4 @@
+import Base
 import Glibc
 
 /// The standard error of this process.
@@ -17,8 +18,10 @@ public enum StandardError {
         }
     }()
 
-    /// Writes `text`, and waits for that. Errors are ignored.
-    public static func write(_ text: String) { QueuedOutput.write(text, to: STDERR_FILENO) }
+    /// Writes `text` with its control characters as escapes, and waits for that. Errors are ignored.
+    public static func write(_ text: String) {
+        QueuedOutput.write(text.escapingControls, to: STDERR_FILENO)
+    }
 
     /// Writes `line` without waiting. Returns false if it was dropped, because too many wait.
     public static func offer(_ line: String) -> Bool {

@@ -19,3 +19,33 @@ public enum JSONFailure: Error, Hashable, Sendable {
     /// There is something after the document's value.
     case trailing(offset: Int)
 }
+
+extension JSONFailure: CustomStringConvertible {
+    /// Nil for the end of the document.
+    public var offset: Int? {
+        switch self {
+        case .unexpectedEnd: nil
+        case .unexpectedByte(_, let offset), .invalidNumber(let offset), .invalidText(let offset),
+            .duplicateKey(let offset), .tooDeep(let offset), .tooManyKeys(let offset),
+            .tooManyValues(let offset), .trailing(let offset):
+            offset
+        }
+    }
+
+    /// What is wrong, in words for people and without the place.
+    public var cause: String {
+        switch self {
+        case .unexpectedEnd: "it ends too early, so it may be cut off"
+        case .unexpectedByte, .trailing: "a comma, a quote or a bracket is missing or too many"
+        case .invalidNumber: "a number is malformed"
+        case .invalidText:
+            "a text has a line break, a control character or a wrong escape, or is not UTF-8"
+        case .duplicateKey: "an object has the same key twice"
+        case .tooDeep: "it has more than \(JSONValue.depthMaximum) levels"
+        case .tooManyKeys: "an object has more than \(JSONValue.keysMaximum) keys"
+        case .tooManyValues: "it has more than \(JSONValue.valuesMaximum.groupedDigits) values"
+        }
+    }
+
+    public var description: String { offset.map { "\(cause), at byte \($0 + 1)" } ?? cause }
+}
