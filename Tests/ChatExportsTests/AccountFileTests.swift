@@ -31,6 +31,34 @@ struct AccountFileTests {
         #expect(try accounts(Bytes(text)) == [["ida", "Moe, Ida", "i@a.test", "7", Self.hash]])
     }
 
+    @Test(
+        "has quoted fields also between tabs",
+        arguments: [
+            (#""Moe, Ida""#, "Moe, Ida"), (#""Ida ""I"" Moe""#, #"Ida "I" Moe"#),
+            ("\"Ida\tMoe\"", "Ida\tMoe"), (#""Big" Ida"#, #""Big" Ida"#), (#""Ida"#, #""Ida"#),
+        ])
+    func quotes(field: String, name: String) throws {
+        let line = Bytes("ida\t\(field)\t\(Self.hash)")
+        #expect(try accounts(line) == [["ida", name, nil, nil, Self.hash]])
+    }
+
+    @Test(
+        "may have rows with only a name",
+        arguments: [
+            "name,email\nida,", "name;hash\nida", "Our staff\nName\nida", "User\nname,hash\nida,",
+            "ida\t\t", "ida::", "ida\n",
+        ])
+    func names(text: String) throws {
+        #expect(try accounts(Bytes(text)) == [["ida", nil, nil, nil, nil]])
+    }
+
+    @Test(
+        "makes no account of a title, a note or a total",
+        arguments: ["name,email\nTotal,", "name\nas of May", "name,email\n12,", "Staff", "a\tword"])
+    func notes(text: String) {
+        #expect(throws: ExportFailure.self) { try accounts(Bytes(text)) }
+    }
+
     @Test func `without a heading has no fourth column`() {
         let line = Bytes("ida\tIda\ti@a.test\t\(Self.hash)")
         #expect(throws: ExportFailure.self) { try accounts(line) }

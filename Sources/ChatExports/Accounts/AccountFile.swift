@@ -1,6 +1,6 @@
 import Base
 
-/// Reads a list of accounts: CSV with a heading, JSON lines, or lines of three fields.
+/// Reads a list of accounts: CSV with a heading, JSON lines, lines of three fields, or names.
 public struct AccountFile {
     public struct Account: Hashable, Sendable {
         public var name: String
@@ -30,7 +30,7 @@ public struct AccountFile {
         }
         text = try files.text(of: path)
         var (all, headingLine, mayHaveHeading) = (try files.text(of: path), 0, true)
-        var bytesCount = 0
+        var (bytesCount, hasAccounts) = (0, false)
         while let line = try all.nextText() {
             bytesCount += line.utf8.count + 1
             guard bytesCount <= Self.fileBytesMaximum else {
@@ -38,9 +38,13 @@ public struct AccountFile {
             }
             guard mayHaveHeading, all.origin.line <= Self.titleLinesMaximum else { continue }
             if line.trimmed.hasPrefix("{") || line.has("$") {
-                mayHaveHeading = false
+                (table, headingLine, mayHaveHeading) = (nil, 0, false)
             } else if let found = try AccountTable(heading: line, at: all.origin) {
-                (table, headingLine, mayHaveHeading) = (found, all.origin.line, false)
+                // A single word such as "user" may be an account, or a title above the heading.
+                if found.hasOnlyNames, table != nil || hasAccounts { continue }
+                (table, headingLine, mayHaveHeading) = (found, all.origin.line, found.hasOnlyNames)
+            } else if Self.isLoneName(line.prefix { !"\t:".contains($0) }) {
+                hasAccounts = true
             }
         }
         for _ in 0..<headingLine { _ = try text.nextLine() }
@@ -83,21 +87,36 @@ public struct AccountFile {
 
     /// Name, display name and hash, separated by tabs or, as in `passwd(5)`, by colons.
     private static func account(inFields line: String) throws(ExportFailure) -> Account {
-        let separator: Character = line.contains("\t") ? "\t" : ":"
-        guard line.count(where: { $0 == "\t" }) <= 2 else {
+        let fields = fields(of: line)
+        guard fields.dropFirst(3).allSatisfy(\.isEmpty) else {
             throw ExportFailure("more than three fields: add a heading that names the columns")
         }
-        guard let first = line.firstIndex(of: separator),
-            let last = line.lastIndex(of: separator), first < last
-        else {
+        let isAlone = fields.dropFirst().allSatisfy(\.isEmpty)
+        if isAlone, isLoneName(fields[0][...]) { return Account(name: fields[0]) }
+        guard fields.count >= 3, !isAlone else {
             throw ExportFailure(
-                line.contains { ",;".contains($0) }
+                line.contains { ",;".contains($0) } && !line.contains("\t")
                     ? "CSV needs a heading with the column name, and email, hash or display name"
                     : "expected three fields separated by tabs: name, display name, hash")
         }
-        return Account(
-            name: String(line[..<first]),
-            displayName: String(line[first..<last].dropFirst()).nonEmpty,
-            hash: String(line[last...].dropFirst()).trimmed)
+        return Account(name: fields[0], displayName: fields[1].nonEmpty, hash: fields[2].nonEmpty)
+    }
+
+    private static func fields(of line: String) -> [String] {
+        guard !line.contains("\t"), let first = line.firstIndex(of: ":"),
+            let last = line.lastIndex(of: ":"), first < last
+        else {
+            return line.cells(separatedBy: "\t")
+                ?? line.split(separator: "\t", omittingEmptySubsequences: false)
+                .map { String($0).trimmed }
+        }
+        // The display name may have colons.
+        return [line[..<first], line[first..<last].dropFirst(), line[last...].dropFirst()]
+            .map { String($0).cells(separatedBy: "\t")?.first ?? String($0).trimmed }
+    }
+
+    /// Without a heading, a word with a capital letter is more likely a title.
+    private static func isLoneName(_ text: Substring) -> Bool {
+        AccountTable.canStandAlone(String(text)) && text == text.lowercased()
     }
 }

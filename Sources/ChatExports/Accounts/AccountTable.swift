@@ -10,6 +10,10 @@ struct AccountTable {
         "passwordhash": .hash, "password": .hash, "external": .external, "externalid": .external,
         "oldid": .external,
     ]
+    /// What spreadsheets put into the first cell of a last row.
+    private static let totals: Set<String> = [
+        "total", "totals", "subtotal", "sum", "count", "summe", "gesamt", "totale", "totaal",
+    ]
     private static let rowLinesMaximum = 100
 
     private var separator: Unicode.Scalar = ","
@@ -18,12 +22,14 @@ struct AccountTable {
 
     var otherColumns: [String] { heading.filter { !$0.isEmpty && Self.column($0) == nil } }
 
-    /// Nil unless the line names the column of names and one more.
+    var hasOnlyNames: Bool { places.count == 1 }
+
+    /// Nil unless the line names the column of names, and either one more or nothing else.
     init?(heading line: String, at origin: Origin) throws(ExportFailure) {
         guard !line.trimmed.hasPrefix("# ") else { return nil }
         for candidate in ",;\t|".unicodeScalars {
             (separator, places) = (candidate, [:])
-            heading = cells(of: line) ?? []
+            heading = line.cells(separatedBy: separator) ?? []
             for (place, title) in heading.enumerated() {
                 guard let column = Self.column(title),
                     let other = places.updateValue(place, forKey: column)
@@ -31,7 +37,9 @@ struct AccountTable {
                 throw origin.failure(
                     "the columns \"\(heading[other])\" and \"\(title)\" mean the same: remove one")
             }
-            if places.count > 1, places[.login] ?? places[.name] != nil { return }
+            guard places[.login] ?? places[.name] != nil else { continue }
+            let isOneCell = !line.contains(where: ",;\t|".contains)
+            if places.count > 1 || isOneCell { return }
         }
         return nil
     }
@@ -43,7 +51,7 @@ struct AccountTable {
         var row = line
         let origin = text.origin
         for _ in 0..<Self.rowLinesMaximum {
-            if let cells = cells(of: row) { return cells }
+            if let cells = row.cells(separatedBy: separator) { return cells }
             guard let next = try text.nextText() else { break }
             row += " " + next
         }
@@ -60,39 +68,28 @@ struct AccountTable {
         func cell(_ column: Column) -> String? {
             places[column].flatMap { cells.dropFirst($0).first?.nonEmpty }
         }
-        guard places.keys.count(where: { cell($0) != nil }) > 1 else {
-            throw ExportFailure("this row has one value alone, so it may be a note or a total")
-        }
         // Beside a column for logging in, "name" is what people see.
         let hasLogin = places[.login] != nil
+        let name = cell(hasLogin ? .login : .name) ?? ""
+        guard places.keys.count(where: { cell($0) != nil }) > 1 || Self.canStandAlone(name) else {
+            throw ExportFailure(
+                "this row has one value alone, which looks like a note or a total: if it is an"
+                    + " account, give its name and a display name")
+        }
         let whole = String(parts: [cell(.first), cell(.last)], separator: " ").nonEmpty
         return AccountFile.Account(
-            name: cell(hasLogin ? .login : .name) ?? "",
+            name: name,
             displayName: cell(.display) ?? (hasLogin ? cell(.name) : nil) ?? whole,
             email: cell(.email), external: cell(.external), hash: cell(.hash))
     }
 
-    private static func column(_ title: String) -> Column? {
-        headings[title.lowercased().filter { $0.isLetter || $0.isNumber }]
+    /// Whether a row with nothing but this text is an account.
+    static func canStandAlone(_ name: String) -> Bool {
+        Person.isName(name) && name.contains(where: \.isLetter)
+            && !totals.contains(name.lowercased())
     }
 
-    /// Nil while a quote is open.
-    private func cells(of row: String) -> [String]? {
-        var (cells, cell, isQuoted) = ([String](), "", false)
-        var rest = row.unicodeScalars[...]
-        while let next = rest.popFirst() {
-            if next == "\"", isQuoted, rest.first == "\"" {
-                cell += "\""
-                rest = rest.dropFirst()
-            } else if next == "\"", isQuoted || cell.allSatisfy(\.isWhitespace) {
-                isQuoted.toggle()
-            } else if next == separator, !isQuoted {
-                cells.append(cell.trimmed)
-                cell = ""
-            } else {
-                cell.unicodeScalars.append(next)
-            }
-        }
-        return isQuoted ? nil : cells + [cell.trimmed]
+    private static func column(_ title: String) -> Column? {
+        headings[title.lowercased().filter { $0.isLetter || $0.isNumber }]
     }
 }
