@@ -22,11 +22,12 @@ public final class ExportFiles {
     private let place: Place
     private let encoding: String?
 
-    /// - Parameter encoding: of texts without a byte-order mark. The default is UTF-8.
+    /// - Parameter encoding: of texts without a byte-order mark, and of the names in a zip file.
+    ///   The default is UTF-8.
     public init(_ path: String, encoding: String? = nil) throws(ExportFailure) {
         self.encoding = encoding
         name = path == "-" ? "standard input" : path
-        place = try Self.place(path, named: name)
+        place = try Self.place(path, named: name, encoding: encoding)
         let all: [String] =
             switch place {
             case .alone: [name.lastPathPart]
@@ -37,6 +38,18 @@ public final class ExportFiles {
     }
 
     var isOneFile: Bool { if case .alone = place { true } else { false } }
+
+    var hasLegacyNames: Bool {
+        if case .zip(_, let directory) = place { directory.hasLegacyNames } else { false }
+    }
+
+    /// What to do if a file has not the name that the export gives it.
+    var namesAdvice: String {
+        hasLegacyNames
+            ? "The names in this zip file are not Unicode: give their code page, such as"
+                + " --encoding CP866 for Russian or CP932 for Japanese"
+            : "If unpacking has changed the name, import the zip file itself, as you got it"
+    }
 
     /// Nil if the export lacks the file.
     func bytesCount(of path: String) -> Int? {
@@ -61,10 +74,22 @@ public final class ExportFiles {
     }
 
     func text(of path: String) throws(ExportFailure) -> TextStream {
-        try TextStream(try content(of: path), encoding: encoding)
+        // Packing an export again changes the encoding of its names, but not of its texts.
+        let isUnicode = encoding != nil && hasLegacyNames ? try isUTF8(path) : false
+        return try TextStream(try content(of: path), encoding: isUnicode ? nil : encoding)
     }
 
-    private static func place(_ path: String, named name: String) throws(ExportFailure) -> Place {
+    private func isUTF8(_ path: String) throws(ExportFailure) -> Bool {
+        let (content, transcoder) = (try content(of: path), try Transcoder(from: "UTF-8"))
+        while let piece = try content.next() {
+            guard transcoder.convert(piece).text != nil else { return false }
+        }
+        return transcoder.unfinished.isEmpty
+    }
+
+    private static func place(
+        _ path: String, named name: String, encoding: String?
+    ) throws(ExportFailure) -> Place {
         var status = stat()
         guard path == "-" || stat(path, &status) == 0 else {
             throw ExportFailure(SystemCallFailure("open", code: errno, subject: path))
@@ -75,7 +100,7 @@ public final class ExportFiles {
         let file = kind == S_IFREG ? try DiskFile(path) : try DiskFile.copy(ofPipe: path)
         let start = try file.read(262, at: 0)
         if [0x0403_4B50, 0x0605_4B50].contains(start.number(at: 0, 4)) {
-            return .zip(file, try ZipDirectory(file, named: name))
+            return .zip(file, try ZipDirectory(file, named: name, encoding: encoding))
         }
         // The marks of gzip, of 7z, RAR, xz and Zstandard, and of tar.
         guard start.number(at: 0, 2) != 0x8B1F,

@@ -27,9 +27,7 @@ public final class FileContent {
         guard header.number(at: 0, 4) == 0x0403_4B50 else { throw damage }
         let start = entry.offset + 30 + header.number(at: 26, 2) + header.number(at: 28, 2)
         (unread, bytesLeft) = (start..<start + entry.packedCount, entry.bytesCount)
-        do throws(SystemCallFailure) {
-            zip = (entry, try Inflater())
-        } catch { throw ExportFailure("\(error); install zlib, or unpack the zip file") }
+        zip = (entry, try Inflater.forZipFile())
     }
 
     /// The next MiB, or the rest; nil at the end. It never unpacks more than the zip file states.
@@ -66,5 +64,13 @@ public final class FileContent {
 
     private var damage: ExportFailure {
         ExportFailure("\(name): this file is damaged, or has not its stated size; get it again")
+    }
+}
+
+extension Inflater {
+    static func forZipFile() throws(ExportFailure) -> Inflater {
+        do throws(SystemCallFailure) {
+            return try Inflater()
+        } catch { throw ExportFailure("\(error); install zlib, or unpack the zip file") }
     }
 }

@@ -17,10 +17,27 @@ struct ZipDirectory {
     private static let listBytesMaximum = 128 << 20
 
     private(set) var entries: [String: Entry] = [:]
+    /// Whether some names are not Unicode.
+    private(set) var hasLegacyNames = false
     private let name: String
 
-    init(_ file: DiskFile, named name: String) throws(ExportFailure) {
+    /// - Parameter encoding: of names that are not Unicode.
+    init(_ file: DiskFile, named name: String, encoding: String?) throws(ExportFailure) {
         self.name = name
+        let records = try records(in: file)
+        // A short name in a code page can be valid UTF-8 by chance, so all names decide together.
+        hasLegacyNames = records.contains(where: \.name.isLegacy)
+        for record in records {
+            let path = try path(try record.name.text(in: hasLegacyNames ? encoding : nil))
+            if let path, let entry = record.entry { entries[path] = entry }
+        }
+    }
+
+    /// A link has no entry.
+    private func records(
+        in file: DiskFile
+    ) throws(ExportFailure) -> [(name: ZipName, entry: Entry?)] {
+        var records: [(name: ZipName, entry: Entry?)] = []
         var rest = try list(in: file)
         var room = max(Self.unpackedBytesAllowed, Self.growthMaximum * file.bytesCount)
         while !rest.isEmpty {
@@ -28,8 +45,9 @@ struct ZipDirectory {
             let extraEnd = nameEnd + rest.number(at: 30, 2)
             let end = extraEnd + rest.number(at: 32, 2)
             guard rest.number(at: 0, 4) == 0x0201_4B50, end <= rest.count else { throw damage }
-            let path = try path(rest.slice(46..<nameEnd))
-            let entry = try entry(rest, extra: rest.slice(nameEnd..<extraEnd))
+            let (flags, extra) = (rest.number(at: 8, 2), rest.slice(nameEnd..<extraEnd))
+            let name = try ZipName(rest.slice(46..<nameEnd), flags: flags, extra: extra)
+            let entry = try entry(rest, extra: extra)
             room -= entry.bytesCount
             guard room >= 0 else {
                 throw refusal(
@@ -37,9 +55,10 @@ struct ZipDirectory {
                         + " If you trust it, unpack it and name the folder")
             }
             let isLink = rest.number(at: 40, 2) >> 12 == 0xA
-            if let path, !isLink { entries[path] = entry }
+            records.append((name, isLink ? nil : entry))
             rest = rest.suffix(from: end)
         }
+        return records
     }
 
     private var damage: ExportFailure {
@@ -69,10 +88,8 @@ struct ZipDirectory {
         return try file.read(count, at: offset)
     }
 
-    /// Nil for a folder. Slack writes UTF-8 without the flag for it, so the flag is not asked.
-    private func path(_ bytes: Bytes) throws(ExportFailure) -> String? {
-        var text = bytes.text ?? ""
-        if text.isEmpty { text = try Transcoder(from: "CP437").convert(bytes).text ?? "" }
+    /// Nil for a folder.
+    private func path(_ text: String) throws(ExportFailure) -> String? {
         let parts = text.split(omittingEmptySubsequences: false) { $0 == "/" || $0 == "\\" }
         guard parts.last != "" else { return nil }
         guard parts.first != "", !parts.contains("..") else {
@@ -90,15 +107,12 @@ struct ZipDirectory {
             throw refusal("it is not packed with Deflate; unpack it and name the folder")
         }
         var place = 0
-        while place < extra.count, extra.number(at: place, 2) != 1 {
-            place += 4 + extra.number(at: place + 2, 2)
-        }
         // Numbers that need more than 32 bits follow each other in the extra field 1.
         func number(at offset: Int) -> Int {
             let narrow = record.number(at: offset, 4)
             guard narrow == 0xFFFF_FFFF else { return narrow }
             place += 8
-            return extra.number(at: place - 4, 8)
+            return extra.zipField(1).number(at: place - 8, 8)
         }
         return Entry(
             bytesCount: number(at: 24), packedCount: number(at: 20), offset: number(at: 42),
@@ -107,6 +121,17 @@ struct ZipDirectory {
 }
 
 extension Bytes {
+    /// The content of one of these extra fields; empty if there is none with this id.
+    func zipField(_ id: Int) -> Bytes {
+        var place = 0
+        while place + 4 <= count {
+            let end = Swift.min(count, place + 4 + number(at: place + 2, 2))
+            if number(at: place, 2) == id { return slice(place + 4..<end) }
+            place = end
+        }
+        return Bytes()
+    }
+
     /// A little-endian number; 0 outside the bytes. It is capped, so that sums cannot overflow.
     func number(at offset: Int, _ width: Int) -> Int {
         guard offset >= 0, offset + width <= count else { return 0 }

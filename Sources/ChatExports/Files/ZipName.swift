@@ -1,0 +1,37 @@
+import Base
+import SystemIO
+
+/// The name of a file in a zip file. Windows writes it in its local code page, and does not say in
+/// which. Source: PKWARE's APPNOTE.TXT §4.4.4 and §4.6.9.
+struct ZipName {
+    private static let unicodeFlag = 1 << 11
+    private static let unicodeField = 0x7075
+
+    private let bytes: Bytes
+    /// Nil if it depends on the encoding.
+    private var certainText: String?
+
+    /// Slack writes UTF-8 without the flag for it, so a missing flag alone shows nothing.
+    var isLegacy: Bool { certainText == nil && bytes.text == nil }
+
+    init(_ bytes: Bytes, flags: Int, extra: Bytes) throws(ExportFailure) {
+        self.bytes = bytes
+        let isASCII = bytes.withUnsafeBytes { $0.allSatisfy { $0 < 0x80 } }
+        if isASCII || flags & Self.unicodeFlag != 0 { certainText = bytes.text }
+        let field = extra.zipField(Self.unicodeField)
+        guard field.count > 5, field[0] == 1, let text = field.suffix(from: 5).text else { return }
+        // The checksum differs if a program has renamed the file without knowing this field.
+        let checksum = try Inflater.forZipFile().checksum(of: bytes, after: 0)
+        if checksum == field.number(at: 1, 4) { certainText = text }
+    }
+
+    /// - Parameter encoding: without one that fits, the name is UTF-8, or else CP437.
+    func text(in encoding: String?) throws(ExportFailure) -> String {
+        if let certainText { return certainText }
+        if let encoding, let text = try Transcoder(from: encoding).convert(bytes).text {
+            return text
+        }
+        if let text = bytes.text { return text }
+        return try Transcoder(from: "CP437").convert(bytes).text ?? ""
+    }
+}
