@@ -53,7 +53,7 @@ public enum ExportService: String, CaseIterable, Sendable {
             case .telegram: try TelegramReader.read(path, into: history)
             case .whatsapp: try WhatsAppReader.read(path, into: history)
             case .mattermost: try MattermostReader.read(path, into: history)
-            case .discord: try DiscordReader.read(path, into: history)
+            case .discord: return try DiscordReader.read(paths, into: history)
             case .lines: try HistoryLines.read(path, into: history)
             }
         }

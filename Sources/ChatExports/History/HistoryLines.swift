@@ -65,8 +65,18 @@ struct HistoryLines {
             throw problem("former", "must not be members")
         }
         (authors, sources, time) = (members.union(new.former), [:], 0)
+        new.parent = try parent(in: line)
         new.time = try advance(to: line["time"])
         chat = history.add(new)
+    }
+
+    private func parent(in line: JSONValue) throws(ExportFailure) -> OldChat.Parent? {
+        guard line["parent"]?.isNull == false else { return nil }
+        let external = try id(line["parent"], "parent")
+        guard let chat = history.placeOfChat(external).map({ history.chats[$0] }),
+            chat.parent == nil, !chat.isDirect
+        else { throw problem("parent", "must be a group chat of an earlier line, and no thread") }
+        return OldChat.Parent(external: external, thread: try id(line["thread"], "thread"))
     }
 
     private mutating func addEntry(_ line: JSONValue, _ kind: OldEntry.Kind) throws(ExportFailure) {

@@ -6,12 +6,22 @@ public struct OldChat: Sendable {
         let offset: Int
     }
 
+    /// Where a thread belongs that its export has as a chat of its own.
+    public struct Parent: Hashable, Sendable {
+        /// The external id of its channel, which comes earlier in the history.
+        let external: String
+        /// The source of its first message.
+        let thread: String
+    }
+
     public var external: String
     public let origin: Origin
     public var title: String?
     public var about: String?
     public var isDirect = false
     public var isArchived = false
+    /// See `OldHistory.joinThreads`.
+    public var parent: Parent?
     /// When it began, in milliseconds since 1970.
     public var time: Int64?
     /// The owner first.

@@ -65,6 +65,8 @@ extension OldChat {
         if isDirect { json.member("direct", true) } else { json.member("title", title ?? "") }
         json.member("about", ifAny: about)
         if isArchived { json.member("archived", true) }
+        json.member("parent", ifAny: parent?.external)
+        json.member("thread", ifAny: parent?.thread)
         json.list("members", members)
         json.list("admins", admins)
         json.list("former", isDirect ? [] : former)

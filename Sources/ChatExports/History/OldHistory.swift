@@ -13,10 +13,10 @@ public final class OldHistory {
     public private(set) var people: [Person] = []
     public internal(set) var chats: [OldChat] = []
     public internal(set) var tally = Tally()
-    /// What was left out of a person, each with its place in the export.
+    /// What the operator should check, each with its place in the export.
     public private(set) var warnings: [String] = []
     let options: ExportOptions
-    private let spool: EntrySpool
+    let spool: EntrySpool
     /// Places in `people` and `chats`, by external id.
     private var personPlaces: [String: Int] = [:]
     private var chatPlaces: [String: Int] = [:]
@@ -32,6 +32,7 @@ public final class OldHistory {
         usedPaths.formUnion(paths)
         try settle()
         leaveOutUnsafeAddresses()
+        warnOfUnreadableChats()
         guard !people.isEmpty else {
             throw ExportFailure("\(files.name) has no people or messages")
         }
@@ -70,7 +71,21 @@ public final class OldHistory {
         }
     }
 
+    private func warnOfUnreadableChats() {
+        for chat in chats
+        where chat.parent == nil && !chat.members.contains(where: { person($0)?.isActive == true })
+        {
+            warn(
+                "no person can read \(chat.title ?? chat.external), because its members are bots"
+                    + " or deactivated", at: chat.origin)
+        }
+    }
+
     // MARK: For readers
+
+    func warn(_ text: String, at origin: Origin) {
+        warnings.append("\(origin): \(text.asShownName)")
+    }
 
     /// The first description of a person counts. A mere id is no description.
     func add(_ person: Person) {
@@ -120,10 +135,28 @@ public final class OldHistory {
     }
 
     /// Adds a message of a service, unless nothing of it can be shown. Returns whether it did.
-    func add(message: OldEntry, to chat: inout OldChat) throws(ExportFailure) -> Bool {
+    ///
+    /// - Parameter name: under which it was posted. A bridge posts for many people with one id, so
+    ///   a name that is not the author's goes before the text.
+    /// - Parameter unknownKind: what the export calls content that the reader does not know.
+    func add(
+        message: OldEntry, to chat: inout OldChat, postedAs name: String? = nil,
+        unknownKind: @autoclosure () -> String? = nil
+    ) throws(ExportFailure) -> Bool {
         guard !message.text.isEmpty || !message.files.isEmpty else {
-            tally.skip(.messages, "the export has neither a text nor a file of them")
+            if let kind = unknownKind() {
+                tally.skip(.messages, Tally.unknownKind, naming: kind)
+            } else {
+                tally.skip(.messages, "the export has neither a text nor a file of them")
+            }
             return false
+        }
+        var message = message
+        if let name, case let author = person(message.from),
+            name != author?.displayName ?? author?.name
+        {
+            message.text = String(parts: ["\(name.prefix(bytes: 256).asShownName):", message.text])
+            tally.note("messages begin with the name under which they were posted")
         }
         try add(message, to: &chat)
         return true
@@ -137,7 +170,17 @@ public final class OldHistory {
             return message.files.append(OldFile(path: path, name: name, bytesCount: count))
         }
         message.mention(file: name)
-        skipFile()
+        if paths.contains(where: { files.bytesCount(of: $0) == 0 }) {
+            skipFile(at: paths, "they are empty")
+        } else {
+            skipFile()
+        }
+    }
+
+    /// Counts one file, which may lie at any of `paths`.
+    func skipFile(at paths: [String], _ reason: String) {
+        usedPaths.formUnion(paths.filter { files.bytesCount(of: $0) != nil })
+        tally.skip(.files, reason)
     }
 
     func skipFile() {
@@ -161,6 +204,9 @@ public final class OldHistory {
         let unused = files.paths.filter { !usedPaths.contains($0) }
         if let first = unused.first {
             tally.skip(.files, "no message has them, such as \(first)", count: unused.count)
+            if files.hasLegacyNames, unused.contains(where: { !$0.allSatisfy(\.isASCII) }) {
+                warnings.append("\(files.name): some files fit no message. \(files.namesAdvice)")
+            }
         }
         tally[.chats].read += chats.count
         for place in chats.indices { try settle(&chats[place]) }

@@ -1,3 +1,5 @@
+import Base
+
 /// Counts what an export has, and what became of it.
 public struct Tally: Hashable, Sendable {
     public enum Item: Int, CaseIterable, Sendable {
@@ -15,6 +17,12 @@ public struct Tally: Hashable, Sendable {
 
         public var leftOutCount: Int { leftOut.values.reduce(0, +) }
     }
+
+    static let unknownKind = "their kind is not known here:"
+    static let withoutMessage = "they belong to a notice, or to a message that is left out"
+    static let missingMessage = "their messages are not in the export, or are left out"
+    /// An export chooses the names of its kinds, and must not fill the report with them.
+    private static let namedReasonsMaximum = 50
 
     /// How many things arrive in another form than they had, by description.
     public private(set) var notes: [String: Int] = [:]
@@ -43,6 +51,23 @@ public struct Tally: Hashable, Sendable {
     mutating func skip(_ item: Item, _ reason: String, count: Int = 1) {
         self[item].read += max(count, 0)
         leaveOut(item, reason, count: count)
+    }
+
+    /// For a reason that ends with a word from the export.
+    mutating func skip(_ item: Item, _ reason: String, naming kind: String) {
+        let whole = "\(reason) \(kind.prefix(bytes: 40))"
+        let isNamed =
+            self[item].leftOut[whole] != nil || self[item].leftOut.count < Self.namedReasonsMaximum
+        skip(item, isNamed ? whole : "\(reason) (various)")
+    }
+
+    /// Counts the reactions of a message that is left out. Each value stands for one emoji.
+    mutating func skip(reactions: [JSONValue]) {
+        for reaction in reactions {
+            let named = reaction.list("users").count + reaction.list("recent").count
+            let total = Int(Int32(clamping: reaction["count"]?.integer ?? 1))
+            skip(.reactions, Self.withoutMessage, count: max(total, named))
+        }
     }
 
     mutating func skipNotice() { skip(.notices, "the service wrote them, for joins and the like") }

@@ -1,33 +1,63 @@
 import Base
 
-/// Reads one channel in the JSON of DiscordChatExporter.
+/// Reads one channel or thread in the JSON of DiscordChatExporter.
 struct DiscordReader {
     /// The exporter writes the number of a kind that it has no name for. 20 and 23 are commands.
     private static let spoken: Set<String> = [
         "Default", "Reply", "ChatInputCommand", "ContextMenuCommand", "0", "19", "20", "23",
+    ]
+    /// Everybody who can read a channel can read these threads of it.
+    private static let publicThreads = ["GuildPublicThread", "GuildNewsThread"]
+    private static let knownKeys: Set<String> = [
+        "id", "type", "timestamp", "timestampEdited", "callEndedTimestamp", "isPinned", "content",
+        "author", "attachments", "embeds", "stickers", "reactions", "mentions", "reference",
+        "interaction", "inlineEmojis", "forwardedMessage",
     ]
 
     private let history: OldHistory
     private let path: String
     private var json: JSONStream
     private var chat: OldChat
+    /// Of a thread.
+    private var channelName: String?
 
-    static func read(_ path: String, into history: OldHistory) throws(ExportFailure) {
-        let json = JSONStream(try history.files.text(of: path))
-        let chat = OldChat(external: "", origin: json.origin, countsAuthorsAsMembers: true)
-        var reader = DiscordReader(history: history, path: path, json: json, chat: chat)
-        try reader.read()
+    static func read(_ paths: [String], into history: OldHistory) throws(ExportFailure) {
+        var threads: [(chat: OldChat, channelName: String?)] = []
+        for path in paths {
+            let json = JSONStream(try history.files.text(of: path))
+            let chat = OldChat(external: "", origin: json.origin, countsAuthorsAsMembers: true)
+            var reader = DiscordReader(history: history, path: path, json: json, chat: chat)
+            try reader.read()
+            if reader.chat.parent == nil {
+                _ = history.add(reader.chat)
+            } else {
+                threads.append((reader.chat, reader.channelName))
+            }
+        }
+        for (thread, name) in threads { add(thread, inChannel: name, to: history) }
+    }
+
+    /// The export may have no file of the channel, as for a forum.
+    private static func add(_ thread: OldChat, inChannel name: String?, to history: OldHistory) {
+        var thread = thread
+        if let parent = thread.parent, let time = thread.places.map(\.time).min() {
+            let channel = OldChat(
+                external: parent.external, origin: thread.origin, title: name,
+                countsAuthorsAsMembers: true, authors: thread.authors)
+            let place = history.add(channel)
+            history.chats[place].time = min(time, history.chats[place].time ?? time)
+            if history.chats[place].parent != nil || parent.external == thread.external {
+                thread.parent = nil
+            }
+        }
+        _ = history.add(thread)
     }
 
     private mutating func read() throws(ExportFailure) {
         try json.enter("{")
         while let key = try json.nextKey() {
             switch key {
-            case "channel":
-                let channel = try json.value()
-                chat.external = "discord:" + (try channel.required("id", at: json.origin))
-                (chat.title, chat.about) = (channel.words("name"), channel.words("topic"))
-                chat.isDirect = channel.words("type") == "DirectTextChat"
+            case "channel": try describe(channel: try json.value())
             case "messages":
                 try json.enter("[")
                 while let one = try json.nextElement() { try add(one) }
@@ -36,7 +66,18 @@ struct DiscordReader {
         }
         try json.expectEnd()
         guard !chat.external.isEmpty else { throw chat.origin.failure("channel: is missing") }
-        _ = history.add(chat)
+    }
+
+    private mutating func describe(channel: JSONValue) throws(ExportFailure) {
+        let (id, kind) = (try channel.required("id", at: json.origin), channel.words("type") ?? "")
+        chat.external = "discord:" + id
+        (chat.title, chat.about) = (channel.words("name"), channel.words("topic"))
+        chat.isDirect = kind == "DirectTextChat"
+        // A thread has the id of its first message, and its channel in the place of a category.
+        if Self.publicThreads.contains(kind), let parent = channel.words("categoryId") {
+            chat.parent = OldChat.Parent(external: "discord:" + parent, thread: id)
+            channelName = channel.words("category")
+        }
     }
 
     private func person(_ user: JSONValue?) throws(ExportFailure) -> String {
@@ -59,7 +100,8 @@ struct DiscordReader {
                 chat.former.removeAll { $0 == user }
                 if kind == "RecipientRemove" { chat.former.append(user) }
             }
-            return history.tally.skip(.notices, "Discord gives them the type \(kind.prefix(40))")
+            history.tally.skip(.notices, "Discord gives them the type", naming: kind)
+            return skipParts(of: one)
         }
         guard let time = one.words("timestamp").flatMap(CalendarTime.init), time.hasZone else {
             throw json.origin.failure("timestamp: must be a time such as 2024-03-09T16:00:00+01:00")
@@ -74,7 +116,12 @@ struct DiscordReader {
         } else {
             message.reference = one["reference"]?.words("messageId")
         }
-        guard try history.add(message: message, to: &chat) else { return }
+        // A person who changes the nickname is still the same person.
+        let bot = one["author"].flatMap { $0.flag("isBot") ? $0 : nil }
+        let isAdded = try history.add(
+            message: message, to: &chat, postedAs: bot?.words("nickname") ?? bot?.words("name"),
+            unknownKind: one.members(besides: Self.knownKeys).first?.key.text)
+        guard isAdded else { return skipParts(of: one) }
         for reaction in one.list("reactions") { try add(reaction, to: message) }
         if one.flag("isPinned") {
             try history.add(message.amendment(.pin, id: "pin", from: message.from), to: &chat)
@@ -84,15 +131,27 @@ struct DiscordReader {
     private func addContent(of one: JSONValue, to message: inout OldEntry) {
         let stickers = one.list("stickers").map { "[\($0.words("name") ?? "sticker")]" }
         let cards = one.list("embeds").map(Self.card)
-        message.text = String(parts: [message.text, one.words("content")] + cards + stickers)
-        for file in one.list("attachments") {
+        let text = String(parts: [one.words("content")] + cards + stickers)
+        message.text = String(
+            parts: [message.text, text.nonEmpty ?? one.wording(besides: Self.knownKeys)])
+        for (name, paths) in files(of: one) { history.attach(name, at: paths, to: &message) }
+    }
+
+    private func files(of one: JSONValue) -> [(name: String, paths: [String])] {
+        one.list("attachments").map { file in
             // With --media the address is a path, which Windows writes with backslashes.
             let address = String((file.words("url") ?? "").map { $0 == "\\" ? "/" : $0 })
             let paths = [address, Self.unescaped(address)].flatMap {
                 [path.folderPart + $0, "\(path)_Files/\($0.lastPathPart)"]
             }
-            history.attach(file.words("fileName") ?? address.lastPathPart, at: paths, to: &message)
+            return (file.words("fileName") ?? address.lastPathPart, paths)
         }
+    }
+
+    private func skipParts(of one: JSONValue) {
+        history.tally.skip(reactions: one.list("reactions"))
+        if one.flag("isPinned") { history.tally.skip(.pins, Tally.withoutMessage) }
+        for file in files(of: one) { history.skipFile(at: file.paths, Tally.withoutMessage) }
     }
 
     private mutating func add(_ reaction: JSONValue, to message: OldEntry) throws(ExportFailure) {
@@ -116,8 +175,9 @@ struct DiscordReader {
             parts.append(
                 String(parts: [field.words("name"), field.words("value")], separator: ": "))
         }
-        return String(
-            parts: parts + [embed["image"]?.words("url"), embed["footer"]?.words("text")])
+        parts += [embed["image"]?.words("url"), embed["footer"]?.words("text")]
+        let preview = embed["video"]?.words("url") ?? embed["thumbnail"]?.words("url")
+        return String(parts: parts).nonEmpty ?? preview ?? ""
     }
 
     /// Resolves escapes such as `%20`.

@@ -14,15 +14,15 @@ struct MattermostReader {
     static func read(_ path: String, into history: OldHistory) throws(ExportFailure) {
         var reader = MattermostReader(
             history: history, folder: path.folderPart, text: try history.files.text(of: path))
-        while let line = try reader.text.nextObject() { try reader.add(line) }
+        while let line = try MattermostLine(from: &reader.text) { try reader.add(line) }
         for chat in reader.openChannels where history.chats[chat].members.isEmpty {
             history.chats[chat].countsAuthorsAsMembers = true
         }
     }
 
-    private mutating func add(_ line: JSONValue) throws(ExportFailure) {
-        let kind = try required("type", in: line)
-        let body = line.object?[kind] ?? .null
+    private mutating func add(_ line: MattermostLine) throws(ExportFailure) {
+        let kind = try required("type", in: line.value)
+        let body = line.value.object?[kind] ?? .null
         switch kind {
         case "version":
             guard body.words == "1" else { throw text.origin.failure("version: must be 1") }
@@ -35,11 +35,12 @@ struct MattermostReader {
             history.chats[chat].about = body.words("header")
         case "post":
             let team = try required("team", in: body)
-            try addThread(body, to: channel(try required("channel", in: body), of: team))
+            try addThread(body, in: line, to: channel(try required("channel", in: body), of: team))
         case "direct_post":
-            try addThread(body, to: try directChat(of: body.list("channel_members")))
-        default:
+            try addThread(body, in: line, to: try directChat(of: body.list("channel_members")))
+        case "role", "scheme", "emoji":
             history.tally.skip(.notices, "they are Mattermost's roles, emoji and other settings")
+        default: history.tally.skip(.notices, Tally.unknownKind, naming: kind)
         }
     }
 
@@ -95,9 +96,11 @@ struct MattermostReader {
                 OldChat(external: external, origin: text.origin, isDirect: true, members: members))
     }
 
-    private mutating func addThread(_ post: JSONValue, to chat: Int) throws(ExportFailure) {
+    private mutating func addThread(
+        _ post: JSONValue, in line: MattermostLine, to chat: Int
+    ) throws(ExportFailure) {
         let parent = try add(post, to: chat, answering: nil)
-        for reply in post.list("replies") {
+        try line.forEachReply { reply throws(ExportFailure) in
             let source = try add(reply, to: chat, answering: parent)
             if source != nil, parent == nil { history.tally.note(Tally.lostReplies) }
         }
@@ -109,6 +112,7 @@ struct MattermostReader {
     ) throws(ExportFailure) -> String? {
         guard post.words("type")?.hasPrefix("system_") != true else {
             history.tally.skipNotice()
+            skipParts(of: post)
             return nil
         }
         guard let time = post["create_at"]?.integer else {
@@ -118,18 +122,22 @@ struct MattermostReader {
         let key = XXH64.hash(Bytes("\(time)/\(name)"), seed: UInt64(chat))
         copies[key, default: 0] += 1
         let cards = (post["props"]?.list("attachments") ?? []).map(SlackMarkup().card)
-        // A webhook posts in the account of its creator, under a name of its own.
-        let hook = post["props"]?.words("override_username").map { "\($0):" }
         var message = OldEntry(
             source: "\(time)/\(name)/\(copies[key] ?? 1)", time: time, from: Self.user(name),
-            text: String(parts: [hook, post.words("message").map(EmojiNames.replace)] + cards),
+            text: String(parts: [post.words("message").map(EmojiNames.replace)] + cards),
             origin: text.origin, reference: parent, thread: parent)
         for file in post.list("attachments") {
             let path = try required("path", in: file)
-            history.attach(
-                path.lastPathPart, at: ["\(folder)data/\(path)", folder + path], to: &message)
+            history.attach(path.lastPathPart, at: places(of: path), to: &message)
         }
-        guard try history.add(message: message, to: &history.chats[chat]) else { return nil }
+        // A webhook posts in the account of its creator, under a name of its own.
+        let isAdded = try history.add(
+            message: message, to: &history.chats[chat],
+            postedAs: post["props"]?.words("override_username"), unknownKind: post.words("type"))
+        guard isAdded else {
+            skipParts(of: post)
+            return nil
+        }
         for reaction in post.list("reactions") {
             let user = try required("user", in: reaction)
             let name = try required("emoji_name", in: reaction)
@@ -143,5 +151,15 @@ struct MattermostReader {
             try history.add(pin, to: &history.chats[chat])
         }
         return message.source
+    }
+
+    private func places(of file: String) -> [String] { ["\(folder)data/\(file)", folder + file] }
+
+    private func skipParts(of post: JSONValue) {
+        history.tally.skip(reactions: post.list("reactions"))
+        if post.flag("is_pinned") { history.tally.skip(.pins, Tally.withoutMessage) }
+        for file in post.list("attachments") {
+            history.skipFile(at: places(of: file.words("path") ?? ""), Tally.withoutMessage)
+        }
     }
 }

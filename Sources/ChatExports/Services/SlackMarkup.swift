@@ -9,7 +9,7 @@ struct SlackMarkup {
 
     /// All that people could read in a message.
     func text(of message: JSONValue) -> String {
-        var text = plain(message.words("text") ?? "")
+        var text = plain(message.words("text") ?? message["comment"]?.words("comment") ?? "")
         // A person's blocks repeat the text. An app's blocks say more than it.
         let blocks = message.list("blocks")
         if text.isEmpty || blocks.contains(where: { $0.words("type") != "rich_text" }) {

@@ -17,8 +17,10 @@ struct SlackReader {
     private var days: [String: [String]] = [:]
     /// Files that tools such as slackdump have added, by Slack's id.
     private var uploads: [String: String] = [:]
-    /// Who has pinned a message of the present chat, by its `ts`.
-    private var pins: [String: String] = [:]
+    /// Who has pinned a message of the present chat, by its `ts`, until that message is read.
+    private var pins: [String: String?] = [:]
+    /// Those whose last notice in the present chat says that they have left.
+    private var gone: Set<String> = []
 
     static func read(into history: OldHistory) throws(ExportFailure) {
         var reader = SlackReader(history: history)
@@ -87,15 +89,20 @@ struct SlackReader {
     private mutating func readChats(_ path: String) throws(ExportFailure) {
         try forEach(in: path) { listed, origin throws(ExportFailure) in
             var chat = try Self.chat(listed, in: path.lastPathPart, at: origin)
-            pins = [:]
-            for pin in listed.list("pins") { pins[pin.words("id") ?? ""] = pin.words("user") }
+            (pins, gone) = ([:], [])
+            for pin in listed.list("pins") {
+                pins.updateValue(pin.words("user"), forKey: pin.words("id") ?? "")
+            }
             for case let name? in [listed.words("name"), listed.words("id")] {
                 for day in days.removeValue(forKey: "\(path.folderPart)\(name)/") ?? [] {
                     try forEach(in: day) { message, origin throws(ExportFailure) in
                         try add(message, at: origin, to: &chat)
+                        pins.removeValue(forKey: message.words("ts") ?? "")
                     }
                 }
             }
+            chat.former = gone.sorted()
+            history.tally.skip(.pins, Tally.missingMessage, count: pins.count)
             _ = history.add(chat)
         }
     }
@@ -124,22 +131,24 @@ struct SlackReader {
         return chat
     }
 
-    private func add(
+    private mutating func add(
         _ one: JSONValue, at origin: Origin, to chat: inout OldChat
     ) throws(ExportFailure) {
         if let kind = one.words("subtype"),
             Self.notices.contains(kind) || Self.noticePrefixes.contains(where: kind.hasPrefix)
         {
             if let user = one.words("user").map({ "slack:\($0)" }) {
-                if kind.hasSuffix("_leave") { chat.former.append(user) }
-                if kind.hasSuffix("_join") { chat.former.removeAll { $0 == user } }
+                if kind.hasSuffix("_leave") { gone.insert(user) }
+                if kind.hasSuffix("_join") { gone.remove(user) }
             }
+            skipParts(of: one)
             return history.tally.skipNotice()
         }
         guard let source = one.words("ts"), let time = Self.milliseconds(source) else {
             throw origin.failure("ts: must be a time such as \"1710000000.000100\"")
         }
         guard let author = author(of: one, at: origin) else {
+            skipParts(of: one)
             return history.tally.skip(.messages, "the export names no author")
         }
         var message = OldEntry(
@@ -147,8 +156,7 @@ struct SlackReader {
         if let parent = one.words("thread_ts"), parent != source {
             (message.reference, message.thread) = (parent, parent)
         }
-        let single = one["comment"] == nil ? one["file"] : nil
-        for file in one["files"]?.array ?? single.map({ [$0] }) ?? [] {
+        for file in Self.files(of: one) {
             let name = file.words("name") ?? file.words("title") ?? "file"
             if file.flag("is_external"), let address = file.words("url_private") {
                 message.text = String(parts: [message.text, String(link: address, label: name)])
@@ -156,8 +164,32 @@ struct SlackReader {
                 history.attach(name, at: [uploads[file.words("id") ?? ""] ?? ""], to: &message)
             }
         }
-        guard try history.add(message: message, to: &chat) else { return }
+        // In old messages of people, "username" has markup that stands for the author.
+        let isOfApp = one.words("bot_id") != nil || one["subtype"] == "bot_message"
+        let isAdded = try history.add(
+            message: message, to: &chat, postedAs: isOfApp ? one.words("username") : nil,
+            unknownKind: one.list("blocks").first { $0["type"] != "rich_text" }?.words("type")
+                ?? (one["subtype"] == "bot_message" ? nil : one.words("subtype")))
+        guard isAdded else { return skipParts(of: one) }
         try addAmendments(of: one, to: message, in: &chat)
+    }
+
+    private static func files(of one: JSONValue) -> [JSONValue] {
+        let single = one["comment"] == nil ? one["file"] : nil
+        return one["files"]?.array ?? single.map { [$0] } ?? []
+    }
+
+    private func skipParts(of one: JSONValue) {
+        history.tally.skip(reactions: one.list("reactions"))
+        if isPinned(one) { history.tally.skip(.pins, Tally.withoutMessage) }
+        for file in Self.files(of: one) {
+            history.skipFile(at: [uploads[file.words("id") ?? ""] ?? ""], Tally.withoutMessage)
+        }
+    }
+
+    private func isPinned(_ one: JSONValue) -> Bool {
+        pins.keys.contains(one.words("ts") ?? "") || !one.list("pinned_to").isEmpty
+            || one["pinned_info"]?.words("pinned_by") != nil
     }
 
     /// Bots and people of other companies are not in the list of users.
@@ -189,8 +221,8 @@ struct SlackReader {
                 try history.add(entry, to: &chat)
             }
         }
-        let pinner = pins[message.source] ?? one["pinned_info"]?.words("pinned_by")
-        guard pinner != nil || !one.list("pinned_to").isEmpty else { return }
+        guard isPinned(one) else { return }
+        let pinner = pins[message.source, default: nil] ?? one["pinned_info"]?.words("pinned_by")
         let user = pinner.map { "slack:\($0)" } ?? message.from
         try history.add(message.amendment(.pin, id: "pin", from: user), to: &chat)
     }
@@ -201,11 +233,12 @@ struct SlackReader {
             guard String(folder.dropLast()).lastPathPart.hasPrefix("FC") else {
                 throw ExportFailure(
                     "\(history.files.name)/\(folder) has messages, but channels.json and the other"
-                        + " lists have no chat of this name. If unpacking has changed the name,"
-                        + " import the zip file itself. To leave the chat out, remove the folder")
+                        + " lists have no chat of this name. \(history.files.namesAdvice)."
+                        + " To leave the chat out, remove the folder")
             }
             for path in paths {
-                try forEach(in: path) { _, _ in
+                try forEach(in: path) { comment, _ in
+                    skipParts(of: comment)
                     history.tally.skip(.messages, "they are comments on canvases, not in a chat")
                 }
             }

@@ -9,9 +9,11 @@ struct TelegramReader {
         var kind: String?
         var hasMessages = false
         var writers: Set<String> = []
-        /// Notices name people without their ids.
-        var namesGone: Set<String> = []
+        var departures = TelegramDepartures()
         var messages: Set<Int64> = []
+        var pins: Set<Int64> = []
+        /// The topic of each message that is in one. A topic has the id of its first notice.
+        var topics: [Int64: Int64] = [:]
         var previousSeconds = 0
     }
 
@@ -87,10 +89,27 @@ struct TelegramReader {
         }
         if let exporter { chat.members.append(exporter) }
         chat.countsAuthorsAsMembers = true
-        chat.former += (chat.members + chat.authors.ids).filter {
-            draft.namesGone.contains(history.person($0)?.displayName ?? "")
-        }
+        chat.former += formerMembers(of: chat, draft.departures)
         _ = history.add(chat)
+    }
+
+    private func formerMembers(of chat: OldChat, _ departures: TelegramDepartures) -> [String] {
+        let people = Dictionary(grouping: OrderedIDs(chat.members + chat.authors.ids).ids) {
+            history.person($0)?.displayName ?? ""
+        }
+        var former: [String] = []
+        for (name, ids) in people.sorted(by: { $0.key < $1.key }) {
+            let gone = departures.gone(of: ids, named: name)
+            former += gone.ids
+            guard !gone.isCertain else { continue }
+            history.warn(
+                """
+                \(ids.count) people in \(chat.title ?? chat.external) are called \(name), and the \
+                export does not say which of them have left. These count as former members, so \
+                add those who belong there: \(gone.ids.joined(separator: ", "))
+                """, at: chat.origin)
+        }
+        return former
     }
 
     /// Telegram gives no name for a deleted account.
@@ -104,8 +123,12 @@ struct TelegramReader {
     }
 
     private mutating func add(_ one: JSONValue, to draft: inout Draft) throws(ExportFailure) {
-        guard one.words("type") != "service" else { return try follow(notice: one, in: &draft) }
+        guard one.words("type") != "service" else {
+            skipParts(of: one)
+            return try follow(notice: one, in: &draft)
+        }
         guard one.words("type") != "unsupported" else {
+            skipParts(of: one)
             return history.tally.skip(.messages, "Telegram Desktop could not export them")
         }
         let name = one.words("from")
@@ -114,50 +137,121 @@ struct TelegramReader {
             from: person(try one.required("from_id", at: json.origin), name) ?? "",
             text: TelegramText.text(of: one), origin: json.origin)
         if one["reply_to_peer_id"] == nil { message.reference = one.words("reply_to_message_id") }
-        if let path = one.words("photo") ?? one.words("file") {
-            // A sentence in brackets stands for a file that was not downloaded.
-            let kind = one["photo"] == nil ? "file" : "photo"
-            let name = one.words("file_name") ?? (path.hasPrefix("(") ? kind : path.lastPathPart)
-            history.attach(name, at: [folder + path], to: &message)
-        }
+        attachFile(of: one, to: &message)
         draft.writers.insert(message.from)
-        if let name { draft.namesGone.remove(name) }
-        guard try history.add(message: message, to: &draft.chat) else { return }
+        draft.departures.see(message.from)
+        placeInTopic(&message, in: &draft)
+        // A channel's posts can be signed by the admin who wrote them.
+        let isAdded = try history.add(
+            message: message, to: &draft.chat,
+            postedAs: one.words("author") ?? (message.from == exporter ? nil : name),
+            unknownKind: TelegramText.unknownKind(of: one))
+        guard isAdded else { return skipParts(of: one) }
         if let id = Int64(message.source) { draft.messages.insert(id) }
+        try addReactions(of: one, to: message, in: &draft.chat)
+    }
+
+    private func attachFile(of one: JSONValue, to message: inout OldEntry) {
+        guard let path = one.words("photo") ?? one.words("file") ?? one.words("contact_vcard")
+        else { return }
+        // A sentence in brackets stands for a file that was not downloaded.
+        let kind = one["photo"] == nil ? "file" : "photo"
+        let name = one.words("file_name") ?? (path.hasPrefix("(") ? kind : path.lastPathPart)
+        history.attach(name, at: [folder + path], to: &message)
+        if let preview = one.words("thumbnail").map({ folder + $0 }),
+            history.files.bytesCount(of: preview) != nil, !history.usedPaths.contains(preview)
+        {
+            history.skipFile(at: [preview], "they are previews of other files")
+        }
+    }
+
+    /// A message in a topic replies to the topic's first notice, or to another message in it.
+    private func placeInTopic(_ message: inout OldEntry, in draft: inout Draft) {
+        guard let target = message.reference.flatMap({ Int64($0) }),
+            let topic = draft.topics[target]
+        else { return }
+        if let id = Int64(message.source) { draft.topics[id] = topic }
+        message.thread = String(topic)
+        guard !draft.messages.contains(target) else { return }
+        message.reference = message.thread
+        history.tally.note(Tally.lostReplies)
+    }
+
+    private func addReactions(
+        of one: JSONValue, to message: OldEntry, in chat: inout OldChat
+    ) throws(ExportFailure) {
+        var customUsers: Set<String> = []
         for reaction in one.list("reactions") {
             let (recent, emoji) = (reaction.list("recent"), reaction.words("emoji") ?? ":custom:")
             let users = recent.compactMap { person($0.words("from_id"), $0.words("from")) }
             history.tally.skipReactions(of: reaction["count"]?.integer, named: users.count)
             for user in users {
+                guard emoji != ":custom:" || customUsers.insert(user).inserted else {
+                    history.tally.skip(.reactions, "a person's custom emoji become one reaction")
+                    continue
+                }
                 let id = "\(user)/\(emoji)"
                 try history.add(
-                    message.amendment(.react, id: id, from: user, emoji: emoji), to: &draft.chat)
+                    message.amendment(.react, id: id, from: user, emoji: emoji), to: &chat)
             }
+        }
+    }
+
+    private func skipParts(of one: JSONValue) {
+        history.tally.skip(reactions: one.list("reactions"))
+        if let path = one.words("photo") ?? one.words("file") {
+            history.skipFile(at: [folder + path], Tally.withoutMessage)
         }
     }
 
     private mutating func follow(notice: JSONValue, in draft: inout Draft) throws(ExportFailure) {
         let (id, name) = (notice.words("actor_id"), notice.words("actor"))
         let named = notice.list("members").compactMap(\.words)
+        if let id { draft.departures.see("telegram:" + id) }
+        // People who join or leave by themselves are the only ones that their notice names.
+        let ownID = named.count == 1 && named.first == name ? id : nil
         switch notice.words("action") {
         case "create_group":
             if let creator = person(id, name) { draft.chat.members.insert(creator, at: 0) }
         case "join_group_by_link", "join_group_by_request":
             if let user = person(id, name) { draft.chat.authors.insert(user) }
-            draft.namesGone.remove(name ?? "")
-        case "invite_members": draft.namesGone.subtract(named)
-        case "remove_members": draft.namesGone.formUnion(named)
-        case "pin_message":
-            guard let target = notice["message_id"]?.integer, draft.messages.contains(target),
-                let user = person(id, name)
-            else { return history.tally.skip(.pins, "the export lacks their messages") }
-            let pin = OldEntry(
-                kind: .pin, source: "\(target)/pin", time: try time(of: notice, in: &draft),
-                from: user, text: "", origin: json.origin, reference: "\(target)")
-            return try history.add(pin, to: &draft.chat)
+        case "invite_members" where ownID == nil:
+            for name in named { draft.departures.add(name: name) }
+        case "remove_members":
+            if let ownID {
+                draft.departures.leave("telegram:" + ownID)
+            } else {
+                for name in named { draft.departures.remove(name: name) }
+            }
+        case "pin_message": return try addPin(notice, to: &draft)
+        case "topic_created":
+            guard let topic = notice["id"]?.integer, let user = person(id, name) else { break }
+            let title = OldEntry(
+                source: String(topic), time: try time(of: notice, in: &draft), from: user,
+                text: notice.words("title") ?? "Topic", origin: json.origin)
+            draft.topics[topic] = topic
+            draft.messages.insert(topic)
+            history.tally.note("messages are the titles of topics, and begin their threads")
+            return try history.add(title, to: &draft.chat)
         default: break
         }
         history.tally.skipNotice()
+    }
+
+    private mutating func addPin(_ notice: JSONValue, to draft: inout Draft) throws(ExportFailure) {
+        guard let target = notice["message_id"]?.integer, draft.messages.contains(target) else {
+            return history.tally.skip(.pins, Tally.missingMessage)
+        }
+        guard let user = person(notice.words("actor_id"), notice.words("actor")) else {
+            return history.tally.skip(.pins, "the export does not say whose they are")
+        }
+        guard draft.pins.insert(target).inserted else {
+            return history.tally.skip(.pins, "their messages were pinned before")
+        }
+        let pin = OldEntry(
+            kind: .pin, source: "\(target)/pin", time: try time(of: notice, in: &draft),
+            from: user, text: "", origin: json.origin, reference: "\(target)")
+        try history.add(pin, to: &draft.chat)
     }
 
     private mutating func time(

@@ -1,13 +1,39 @@
 import Base
 
-/// Makes plain text of a message of Telegram, with its links, poll, place or contact.
+/// Makes plain text of a message of Telegram, with its links, poll, checklist, place or contact.
 enum TelegramText {
+    private static let knownKeys: Set<String> = [
+        "id", "type", "date", "date_unixtime", "edited", "edited_unixtime", "from", "from_id",
+        "author", "forwarded_from", "forwarded_from_id", "saved_from", "reply_to_message_id",
+        "reply_to_peer_id", "via_bot", "text", "text_entities", "reactions", "inline_bot_buttons",
+    ]
+
     static func text(of message: JSONValue) -> String {
-        var parts: [String?] = []
-        if let origin = message["forwarded_from"] {
-            parts.append("Forwarded from \(origin.words ?? "a deleted account"):")
+        let origin = message["forwarded_from"].map {
+            "Forwarded from \($0.words ?? "a deleted account"):"
         }
-        parts += [plain(message["text"]), message.words("sticker_emoji")]
+        let content = content(of: message).nonEmpty ?? message.wording(besides: knownKeys)
+        let buttons = message.list("inline_bot_buttons").flatMap { $0.array ?? [] }.map {
+            String(link: $0["type"] == "url" ? $0.words("data") : nil, label: $0.words("text"))
+        }
+        return String(parts: [origin, content] + buttons)
+    }
+
+    /// For a message without a text.
+    static func unknownKind(of message: JSONValue) -> String? {
+        message.members(besides: knownKeys).first?.key.text
+    }
+
+    private static func content(of message: JSONValue) -> String {
+        var parts = [plain(message["text"]), message.words("sticker_emoji")]
+        if let list = message["todo_list"] {
+            parts.append("Checklist: \(plain(list["title"]))")
+            for task in list.list("answers") { parts.append("- \(plain(task["text"]))") }
+        }
+        if let giveaway = message["giveaway_information"] {
+            let words = ["Giveaway", giveaway.words("additional_prize")]
+            parts.append(String(parts: words, separator: ": "))
+        }
         if let poll = message["poll"] {
             parts.append("Poll: \(plain(poll["question"]))")
             for answer in poll.list("answers") {
@@ -28,6 +54,7 @@ enum TelegramText {
         }
         if let game = message.words("game_title") {
             parts.append(String(link: message.words("game_link"), label: game))
+            parts.append(message.words("game_description"))
         }
         return String(parts: parts)
     }

@@ -44,6 +44,16 @@ struct JSONStream {
         isAtFirst = true
     }
 
+    /// Enters an object, and goes to the value of `key`. Returns false if it has none.
+    mutating func enterMember(_ key: String) throws(ExportFailure) -> Bool {
+        try enter("{")
+        while let next = try nextKey() {
+            if next == key { return true }
+            try skip()
+        }
+        return false
+    }
+
     /// Leaves the list after its last element.
     mutating func hasElement() throws(ExportFailure) -> Bool { try continues(until: "]") }
 

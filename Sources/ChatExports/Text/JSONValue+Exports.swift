@@ -35,22 +35,10 @@ extension JSONValue {
     private static func failure(
         _ failure: JSONFailure, in bytes: Bytes, at origin: Origin
     ) -> ExportFailure {
-        let (offset, cause): (Int, String) =
-            switch failure {
-            case .unexpectedEnd: (bytes.count, cutOff)
-            case .unexpectedByte(_, let offset), .trailing(let offset):
-                (offset, "JSON: a comma, a quote or a bracket is missing or too many")
-            case .invalidNumber(let offset): (offset, "JSON: a number is malformed")
-            case .invalidText(let offset) where bytes.text == nil: (offset, TextStream.notUTF8)
-            case .invalidText(let offset):
-                (offset, "JSON: a text has a line break, a control character or a wrong escape")
-            case .duplicateKey(let offset): (offset, "JSON: an object has the same key twice")
-            case .tooDeep(let offset): (offset, "JSON: it has more than \(depthMaximum) levels")
-            case .tooManyKeys(let offset), .tooManyValues(let offset):
-                (offset, "JSON: one object has too many values")
-            }
+        var cause = failure == .unexpectedEnd ? cutOff : "JSON: \(failure.cause)"
+        if case .invalidText = failure, bytes.text == nil { cause = TextStream.notUTF8 }
         var origin = origin
-        origin.line += bytes.array.prefix(offset).count { $0 == 0x0A }
+        origin.line += bytes.array.prefix(failure.offset ?? bytes.count).count { $0 == 0x0A }
         return origin.failure(cause)
     }
 

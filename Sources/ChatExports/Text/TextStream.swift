@@ -27,6 +27,12 @@ struct TextStream {
         while unread.number(at: 0, 3) == mark { unread = unread.suffix(from: 3) }
     }
 
+    /// Reads what `nextLine(ifLongerThan:)` has returned.
+    init(line file: DiskFile, at origin: Origin) throws(ExportFailure) {
+        try self.init(FileContent(file, named: origin.file), encoding: nil)
+        (self.origin, line) = (origin, origin.line)
+    }
+
     private static func wideEncoding(of start: Bytes) -> String? {
         guard start.count >= 4 else { return nil }
         return switch (start[0], start[1], start[2], start[3]) {
@@ -64,14 +70,42 @@ struct TextStream {
         origin.line = line
         var end = 0
         repeat {
-            unread.withUnsafeBytes { bytes in
-                while end < bytes.count, bytes[end] != 0x0A, bytes[end] != 0x0D { end += 1 }
-            }
+            end = lineEnd(from: end)
         } while try end + 1 >= unread.count ? readMore() : false
         guard !unread.isEmpty else { return nil }
         let bytes = take(end, lineEnds: 1)
         take(unread.number(at: 0, 2) == 0x0A0D ? 2 : min(1, unread.count))
         return bytes
+    }
+
+    /// Moves the next line that is not blank to a temporary file, if it has over `count` bytes.
+    /// Such a line may have any length.
+    mutating func nextLine(ifLongerThan count: Int) throws(ExportFailure) -> DiskFile? {
+        while true {
+            while unread.count <= count, try readMore() {}
+            let end = lineEnd(from: 0)
+            if end > count { break }
+            guard !unread.isEmpty, Self.isBlank(unread.slice(0..<end)) else { return nil }
+            _ = try nextLine()
+        }
+        let file = try DiskFile.temporary()
+        repeat {
+            try file.append(take(lineEnd(from: 0)))
+        } while try unread.isEmpty ? readMore() : false
+        _ = try nextLine()
+        return file
+    }
+
+    private func lineEnd(from start: Int) -> Int {
+        unread.withUnsafeBytes { bytes in
+            var end = start
+            while end < bytes.count, bytes[end] != 0x0A, bytes[end] != 0x0D { end += 1 }
+            return end
+        }
+    }
+
+    private static func isBlank(_ line: Bytes) -> Bool {
+        line.withUnsafeBytes { $0.allSatisfy { $0 <= 0x20 } }
     }
 
     mutating func nextText() throws(ExportFailure) -> String? {
@@ -83,7 +117,7 @@ struct TextStream {
     /// The object in the next line that is not empty.
     mutating func nextObject() throws(ExportFailure) -> JSONValue? {
         while let bytes = try nextLine() {
-            guard bytes.withUnsafeBytes({ $0.contains { $0 > 0x20 } }) else { continue }
+            guard !Self.isBlank(bytes) else { continue }
             let value = try JSONValue(exported: bytes, at: origin)
             guard value.object != nil else { throw origin.failure("JSON: must be an object") }
             return value

@@ -1,0 +1,93 @@
+extension OldHistory {
+    /// Moves each chat that has a `parent` into that chat, as a thread.
+    ///
+    /// - Parameter kept: the external ids of those that the cluster has as chats. They stay chats,
+    ///   since their messages would otherwise be stored twice.
+    public func joinThreads(except kept: Set<String>) throws(ExportFailure) {
+        let threads = Dictionary(grouping: chats.filter { $0.parent != nil }) {
+            $0.parent?.external ?? ""
+        }
+        var removed: Set<String> = []
+        for place in chats.indices {
+            guard let all = threads[chats[place].external] else { continue }
+            let moving = all.filter { !kept.contains($0.external) }
+            tally.note(
+                "threads stay chats of their own, as an earlier import made them",
+                count: all.count - moving.count)
+            try join(moving, to: &chats[place])
+            removed.formUnion(moving.map(\.external))
+            // A forum has nothing but its threads.
+            if chats[place].places.isEmpty { removed.insert(chats[place].external) }
+        }
+        chats.removeAll { removed.contains($0.external) }
+        tally[.chats].read -= removed.count
+    }
+
+    private func join(_ threads: [OldChat], to channel: inout OldChat) throws(ExportFailure) {
+        let wanted = Set(threads.compactMap(\.parent?.thread))
+        var starts: [String: OldEntry] = [:]
+        for place in channel.places {
+            let entry = try spool.entry(at: place)
+            if entry.kind == .message, wanted.contains(entry.source) {
+                starts[entry.source] = entry
+            }
+        }
+        for thread in threads {
+            guard let source = thread.parent?.thread else { continue }
+            guard let start = starts[source] else {
+                try move(thread, startingWith: source, to: &channel)
+                continue
+            }
+            if let title = thread.title, !start.text.has(title) {
+                tally.note("threads lose their names, since they begin with their first message")
+            }
+            try move(thread.places[...], under: source, to: &channel)
+        }
+        channel.places.sort { $0.time < $1.time }
+        channel.time = ([channel] + threads).compactMap(\.time).min()
+    }
+
+    /// Moves a thread whose first message is not in its channel. A post in a forum has that
+    /// message itself. Any other thread begins with its name.
+    private func move(
+        _ thread: OldChat, startingWith source: String, to channel: inout OldChat
+    ) throws(ExportFailure) {
+        guard let place = thread.places.first else { return }
+        var first = try spool.entry(at: place)
+        if first.source == source {
+            if let title = thread.title, !first.text.hasPrefix(title) {
+                first.text = String(parts: [title, first.text])
+            }
+            try append(first, to: &channel)
+            return try move(thread.places.dropFirst(), under: source, to: &channel)
+        }
+        // With the source of the missing message, it would keep a later import from bringing that.
+        let name = OldEntry(
+            source: "\(source)/title".fittingID, time: first.time, from: first.from,
+            text: thread.title ?? "Thread", origin: thread.origin)
+        try add(name, to: &channel)
+        tally.note("messages are added, with the names of threads that lack a first message")
+        try move(thread.places[...], under: name.source, to: &channel)
+    }
+
+    private func move(
+        _ places: ArraySlice<OldChat.Place>, under start: String, to channel: inout OldChat
+    ) throws(ExportFailure) {
+        for place in places {
+            var entry = try spool.entry(at: place)
+            guard entry.source != start else {
+                tally.leaveOut(entry, Tally.repeated)
+                continue
+            }
+            if entry.kind == .message {
+                (entry.thread, entry.reference) = (start, entry.reference ?? start)
+            }
+            try append(entry, to: &channel)
+        }
+    }
+
+    /// For an entry that is counted already.
+    private func append(_ entry: OldEntry, to chat: inout OldChat) throws(ExportFailure) {
+        chat.places.append(OldChat.Place(time: entry.time, offset: try spool.add(entry)))
+    }
+}

@@ -1,0 +1,62 @@
+import Base
+
+/// A line of Mattermost's export. A post's line has all replies of its thread, so a long one goes
+/// to a temporary file, from which they are read one at a time.
+struct MattermostLine {
+    /// A value and its comma take two bytes, so the parser accepts every line up to this length.
+    private static let parsedBytesMaximum = 2 * JSONValue.valuesMaximum
+    private static let postKeys = ["post", "direct_post"]
+
+    /// Of a long line, it lacks the replies.
+    let value: JSONValue
+    private let origin: Origin
+    private let file: DiskFile?
+
+    /// Nil at the end of the text.
+    init?(from text: inout TextStream) throws(ExportFailure) {
+        file = try text.nextLine(ifLongerThan: Self.parsedBytesMaximum)
+        if let file {
+            var json = JSONStream(try TextStream(line: file, at: text.origin))
+            value = try Self.object(in: &json, entering: Self.postKeys)
+            try json.expectEnd()
+        } else {
+            guard let whole = try text.nextObject() else { return nil }
+            value = whole
+        }
+        origin = text.origin
+    }
+
+    func forEachReply(_ visit: (JSONValue) throws(ExportFailure) -> Void) throws(ExportFailure) {
+        let kind = value.words("type") ?? ""
+        guard let file else {
+            for reply in value.object?[kind]?.list("replies") ?? [] { try visit(reply) }
+            return
+        }
+        var json = JSONStream(try TextStream(line: file, at: origin))
+        guard try json.enterMember(kind), try json.enterMember("replies"), try json.peek() == "["
+        else { return }
+        try json.enter("[")
+        while let reply = try json.nextElement() { try visit(reply) }
+    }
+
+    private static func object(
+        in json: inout JSONStream, entering keys: [String]
+    ) throws(ExportFailure) -> JSONValue {
+        var members = JSONObject()
+        try json.enter("{")
+        while let key = try json.nextKey() {
+            guard members.count < JSONValue.keysMaximum, members[key] == nil else {
+                throw json.origin.failure("JSON: an object has a key twice, or too many keys")
+            }
+            if key == "replies" {
+                try json.skip()
+                members.set(key, to: .null)
+            } else if keys.contains(key), try json.peek() == "{" {
+                members.set(key, to: try object(in: &json, entering: []))
+            } else {
+                members.set(key, to: try json.value())
+            }
+        }
+        return .object(members)
+    }
+}

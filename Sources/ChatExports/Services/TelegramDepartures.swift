@@ -1,0 +1,34 @@
+/// Finds out who has left a chat of Telegram. A notice has the id of the person who acted, but only
+/// the names of those who were added or removed, and several people can have one name.
+struct TelegramDepartures {
+    /// Counts the events. The tables hold the number of the last one of their kind.
+    private var count = 0
+    /// By external id.
+    private var seen: [String: Int] = [:]
+    private var left: [String: Int] = [:]
+    /// By name.
+    private var added: [String: Int] = [:]
+    private var removed: [String: Int] = [:]
+
+    mutating func see(_ id: String) { seen[id] = next() }
+    mutating func leave(_ id: String) { left[id] = next() }
+    mutating func add(name: String) { added[name] = next() }
+    mutating func remove(name: String) { removed[name] = next() }
+
+    /// Those of `ids` who are gone. All of them have this name. A person who may have been removed
+    /// counts as gone, because a member can read the whole chat.
+    func gone(of ids: [String], named name: String) -> (ids: [String], isCertain: Bool) {
+        let (addition, removal) = (added[name, default: 0], removed[name, default: 0])
+        func departure(_ id: String) -> Int { max(left[id, default: 0], removal) }
+        let gone = ids.filter { departure($0) > seen[$0, default: 0] }
+        let mayBeBack = gone.contains { addition > departure($0) }
+        guard ids.count > 1 else { return (mayBeBack ? [] : gone, true) }
+        let byNameCount = gone.count { left[$0, default: 0] <= seen[$0, default: 0] }
+        return (gone, byNameCount <= 1 && !mayBeBack)
+    }
+
+    private mutating func next() -> Int {
+        count += 1
+        return count
+    }
+}
