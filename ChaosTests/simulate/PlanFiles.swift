@@ -1,4 +1,5 @@
 import Base
+import Configuration
 import FaultTesting
 import Glibc
 
@@ -9,11 +10,11 @@ enum PlanFiles {
         let isPath = name.contains("/") || name.hasSuffix(".json") || name.hasSuffix(".json5")
         var path = isPath ? name : "\(root())ChaosTests/Plans/\(name).json"
         if !isPath, access(path + "5", R_OK) == 0 { path += "5" }
-        guard let bytes = contents(of: path) else {
+        guard access(path, F_OK) == 0 else {
             throw OptionsFailure(message: "no plan at \(path)")
         }
         do throws(PlanFailure) {
-            let plan = try FaultPlan(name: name, bytes.withUnsafeBytes(Array.init), file: path)
+            let plan = try FaultPlan(name: name, at: path, file: path)
             let problems = Nemesis.problems(of: plan)
             guard problems.isEmpty else { throw PlanFailure(file: path, problems) }
             return plan
@@ -36,9 +37,7 @@ enum PlanFiles {
         var regressions: [Regression] = []
         for file in names(in: folder) where file.hasSuffix(".json") {
             let path = "\(folder)/\(file)"
-            guard let bytes = contents(of: path) else {
-                throw OptionsFailure(message: "cannot read \(path)")
-            }
+            let bytes = try contents(of: path)
             let object: JSONObject?
             do throws(JSONFailure) {
                 object = try JSONValue.parse(bytes).object
@@ -66,15 +65,11 @@ enum PlanFiles {
         return ""
     }
 
-    private static func contents(of path: String) -> Bytes? {
-        guard let file = fopen(path, "r") else { return nil }
-        defer { fclose(file) }
-        var bytes: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 4_096)
-        while true {
-            let count = fread(&buffer, 1, buffer.count, file)
-            guard count > 0 else { return Bytes(bytes) }
-            bytes.append(contentsOf: buffer[..<count])
+    private static func contents(of path: String) throws(OptionsFailure) -> Bytes {
+        do throws(FileAccess.Failure) {
+            return Bytes(try FileAccess.read(path, bytesMaximum: FaultPlan.fileBytesMaximum))
+        } catch {
+            throw OptionsFailure(message: "\(path): \(error.message)")
         }
     }
 

@@ -9,7 +9,7 @@ enum HookListReader {
                 list.line, "\"hooks\" may have \(HookSettings.countMaximum) elements at most")
         }
         var hooks: [HookSettings] = []
-        for element in list.elements {
+        for element in list.elements.prefix(HookSettings.countMaximum) {
             guard case .object(let members) = element.content else {
                 root.report(
                     element.line, "each of \"hooks\" must be an object, not \(element.content.kind)"

@@ -21,6 +21,13 @@ struct PlanTests {
           nemeses: ["killOne", "oneWay"], swarm: false }
         """
 
+    @Test func `a file without an end is refused for its size`() {
+        let failure = #expect(throws: PlanFailure.self) {
+            try FaultPlan(name: "test", at: "/dev/zero", file: "zero")
+        }
+        #expect(failure?.description == "zero: is larger than 16777216 bytes")
+    }
+
     @Test("missing keys keep their defaults, and steps come in the order of their times")
     func reading() throws {
         let plan = try Self.read(Self.example)

@@ -3,6 +3,21 @@ import Configuration
 import Placement
 
 extension FaultPlan {
+    public static let fileBytesMaximum = 16 << 20
+
+    /// Reads a plan from a file or a pipe.
+    ///
+    /// - Parameter file: what errors call it.
+    public init(name: String, at path: String, file: String) throws(PlanFailure) {
+        let bytes: [UInt8]
+        do throws(FileAccess.Failure) {
+            bytes = try FileAccess.read(path, bytesMaximum: Self.fileBytesMaximum)
+        } catch {
+            throw PlanFailure(file: file, [.init(line: nil, error.message)])
+        }
+        try self.init(name: name, bytes, file: file)
+    }
+
     /// Parses a plan, which is JSON5. Missing keys keep their defaults; unknown keys are errors.
     public init(name: String, _ bytes: [UInt8], file: String) throws(PlanFailure) {
         let value: LocatedValue

@@ -7,7 +7,6 @@ import SystemIO
 /// The plans that come with `chaos`: in the source tree, or where a package has installed them.
 struct PlanLibrary {
     private let folder: Folder?
-    private static let fileBytesMaximum = 16 << 20
 
     init(besides program: Folder) {
         let paths = ["../share/rookery/plans", "../../../ChaosTests/Plans"]
@@ -22,15 +21,7 @@ struct PlanLibrary {
     /// Loads a plan by its name or by the path of its file.
     func plan(_ name: String) throws(PlanFailure) -> FaultPlan {
         let path = try path(of: name)
-        let bytes: Bytes
-        do throws(SystemCallFailure) {
-            let file = try OpenFile(path, .read)
-            bytes = try file.read(0..<min(try file.byteCount, Self.fileBytesMaximum))
-        } catch {
-            throw PlanFailure(file: path, [.init(line: nil, "\(error)")])
-        }
-        return try FaultPlan(
-            name: Self.name(of: path), bytes.withUnsafeBytes(Array.init), file: name)
+        return try FaultPlan(name: Self.name(of: path), at: path, file: name)
     }
 
     private func path(of name: String) throws(PlanFailure) -> String {
