@@ -37,7 +37,7 @@ struct AdminAddresses {
             guard let endpoint = PeerEndpoint(String(rest)) ?? PeerEndpoint("\(rest):\(port)")
             else {
                 throw .usage(
-                    "\(source): \"\(Table.printable(String(part)))\" is no address of an admin port,"
+                    "\(source): \"\(part)\" is no address of an admin port,"
                         + " such as 10.0.0.1:9081, https://n1.chat.example or [::1]:9081")
             }
             endpoints.append(endpoint)

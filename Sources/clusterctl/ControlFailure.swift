@@ -18,7 +18,7 @@ enum ControlFailure: Error, Hashable {
 
     /// The same failure, with the place at which it happened.
     func prefixed(_ place: String) -> ControlFailure {
-        let text = "\(Table.printable(place)): \(message)"
+        let text = "\(place): \(message)"
         return switch self {
         case .usage: .usage(text)
         case .bad: .bad(text)

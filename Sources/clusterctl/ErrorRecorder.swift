@@ -12,6 +12,8 @@ struct ErrorRecorder<Output: Console>: Console {
 
     mutating func write(_ text: String) { output.write(text) }
 
+    mutating func clearScreen() { output.clearScreen() }
+
     mutating func writeError(_ line: String) {
         output.writeError(line)
         if !line.hasPrefix("warning") { last = (nil, line) }

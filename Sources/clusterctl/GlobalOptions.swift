@@ -98,7 +98,7 @@ extension CommandArguments {
             seconds <= 86_400
         else {
             throw .usage(
-                "\(option) \(Table.printable(text)): it must be a number of seconds up to 86400,"
+                "\(option) \(text): it must be a number of seconds up to 86400,"
                     + " or a time such as 90s, 5m or 1h30m")
         }
         return .seconds(seconds)

@@ -49,7 +49,7 @@ enum NodeChoice {
             guard found.isEmpty else { return found }
             let known = Set(places.map(key)).filter { !$0.isEmpty }.sorted().joined(separator: ", ")
             let message = "the \(source) has no \(kind) \"\(name)\""
-            throw .usage(Table.printable(known.isEmpty ? message : "\(message); it has: \(known)"))
+            throw .usage(known.isEmpty ? message : "\(message); it has: \(known)")
         }
         switch self {
         case .zone(let zone): return try nodes(in: "zone", zone) { $0.zone }

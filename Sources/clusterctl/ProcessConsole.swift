@@ -1,3 +1,4 @@
+import Base
 import Glibc
 import SystemIO
 
@@ -7,7 +8,11 @@ struct ProcessConsole: Console {
     private(set) var hasFailed = false
     let isTerminal = isatty(STDOUT_FILENO) == 1
 
-    mutating func write(_ text: String) {
+    mutating func write(_ text: String) { writeUnchanged(text.escapingControls) }
+
+    mutating func clearScreen() { writeUnchanged(isTerminal ? "\u{1B}[H\u{1B}[J" : "\n") }
+
+    private mutating func writeUnchanged(_ text: String) {
         var text = text
         let isWritten = text.withUTF8 { bytes in
             var left = UnsafeRawBufferPointer(bytes)

@@ -1,3 +1,5 @@
+import Base
+
 /// Rows in aligned columns.
 public struct Table: Hashable, Sendable {
     public enum Alignment: Hashable, Sendable {
@@ -71,28 +73,10 @@ public struct Table: Hashable, Sendable {
         return String(line[...last])
     }
 
-    static func printable(_ cell: String) -> String { replacing(isControl, in: cell) }
-
-    /// The same for text of several lines: keeps line feeds and tabs.
-    static func printable(text: String) -> String {
-        replacing({ $0 != "\n" && $0 != "\t" && isControl($0) }, in: text)
-    }
-
-    private static func replacing(
-        _ isWrong: (Unicode.Scalar) -> Bool, in text: String
-    ) -> String {
-        guard text.unicodeScalars.contains(where: isWrong) else { return text }
-        var scalars = String.UnicodeScalarView()
-        for scalar in text.unicodeScalars { scalars.append(isWrong(scalar) ? "?" : scalar) }
-        return String(scalars)
-    }
-
-    /// Control characters, line separators, and those that change the direction of writing.
-    private static func isControl(_ scalar: Unicode.Scalar) -> Bool {
-        switch scalar.properties.generalCategory {
-        case .control, .lineSeparator, .paragraphSeparator: true
-        case .format: scalar.properties.isBidiControl
-        default: false
-        }
+    /// For a text that must stay in its cell or line. The console lets line feeds and tabs pass.
+    static func printable(_ cell: String) -> String {
+        guard cell.unicodeScalars.contains(where: \.isTerminalControl) else { return cell }
+        let scalars = cell.unicodeScalars.map { $0.isTerminalControl ? "?" : $0 }
+        return String(String.UnicodeScalarView(scalars))
     }
 }

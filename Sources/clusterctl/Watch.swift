@@ -1,7 +1,6 @@
 /// `--watch`: runs a command that only reads again and again.
 enum Watch {
     private static let interval = Duration.seconds(2)
-    private static let clearScreen = "\u{1B}[H\u{1B}[J"
 
     /// Holds one run's output, so that the screen is not empty while nodes answer.
     private struct Screen: Console {
@@ -20,7 +19,6 @@ enum Watch {
             let commands = CommandTable.descriptions.filter(\.isWatchable).map(\.name)
             throw .usage("--watch works only with: \(commands.joined(separator: ", "))")
         }
-        let separator = options.printsJSON ? "" : console.isTerminal ? clearScreen : "\n"
         while true {
             var screen = Screen()
             do throws(ControlFailure) {
@@ -29,7 +27,8 @@ enum Watch {
                 if case .usage = error { throw error }
                 screen.writeError(error.message)
             }
-            console.write(separator + screen.output)
+            if !options.printsJSON { console.clearScreen() }
+            console.write(screen.output)
             for line in screen.errors { console.writeError(line) }
             if console.hasFailed { return .bad }
             try pause(interval)

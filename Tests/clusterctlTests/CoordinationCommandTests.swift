@@ -58,7 +58,7 @@ struct CoordinationCommandTests {
     @Test(
         "data is printed as text without control characters",
         arguments: [
-            (.bytes("one\ntwo\u{1B}[2J\tthree"), "one\ntwo?[2J\tthree\n"),
+            (.bytes("one\ntwo\u{1B}[2J\tthree"), "one\ntwo\\u001b[2J\tthree\n"),
             (.bytes("line\n"), "line\n"), (.bytes(""), "\n"), (.null, ""),
         ] as [(ZnodeStatus.Content, String)])
     func gets(data: ZnodeStatus.Content, printed: String) throws {

@@ -1,10 +1,11 @@
+import Base
 import clusterctl
 
-/// Stores what a command writes.
+/// Stores what a command writes, as the console of the process would show it.
 struct RecordingConsole: Console {
     private(set) var output = ""
     private(set) var errors = ""
 
-    mutating func write(_ text: String) { output += text }
-    mutating func writeError(_ line: String) { errors += line + "\n" }
+    mutating func write(_ text: String) { output += text.escapingControls }
+    mutating func writeError(_ line: String) { errors += line.escapingControls + "\n" }
 }

@@ -43,7 +43,7 @@ struct BackupFolder {
         let names = try access { try folder.contents() }
         guard let other = names.first(where: { !Self.isOwn($0) }) else { return }
         throw .bad(
-            "\(folder.path) has \"\(Table.printable(other))\", which is no part of a backup: use a"
+            "\(folder.path) has \"\(other)\", which is no part of a backup: use a"
                 + " folder of its own")
     }
 

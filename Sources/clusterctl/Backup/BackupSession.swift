@@ -127,7 +127,7 @@ struct BackupSession {
         let cluster = endpoints.configuration.cluster
         guard status.cluster == cluster else {
             throw .usage(
-                "\(node) has cluster: \"\(Table.printable(status.cluster))\", and the"
+                "\(node) has cluster: \"\(status.cluster)\", and the"
                     + " configuration has \"\(cluster)\"")
         }
         guard (1...Int(Limits.partitionsCount)).contains(status.shardsCount),

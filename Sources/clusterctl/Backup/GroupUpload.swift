@@ -70,7 +70,7 @@ struct GroupUpload {
 
     private func read(_ name: String, _ range: Range<Int>) throws(ControlFailure) -> Bytes {
         guard let folder = source?.backup.files, let file = files[name] else {
-            throw .bad("\(node.id) asks for \"\(Table.printable(name))\", which \(group) lacks")
+            throw .bad("\(node.id) asks for \"\(name)\", which \(group) lacks")
         }
         return try folder.access {
             try OpenFile(folder.folder.path(of: file.text), .read).read(range)

@@ -113,7 +113,7 @@ struct HistoryTransfer {
             try session.note(status, of: node.id)
             for file in status.runs {
                 guard let name = FileName(file.name).flatMap(RunName.init) else {
-                    throw .bad("\(node.id) calls \"\(Table.printable(file.name))\" a run")
+                    throw .bad("\(node.id) calls \"\(file.name)\" a run")
                 }
                 choice.add(Run(name, bytes: file.bytes), at: file.isDamaged ? .folder : holder)
             }

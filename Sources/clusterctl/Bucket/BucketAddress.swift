@@ -16,7 +16,7 @@ struct BucketAddress: CustomStringConvertible {
     init?(_ text: String) throws(ControlFailure) {
         guard Self.isURL(text) else { return nil }
         func refusal(_ reason: String) -> ControlFailure {
-            .usage("\(Table.printable(Self.withoutUser(text))): \(reason)")
+            .usage("\(Self.withoutUser(text)): \(reason)")
         }
         guard text.hasPrefix(Self.scheme) else {
             throw refusal(

@@ -37,7 +37,7 @@ struct ClusterCreateCommand: Command {
             cluster = try NewCluster(
                 name: name, hosts: hosts.map(String.init), shardsCount: shardsCount, folder: folder)
         } catch {
-            throw .usage(Table.printable(error.problems[0].message))
+            throw .usage(error.problems[0].message)
         }
     }
 

@@ -66,8 +66,8 @@ struct ErasuresExportCommand: Command {
     ) throws(ControlFailure) {
         guard base.cluster == list.cluster else {
             throw .bad(
-                "--since: that backup is of the cluster \"\(Table.printable(base.cluster))\", not"
-                    + " of \"\(Table.printable(list.cluster))\"")
+                "--since: that backup is of the cluster \"\(base.cluster)\", not"
+                    + " of \"\(list.cluster)\"")
         }
         guard base.time <= list.time else {
             throw .bad(

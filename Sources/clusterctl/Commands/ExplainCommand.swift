@@ -44,7 +44,7 @@ struct ExplainCommand: Command {
         if let code, found.isEmpty {
             let guess = NearestWord.guess(code, among: Self.all.map { $0[0].1 })
             let hint = guess.map { "did you mean \"\($0)\"?" } ?? "\"clusterctl explain\" lists all"
-            throw .usage("unknown code \"\(Table.printable(code))\": \(hint)")
+            throw .usage("unknown code \"\(code)\": \(hint)")
         }
         let objects = found.map { facts in
             JSONValue.object(facts.reduce(into: JSONObject()) { $0.set($1.0, to: .text($1.1)) })

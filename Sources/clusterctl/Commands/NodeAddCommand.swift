@@ -41,7 +41,7 @@ struct NodeAddCommand: Command {
             let parts = text.split(separator: ",", omittingEmptySubsequences: false)
             let ports = parts.compactMap { UInt16($0) }
             guard parts.count == 3, ports.count == 3 else {
-                throw .usage("--ports \(Table.printable(text)): it must be like 7081,8081,9081")
+                throw .usage("--ports \(text): it must be like 7081,8081,9081")
             }
             return ports
         }
@@ -57,7 +57,7 @@ struct NodeAddCommand: Command {
             try JoiningFile.check(node)
             file = try JoiningFile(like: options.hasFile ? options.config : nil)
         } catch {
-            throw .usage(Table.printable(error.problems[0].message))
+            throw .usage(error.problems[0].message)
         }
         let addition = NodeAddition(
             host: host, zone: node.zone, peerPort: node.peerPort, adminPort: node.adminPort)

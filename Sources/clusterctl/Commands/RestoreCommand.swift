@@ -110,7 +110,7 @@ struct RestoreCommand: Command {
             guard let name = try source.access({ try folder.contents().first }) else { continue }
             throw .bad(
                 "the cluster is not empty: \(folder.path) of \(node) has"
-                    + " \"\(Table.printable(name))\". Stop all nodes and move their data away")
+                    + " \"\(name)\". Stop all nodes and move their data away")
         }
     }
 

@@ -11,8 +11,9 @@ struct UserImportCommand: Command {
         details: """
             The file is CSV with a heading: name, display name, email, hash and external, in any
             order. Or each line is JSON: {"name": "anna", "display_name": "Anna", "hash": "$y$..."},
-            or holds these three, separated by tabs or colons. Empty lines and lines that start
-            with # are ignored. An account without a hash gets a link to set a password.
+            or holds these three, separated by tabs or colons. A name alone is enough: an account
+            without a hash gets a link to set a password. Empty lines and lines that start with #
+            are ignored.
 
             Prints a result for each line, continues after lines that fail, and exits with 1 if any
             failed. If no node can import accounts, stops and prints the line.
@@ -75,11 +76,11 @@ struct UserImportCommand: Command {
             var rows: [AccountFile.Row] = []
             while let row = try list.next() { rows.append(row) }
             if !list.otherColumns.isEmpty {
-                let names = Table.printable(list.otherColumns.joined(separator: ", "))
+                let names = list.otherColumns.joined(separator: ", ")
                 console.writeError("these columns are not imported: \(names)")
             }
             return rows
-        } catch { throw .usage(Table.printable(error.description)) }
+        } catch { throw .usage(error.description) }
     }
 }
 

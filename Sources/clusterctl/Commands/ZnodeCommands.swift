@@ -93,7 +93,7 @@ struct ZnodeGetCommand: Command {
             guard let text = bytes.text else {
                 throw .bad("\(path) holds \(bytes.count) bytes of binary data: add --json")
             }
-            console.write(Table.printable(text: text))
+            console.write(text)
             if !text.hasSuffix("\n") { console.write("\n") }
             return .good
         }

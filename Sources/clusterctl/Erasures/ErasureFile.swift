@@ -120,8 +120,9 @@ struct ErasureFile {
                     erasures.append(try Erasure(from: value))
                 }
             } catch {
-                let what = (error as? ControlFailure)?.message ?? "\(error)"
-                throw .bad("\(path), line \(index + 1): \(Table.printable(what))")
+                let cause = (error as? ControlFailure)?.message ?? "\(error)"
+                let what = error is JSONFailure ? "JSON: \(cause)" : cause
+                throw .bad("\(path), line \(index + 1): \(what)")
             }
         }
         guard let head else { throw .bad("\(path) is empty") }

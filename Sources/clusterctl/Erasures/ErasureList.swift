@@ -52,7 +52,7 @@ struct ErasureList {
         let name = try endpoints.read(AdminRoutes.status()).cluster
         guard name == cluster else {
             throw .usage(
-                "the nodes have cluster: \"\(Table.printable(name))\", and the configuration has"
+                "the nodes have cluster: \"\(name)\", and the configuration has"
                     + " \"\(cluster)\"")
         }
         for _ in 0..<Self.attemptsMaximum {
