@@ -67,6 +67,7 @@ struct HistoryLines {
         (authors, sources, time) = (members.union(new.former), [:], 0)
         new.parent = try parent(in: line)
         new.time = try advance(to: line["time"])
+        history.separateBroadcast(&new)
         chat = history.add(new)
     }
 

@@ -30,7 +30,7 @@ public struct OldChat: Sendable {
     /// Those who have left it, or have written without being members.
     public var former: [String] = []
     /// For services that list no members: those who wrote and have not left are taken for them.
-    var countsAuthorsAsMembers = false
+    public internal(set) var countsAuthorsAsMembers = false
     /// In the order of their first entries.
     var authors = OrderedIDs()
     var places: [Place] = []

@@ -6,27 +6,39 @@ struct WhatsAppForm {
     private struct Reading {
         let order: ExportOptions.DateOrder
         var days: [Int] = []
+        /// Days in the future or before WhatsApp began. Their lines are part of a text.
+        var strays: [Int] = []
         var failure: (line: Int, ExportFailure)?
 
         var stepsBack: Int { zip(days, days.dropFirst()).count { $0 > $1 } }
-        var span: Int { (days.max() ?? 0) - (days.min() ?? 0) }
+        var span: Int { ((days + strays).max() ?? 0) - ((days + strays).min() ?? 0) }
+
+        /// Whether it needs fewer exceptions of one kind, and no more of the other.
+        func isBetter(than other: Reading) -> Bool {
+            let (back, otherBack) = (min(stepsBack, 1), min(other.stepsBack, 1))
+            // Read with the year first, a day in the future often looks like a past one.
+            if order == .ymd, span >= other.span, !other.strays.isEmpty { return false }
+            return back <= otherBack && strays.count <= other.strays.count
+                && (back, strays.count) != (otherBack, other.strays.count)
+        }
     }
 
-    /// The year in which WhatsApp began.
-    private static let firstYear = 2009
+    /// Since 1970: the first day of 2009, the year in which WhatsApp began.
+    static let firstDay = 14_245
 
     /// That of the first line. A line in another form is part of a text.
     let stamp: WhatsAppStamp.Form
+    let dash: Unicode.Scalar?
     let order: ExportOptions.DateOrder
 
     init(learning text: TextStream, _ options: ExportOptions) throws(ExportFailure) {
-        var (text, form, date) = (text, WhatsAppStamp.Form?.none, [Int]())
+        var (text, first, date) = (text, WhatsAppStamp?.none, [Int]())
         let orders = options.dates.map { [$0] } ?? ExportOptions.DateOrder.allCases
         var readings = orders.map { Reading(order: $0) }
         let tomorrow = Int(options.now.milliseconds / 86_400_000) + 1
         while let line = try text.nextText() {
-            guard let stamp = WhatsAppStamp(line), stamp.form == form ?? stamp.form else {
-                if form != nil || line.trimmed.isEmpty { continue }
+            guard let stamp = WhatsAppStamp(line), stamp.form == (first ?? stamp).form else {
+                if first != nil || line.trimmed.isEmpty { continue }
                 throw text.origin.failure("does not begin with a date and a time")
             }
             if let word = stamp.unknownWord {
@@ -35,20 +47,30 @@ struct WhatsAppForm {
                         + " set the phone to 24 hours, and export again")
             }
             guard stamp.date != date else { continue }
-            (form, date) = (stamp.form, stamp.date)
+            (first, date) = (first ?? stamp, stamp.date)
             for place in readings.indices where readings[place].failure == nil {
-                if let day = Self.day(date, in: orders[place]), day <= tomorrow {
+                let day = Self.day(date, in: orders[place])
+                if let day, day >= Self.firstDay, day <= tomorrow {
                     readings[place].days.append(day)
+                } else if let day, !readings[place].days.isEmpty {
+                    readings[place].strays.append(day)
                 } else {
                     let cause =
-                        "in the order \(orders[place]), this is no day from \(Self.firstYear)"
-                        + " to today; see --dates"
+                        "in the order \(orders[place]), this is no day from 2009 to today;"
+                        + " see --dates"
                     readings[place].failure = (text.origin.line, text.origin.failure(cause))
                 }
             }
         }
-        guard let form else { throw ExportFailure("\(text.origin.file) is empty") }
-        (stamp, order) = (form, try Self.choose(readings, in: text.origin.file))
+        guard let first else { throw ExportFailure("\(text.origin.file) is empty") }
+        (stamp, dash) = (first.form, first.dash)
+        order = try Self.choose(readings, in: text.origin.file)
+    }
+
+    /// An iPhone writes a notice like a message, with an invisible mark before its text.
+    func isMarkedNotice(_ item: WhatsAppItems.Item, text: String) -> Bool {
+        stamp.isOfIPhone && !item.isMarked && WhatsAppMarks.isMarked(text)
+            && WhatsAppFile(in: text) == nil && !WhatsAppMarks.isDeletion(text)
     }
 
     /// Since 1970, counted as if the phone had shown UTC.
@@ -63,7 +85,7 @@ struct WhatsAppForm {
         if left.isEmpty, let last = readings.compactMap(\.failure).max(by: { $0.line < $1.line }) {
             throw last.1
         }
-        if left.contains(where: { $0.stepsBack == 0 }) { left.removeAll { $0.stepsBack > 0 } }
+        left = left.filter { reading in !left.contains { $0.isBetter(than: reading) } }
         // Few phones begin with a year of two digits. That counts if it brings the days closer.
         if let span = left.filter({ $0.order != .ymd }).map(\.span).min() {
             left.removeAll { $0.order == .ymd && $0.span >= span }
@@ -89,6 +111,6 @@ struct WhatsAppForm {
             }
         // Thai phones count the years of the Buddhist era.
         let year = given < 100 ? given + 2000 : given > 2500 ? given - 543 : given
-        return year < firstYear ? nil : CalendarTime.days(year: year, month: month, day: day)
+        return CalendarTime.days(year: year, month: month, day: day)
     }
 }

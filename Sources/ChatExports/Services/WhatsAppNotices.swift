@@ -1,55 +1,125 @@
-/// Tells WhatsApp's notices from messages, and finds out from them who has left the group.
+/// Finds out from WhatsApp's notices which of a chat's writers has created it, and who has left.
 struct WhatsAppNotices {
-    /// In English, German, Spanish, French, Portuguese, Italian and Dutch. `*` stands for any text.
-    private static let departures = [
-        "NAME left", "* removed NAME", "NAME was removed", "NAME hat die Gruppe verlassen",
-        "* NAME entfernt", "NAME salió*", "* eliminó a NAME", "Eliminaste a NAME",
-        "NAME est parti*", "NAME a quitté*", "* retiré NAME", "NAME saiu*", "* removeu NAME",
-        "NAME ha abbandonato*", "* rimosso NAME", "NAME heeft de groep verlaten",
-        "* NAME verwijderd",
-    ].compactMap { $0.cut(at: "NAME") }
-    private static let arrivals = [
-        "* added NAME", "NAME joined*", "NAME was added", "* NAME hinzugefügt", "* añadió a NAME",
-        "Añadiste a NAME", "NAME se unió*", "* ajouté NAME", "* adicionou NAME", "NAME entrou*",
-        "* aggiunto NAME", "* NAME toegevoegd",
-    ].compactMap { $0.cut(at: "NAME") }
+    private typealias Pattern = (before: String, after: String)
 
-    /// Of those who have written, by name.
+    /// In English, German, Spanish, French, Portuguese, Italian and Dutch. `*` stands for any text,
+    /// and `NAMES` for one name or a list.
+    private static let departures = patterns(
+        """
+        NAMES left|* removed NAMES|NAMES was removed|NAMES were removed|\
+        NAMES hat die Gruppe verlassen|NAMES haben die Gruppe verlassen|* hat NAMES entfernt|\
+        * hast NAMES entfernt|NAMES wurde entfernt|NAMES salió*|NAMES salieron*|* eliminó a NAMES|\
+        Eliminaste a NAMES|NAMES est parti*|NAMES a quitté*|* retiré NAMES|NAMES saiu*|\
+        * removeu NAMES|NAMES ha abbandonato*|* rimosso NAMES|NAMES heeft de groep verlaten|\
+        * heeft NAMES verwijderd|* hebt NAMES verwijderd
+        """)
+    private static let arrivals = patterns(
+        """
+        * added NAMES|* added NAMES to *|NAMES joined*|NAMES was added|NAMES were added|\
+        * hat NAMES hinzugefügt|* hast NAMES hinzugefügt|NAMES wurde hinzugefügt|* añadió a NAMES|\
+        Añadiste a NAMES|NAMES se unió*|* ajouté NAMES|NAMES a rejoint*|* adicionou NAMES|\
+        NAMES entrou*|* aggiunto NAMES|* heeft NAMES toegevoegd|* hebt NAMES toegevoegd
+        """)
+    private static let creations = patterns(
+        """
+        NAMES created group*|NAMES created this group|NAMES created the group*|\
+        NAMES created community*|NAMES hat die Gruppe * erstellt|NAMES hat diese Gruppe erstellt|\
+        NAMES creó el grupo*|NAMES creó este grupo|NAMES a créé le groupe*|NAMES a créé ce groupe|\
+        NAMES criou o grupo*|NAMES criou este grupo|NAMES ha creato il gruppo*|\
+        NAMES ha creato questo gruppo|NAMES heeft de groep *gemaakt|NAMES heeft deze groep *gemaakt
+        """)
+    private static let conjunctions: Set<Substring> = ["and", "und", "y", "et", "e", "en"]
+    private static let nameWordsMaximum = 24
+
+    /// By the `key` of each writer's name.
     private var isPresent: [String: Bool] = [:]
+    private var creator: String?
+    private let exporter: String?
 
-    /// On Android a notice has no name, but the title that it quotes may have a colon.
-    static func isName(_ text: String) -> Bool {
-        let quotes = text.unicodeScalars.count { "\"“”„«»「」".unicodeScalars.contains($0) }
-        return (1...119).contains(text.utf8.count) && quotes % 2 == 0
+    init(_ writers: WhatsAppWriters) {
+        exporter = writers.exporter.map(Self.key)
+        for name in writers.names { isPresent[Self.key(name)] = true }
     }
 
-    /// An iPhone marks the texts that it wrote itself. Places and polls among them are messages.
-    static func isMarked(_ text: String) -> Bool {
-        text.unicodeScalars.first == "\u{200E}" && !text.has("://") && !text.trimmed.has("\n")
+    static func isAboutMembers(_ text: String) -> Bool {
+        let notice = text.withPlainSpaces
+        return (departures + arrivals).contains { list(in: notice, $0) != nil }
     }
 
-    func hasLeft(_ name: String) -> Bool { isPresent[name] == false }
+    func hasLeft(_ name: String) -> Bool { isPresent[Self.key(name)] == false }
 
-    mutating func noteMessage(of name: String) { isPresent[name] = true }
+    func isCreator(_ name: String) -> Bool { creator == Self.key(name) }
 
-    mutating func follow(_ notice: String) {
-        // "Jo Ann left" is not about Ann, so the longest name that fits is taken.
-        for name in isPresent.keys.filter(notice.has).sorted(by: { $0.count > $1.count }) {
-            let hasLeft = Self.departures.contains { Self.matches(notice, $0, name) }
-            guard hasLeft || Self.arrivals.contains(where: { Self.matches(notice, $0, name) })
-            else { continue }
-            isPresent[name] = !hasLeft
-            return
+    mutating func noteMessage(of name: String) { isPresent[Self.key(name)] = true }
+
+    /// - Parameter name: what an iPhone puts before a notice: its subject, or the group's title.
+    mutating func follow(_ text: String, under name: String?) {
+        let notice = text.withPlainSpaces
+        let subject = notice.hasPrefix("You created ") ? name.map(Self.key) : nil
+        func named(by patterns: [Pattern]) -> [String] {
+            patterns.compactMap { Self.list(in: notice, $0) }.flatMap {
+                writers(in: $0, you: exporter ?? subject)
+            }
         }
+        let (gone, come) = (named(by: Self.departures), named(by: Self.arrivals))
+        if creator == nil { creator = named(by: Self.creations).first }
+        for name in come { isPresent[name] = true }
+        for name in gone { isPresent[name] = false }
     }
 
-    private static func matches(
-        _ notice: String, _ pattern: (before: String, after: String), _ name: String
-    ) -> Bool {
-        let whole = pattern.before + name + pattern.after
-        if pattern.after.hasSuffix("*") { return notice.hasPrefix(whole.dropLast()) }
-        return [whole, whole + "."].contains {
-            pattern.before.hasPrefix("*") ? notice.hasSuffix($0.dropFirst()) : notice == $0
+    private static func patterns(_ list: String) -> [Pattern] {
+        list.split(separator: "|").compactMap { String($0).cut(at: "NAMES") }
+    }
+
+    /// WhatsApp puts a tilde before a name that is not in the phone's contacts, but not always.
+    private static func key(_ name: String) -> String {
+        let plain = name.withPlainSpaces
+        return plain.hasPrefix("~") ? String(plain.dropFirst()).trimmed : plain
+    }
+
+    /// The part of the notice that stands in the place of `NAMES`.
+    private static func list(in notice: String, _ pattern: Pattern) -> String? {
+        // Anybody can put the words of a notice into a title, which other notices quote.
+        func cut(_ text: String, at words: String) -> (before: String, after: String)? {
+            text.cut(at: words).flatMap {
+                WhatsAppWriters.isInQuotation($0.before, $0.after) ? nil : $0
+            }
         }
+        let rest =
+            pattern.before.hasPrefix("*")
+            ? cut(notice, at: String(pattern.before.dropFirst()))?.after
+            : notice.hasPrefix(pattern.before)
+                ? String(notice.dropFirst(pattern.before.count)) : nil
+        guard let rest else { return nil }
+        let (middle, end) = pattern.after.cut(at: "*") ?? ("", pattern.after)
+        guard let end = [end, end + "."].first(where: { rest.hasSuffix($0) }) else { return nil }
+        return middle.isEmpty ? String(rest.dropLast(end.count)) : cut(rest, at: middle)?.before
+    }
+
+    /// A name must fill a whole place of the list, so "Jo Ann" is not Ann. It may itself have a
+    /// comma or an "and", so the longest one that fits is taken.
+    private func writers(in list: String, you: String?) -> [String] {
+        let words = list.split(separator: " ")
+        func endsPlace(_ last: Int) -> Bool {
+            last + 1 == words.count || words[last].hasSuffix(",")
+                || Self.conjunctions.contains(words[last + 1])
+        }
+        func writer(_ span: ClosedRange<Int>) -> String? {
+            let text = Self.key(words[span].joined(separator: " "))
+            let bare = text.hasSuffix(",") || text.hasSuffix(".") ? String(text.dropLast()) : text
+            let choices = [text, bare, bare.lowercased() == "you" ? you : nil]
+            return choices.compactMap { $0 }.first { isPresent[$0] != nil }
+        }
+        var (found, start) = ([String](), 0)
+        while start < words.count {
+            let ends = words.indices[start...].prefix(Self.nameWordsMaximum).filter(endsPlace)
+            guard let end = ends.last(where: { writer(start...$0) != nil }) ?? ends.first else {
+                break
+            }
+            if let name = writer(start...end) { found.append(name) }
+            start = end + 1
+            if start < words.count, Self.conjunctions.contains(words[start]) { start += 1 }
+        }
+        return found
     }
 }

@@ -1,121 +1,121 @@
+import Base
+
 /// Reads the text of one chat of WhatsApp. It has no ids: a name stands for a person, a digest of
 /// time and text for a message, and the first such digest for the chat.
 struct WhatsAppReader {
-    /// A line with a stamp, and the lines after it.
-    private struct Item {
-        let localSeconds: Int
-        let origin: Origin
-        /// An iPhone begins the line of a file with an invisible mark.
-        let isMarked: Bool
-        var rest: String
-    }
+    private typealias Item = WhatsAppItems.Item
 
-    private static let itemBytesMaximum = 1 << 20
+    /// Makes the ids of items from their unchanged text.
+    private struct Sources {
+        private(set) var first: String?
+        /// The latest time so far, and how often each digest has come at it.
+        private var latest = (seconds: 0, copies: [String: Int]())
+
+        mutating func next(_ item: Item, in zone: inout LocalZone) -> (id: String, seconds: Int) {
+            let seconds = zone.seconds(of: item.localSeconds, after: latest.seconds)
+            if seconds > latest.seconds { latest = (seconds, [:]) }
+            let digest = "\(latest.seconds * 1_000) \(item.rest)".shortDigest
+            latest.copies[digest, default: 0] += 1
+            let id = "\(digest)-\(latest.copies[digest] ?? 1)"
+            first = first ?? id
+            return (id, seconds)
+        }
+    }
 
     private let history: OldHistory
     private let path: String
     private let form: WhatsAppForm
+    private let writers: WhatsAppWriters
+    private var notices: WhatsAppNotices
     private var zone: LocalZone
     private var chat: OldChat
-    private var notices = WhatsAppNotices()
-    /// The latest time so far, and how often each digest has come at it.
-    private var latest = (seconds: 0, copies: [String: Int]())
+    /// Stored ids depend on exactly the lines with a colon and a plain space, notices included. So
+    /// lines with another space after the colon are counted apart.
+    private var sources = (plain: Sources(), other: Sources())
     private var previousSeconds = 0
 
     static func read(_ path: String, into history: OldHistory) throws(ExportFailure) {
         let form = try WhatsAppForm(learning: try history.files.text(of: path), history.options)
-        var text = try history.files.text(of: path)
-        guard let zone = history.options.zone else { throw text.origin.failure(LocalZone.question) }
+        let text = try history.files.text(of: path)
+        guard let name = history.options.zone else { throw text.origin.failure(LocalZone.question) }
+        let (zone, now) = (try LocalZone(name), history.options.now)
+        let writers = try WhatsAppWriters(learning: WhatsAppItems(text, form, zone, now: now), form)
+        for origin in writers.doubts {
+            history.warn("this line is taken for a notice of WhatsApp, and left out", at: origin)
+        }
         var reader = WhatsAppReader(
-            history: history, path: path, form: form, zone: try LocalZone(zone),
+            history: history, path: path, form: form, writers: writers,
+            notices: WhatsAppNotices(writers), zone: zone,
             chat: OldChat(external: "", origin: text.origin, countsAuthorsAsMembers: true))
-        try reader.read(&text)
+        var items = WhatsAppItems(try history.files.text(of: path), form, zone, now: now)
+        while let item = try items.next() { try reader.add(item) }
+        for (note, count) in items.notes { history.tally.note(note, count: count) }
         reader.finish()
     }
 
-    private mutating func read(_ text: inout TextStream) throws(ExportFailure) {
-        var item: Item?
-        while let line = try text.nextText() {
-            let stamp = WhatsAppStamp(line)
-            if let stamp, stamp.form == form.stamp {
-                if let item { try add(item) }
-                item = Item(
-                    localSeconds: form.localSeconds(of: stamp), origin: text.origin,
-                    isMarked: line.unicodeScalars.prefix(1).contains(where: WhatsAppStamp.isMark),
-                    rest: stamp.rest)
-                continue
-            }
-            if stamp != nil {
-                history.tally.note("lines with a time in another form stay part of a text")
-            }
-            item?.rest += "\n" + line
-            if let item, item.rest.utf8.count > Self.itemBytesMaximum {
-                throw item.origin.failure("this message is longer than 1 MiB")
-            }
-        }
-        guard var last = item else { return }
-        while last.rest.last?.isWhitespace == true { last.rest.removeLast() }
-        try add(last)
-    }
-
     private mutating func add(_ item: Item) throws(ExportFailure) {
-        guard let (name, text) = item.rest.cut(at: ": "), !name.has("\n") else {
+        guard let (name, text) = WhatsAppItems.nameAndText(in: item.rest) else {
             return follow(notice: item.rest)
         }
-        let seconds = zone.seconds(of: item.localSeconds, after: latest.seconds)
-        let source = source(of: item, at: seconds)
-        guard WhatsAppNotices.isName(name) else { return follow(notice: item.rest) }
-        let (shown, file) = (name.withoutMarks, WhatsAppFile(in: text))
-        if form.stamp.isOfIPhone, !item.isMarked, file == nil, WhatsAppNotices.isMarked(text) {
+        let (source, seconds) =
+            item.rest.cut(at: ": ")?.before.has("\n") == false
+            ? sources.plain.next(item, in: &zone) : sources.other.next(item, in: &zone)
+        if form.isMarkedNotice(item, text: text) {
             // The first notice has the name of the group, or of the other person.
-            if chat.places.isEmpty, chat.title == nil { chat.title = shown }
-            return follow(notice: text)
+            if chat.places.isEmpty, chat.title == nil { chat.title = name.withoutMarks }
+            return follow(notice: text, under: name)
         }
+        guard writers.names.contains(name) || text.isEmpty else { return follow(notice: item.rest) }
         if seconds < previousSeconds {
             history.tally.note("messages are older than the one above them; they may be pasted")
         }
         previousSeconds = seconds
-        var message = OldEntry(
-            source: source, time: Int64(seconds) * 1_000, from: "whatsapp:" + name,
-            text: text.trimmed, origin: item.origin)
+        let message = OldEntry(
+            source: source, time: Int64(seconds) * 1_000, from: Person.whatsAppID(of: name),
+            text: WhatsAppMarks.withoutEditMark(text.trimmed), origin: item.origin)
+        guard try add(message, of: item) else { return }
+        chat.authors.insert(message.from)
+        history.add(
+            Person(external: message.from, displayName: name.withoutMarks, origin: item.origin))
+        notices.noteMessage(of: name)
+    }
+
+    /// Returns whether the line shows that its author is in the chat.
+    private mutating func add(_ message: OldEntry, of item: Item) throws(ExportFailure) -> Bool {
+        if WhatsAppMarks.isDeletion(message.text) {
+            history.tally.skip(.messages, "they were deleted in WhatsApp")
+            return true
+        }
+        if message.text == "null", !form.stamp.isOfIPhone {
+            history.tally.skip(.messages, "WhatsApp has exported only the word null for them")
+            return true
+        }
+        var message = message
+        let file = WhatsAppFile(in: message.text)
         if let file, history.files.bytesCount(of: path.folderPart + file.name) != nil {
             message.text = file.caption
             history.attach(file.name, at: [path.folderPart + file.name], to: &message)
-        } else if file != nil || item.isMarked && WhatsAppNotices.isMarked(text) {
+        } else if file != nil || item.isMarked && WhatsAppMarks.isMarked(message.text) {
             history.skipFile()
         }
-        guard try history.add(message: message, to: &chat) else { return }
-        history.add(Person(external: message.from, displayName: shown, origin: item.origin))
-        notices.noteMessage(of: shown)
+        return try history.add(message: message, to: &chat)
     }
 
-    /// Each line with a colon takes part, also a notice, so that ids stay those of earlier imports.
-    private mutating func source(of item: Item, at seconds: Int) -> String {
-        if seconds > latest.seconds { latest = (seconds, [:]) }
-        let digest = "\(latest.seconds * 1_000) \(item.rest)".shortDigest
-        latest.copies[digest, default: 0] += 1
-        let source = "\(digest)-\(latest.copies[digest] ?? 1)"
-        if chat.external.isEmpty { chat.external = "whatsapp:" + source }
-        return source
-    }
-
-    private mutating func follow(notice: String) {
-        notices.follow(notice.withoutMarks)
+    private mutating func follow(notice: String, under name: String? = nil) {
+        notices.follow(notice, under: name)
         history.tally.skipNotice()
     }
 
     private mutating func finish() {
+        chat.external = OldChat.whatsAppPrefix + (sources.plain.first ?? sources.other.first ?? "")
         let names = chat.authors.ids.map { history.person($0)?.displayName ?? "" }
+        chat.members = zip(chat.authors.ids, names).filter { notices.isCreator($1) }.map(\.0)
         chat.former = zip(chat.authors.ids, names).filter { notices.hasLeft($1) }.map(\.0)
         if names.count > 2, names.contains(chat.title ?? "") { chat.title = nil }
         let places = "\(history.files.name)/\(path)".split(separator: "/").suffix(2).reversed()
         chat.title = chat.title ?? places.compactMap { Self.title(inFileName: String($0)) }.first
         chat.isDirect = names.contains(chat.title ?? "")
-        // Two chats begin alike if somebody has sent one text to both.
-        if let other = history.placeOfChat(chat.external), history.chats[other].title != chat.title
-        {
-            chat.external += "/" + (chat.title ?? "").shortDigest
-        }
+        history.separateBroadcast(&chat)
         history.tally.note("chats have their dates in the order \(form.order)")
         _ = history.add(chat)
     }
@@ -127,13 +127,5 @@ struct WhatsAppReader {
         let cuts = [" - ", " with ", " mit ", " con ", " com ", " avec ", " met ", " med ", " с "]
         let first = cuts.compactMap(stem.cut).min { $0.before.count < $1.before.count }
         return (first?.after ?? stem).withoutMarks
-    }
-}
-
-extension String {
-    /// Without the invisible marks for the direction of writing.
-    var withoutMarks: String {
-        guard utf8.contains(where: { $0 >= 0x80 }) else { return trimmed }
-        return String(unicodeScalars.filter { !WhatsAppStamp.isMark($0) }).trimmed
     }
 }

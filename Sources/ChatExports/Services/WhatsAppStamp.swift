@@ -39,6 +39,8 @@ struct WhatsAppStamp {
     ]
 
     private(set) var form = Form()
+    /// Before the name. The form has a hyphen for any dash.
+    private(set) var dash: Unicode.Scalar?
     /// In the order of the line.
     private(set) var date: [Int] = []
     private(set) var secondsOfDay = 0
@@ -86,7 +88,7 @@ struct WhatsAppStamp {
             guard ahead.take(from: "]") else { return nil }
         } else if isKnown, ahead.take(from: ":") {
             ahead.form.isOfIPhone = true
-        } else if !ahead.take(from: "-–") || ahead.unread.first?.properties.isWhitespace == false {
+        } else if !ahead.takeDash() || ahead.unread.first?.properties.isWhitespace == false {
             // Some phones put the name right after the seconds.
             guard mayBeBare, unread.popFirst() == " " else { return nil }
             return ""
@@ -122,6 +124,13 @@ struct WhatsAppStamp {
         guard let sign = unread.first, signs.unicodeScalars.contains(sign) else { return false }
         form.signs.unicodeScalars.append(sign)
         unread = unread.dropFirst()
+        return true
+    }
+
+    private mutating func takeDash() -> Bool {
+        guard take(from: "-‐‑‒–—―−") else { return false }
+        dash = form.signs.unicodeScalars.removeLast()
+        form.signs += "-"
         return true
     }
 

@@ -1,0 +1,86 @@
+import Base
+
+/// Cuts the text of a WhatsApp chat into its messages and notices.
+struct WhatsAppItems {
+    /// A line with a stamp, and the lines after it.
+    struct Item {
+        let localSeconds: Int
+        let origin: Origin
+        /// An iPhone begins the line of a file with an invisible mark.
+        let isMarked: Bool
+        /// All that follows the stamp, unchanged.
+        var rest: String
+    }
+
+    private static let itemBytesMaximum = 1 << 20
+
+    /// How many lines with a stamp were taken for text, by the report's description.
+    private(set) var notes: [String: Int] = [:]
+    /// The names in the lines of the last item that have an impossible time.
+    private(set) var lastStrays: [(name: String, origin: Origin)] = []
+    private let form: WhatsAppForm
+    private let nowSeconds: Int
+    private var zone: LocalZone
+    private var text: TextStream
+    private var item: Item?
+
+    init(_ text: TextStream, _ form: WhatsAppForm, _ zone: LocalZone, now: WallTime) {
+        (self.text, self.form, self.zone) = (text, form, zone)
+        nowSeconds = Int(now.milliseconds / 1_000)
+    }
+
+    /// Cuts at the first colon of the first line that any kind of space follows.
+    static func nameAndText(in rest: String) -> (name: String, text: String)? {
+        let scalars = rest.unicodeScalars
+        for place in scalars.indices {
+            if scalars[place] == "\n" { return nil }
+            guard scalars[place] == ":", case let after = scalars[place...].dropFirst(),
+                after.first?.properties.isWhitespace != false
+            else { continue }
+            return (String(scalars[..<place]), String(after.dropFirst()))
+        }
+        return nil
+    }
+
+    mutating func next() throws(ExportFailure) -> Item? {
+        while let line = try text.nextText() {
+            if let stamp = WhatsAppStamp(line), beginsItem(stamp) {
+                let finished = item
+                item = Item(
+                    localSeconds: form.localSeconds(of: stamp), origin: text.origin,
+                    isMarked: line.unicodeScalars.prefix(1).contains(where: WhatsAppStamp.isMark),
+                    rest: stamp.rest)
+                lastStrays = []
+                if let finished { return finished }
+                continue
+            }
+            item?.rest += "\n" + line
+            if let item, item.rest.utf8.count > Self.itemBytesMaximum {
+                throw item.origin.failure("this message is longer than 1 MiB")
+            }
+        }
+        while item?.rest.last?.isWhitespace == true { item?.rest.removeLast() }
+        return item.take()
+    }
+
+    private mutating func beginsItem(_ stamp: WhatsAppStamp) -> Bool {
+        guard let item else { return true }
+        let seconds = form.localSeconds(of: stamp)
+        var name: String? { Self.nameAndText(in: stamp.rest)?.name }
+        // Editors replace some dashes, but people also type them in timetables.
+        guard stamp.form == form.stamp,
+            stamp.dash == form.dash
+                || seconds >= item.localSeconds
+                    && (name != nil || WhatsAppNotices.isAboutMembers(stamp.rest))
+        else {
+            notes["lines with a time in another form stay part of a text", default: 0] += 1
+            return false
+        }
+        let isFuture =
+            seconds > nowSeconds - 86_400 && zone.seconds(of: seconds, after: 0) > nowSeconds
+        guard isFuture || seconds < WhatsAppForm.firstDay * 86_400 else { return true }
+        notes["lines with a time in the future or before 2009 stay part of a text", default: 0] += 1
+        if let name { lastStrays.append((name, text.origin)) }
+        return false
+    }
+}
