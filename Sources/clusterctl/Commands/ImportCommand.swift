@@ -11,7 +11,8 @@ struct ImportCommand: Command {
         path: ["import"], summary: "Imports people, chats and files from another messenger.",
         operands: [.init("FILE", help: "a zip file, a folder, a file, or - for standard input")],
         options: [
-            .init("--dry-run", help: "check and count, and change nothing"),
+            .init("--dry-run", help: "report what the import would do, and store nothing"),
+            .init("--chat", "ID", help: "the chat that an export of WhatsApp continues, or new"),
             .init("--zone", "ZONE", help: "of an export with local times, such as Europe/Berlin"),
             .init("--dates", "ORDER", help: "dmy, mdy or ymd, where WhatsApp's dates leave doubt"),
             encodingOption,
@@ -25,17 +26,28 @@ struct ImportCommand: Command {
             checks all of it first. Nothing is imported twice: run it again to continue, or with a
             newer export. Nobody is notified. It works with a server key of the bot rookery-import,
             which it revokes afterwards. People without a password get links to set one.
-            JSON: {users, chats, entries, service, counts, left_out, notes, links}.
+            JSON: {users, chats, entries, service, counts, left_out, notes, links, people_list,
+            chat_list}.
             """)
 
     private let arguments: CommandArguments
     private var reading = ExportOptions(now: SystemClock.now().wall)
+    private var chat: ChatSearch.Choice?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         self.arguments = arguments
         reading.zone = arguments.options["--zone"]
         reading.dates = try choice("--dates")
         reading.service = try choice("--from")
+        guard let text = arguments.options["--chat"] else { return }
+        let id = ChatID(digits: text.hasPrefix("c") ? String(text.dropFirst()) : text)
+        guard id != nil || text == "new" else {
+            throw .usage("--chat \(text): it must be the id of a chat, or new")
+        }
+        guard !arguments.has("--lines") else {
+            throw .usage("--chat does not go with --lines: give it when you import the lines")
+        }
+        chat = id.map { .chat($0.digits) } ?? .new
     }
 
     func run(
@@ -43,25 +55,57 @@ struct ImportCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let progress = ImportProgress()
         let history = try read(progress)
-        for warning in history.warnings { console.writeError(Table.printable(warning)) }
+        for warning in history.warnings { console.writeError(warning) }
         guard !arguments.has("--lines") else { return try writeLines(of: history, &console) }
-        let isDryRun = arguments.has("--dry-run")
-        var limits =
-            isDryRun ? ImportLimits(guessing: options, &console) : try ImportLimits(asking: options)
+        guard chat == nil || history.chats.map(\.isOfWhatsApp) == [true] else {
+            throw .usage("--chat needs an export of WhatsApp that has one chat")
+        }
+        var limits = ImportLimits()
+        let cluster = try connect(options, &limits, progress, &console)
+        defer { cluster?.revokeKey(&console) }
+        try joinThreads(of: history, cluster)
         limits.skipsRefusedFiles = arguments.has("--skip-refused-files")
         for warning in limits.isStrict ? history.leaveOutInvalidAddresses() : [] {
-            console.writeError(Table.printable(warning))
+            console.writeError(warning)
         }
         var check = HistoryCheck(history, limits, progress)
-        var summary = ImportSummary(history, try check.run(), isDryRun: isDryRun)
-        if !isDryRun {
-            let upload = try HistoryUpload(history, options, check, progress)
-            defer { upload.revokeKey(&console) }
-            summary.links = try upload.run(&console)
-            summary.tally = upload.tally
-        }
+        try check.run()
+        let summary = try HistoryUpload(history, cluster, check, progress).run(chat, &console)
         console.write(options.printsJSON ? summary.json : summary.text)
         return .good
+    }
+
+    /// A dry run needs no cluster. It takes what it can find out, and says so.
+    private func connect(
+        _ options: GlobalOptions, _ limits: inout ImportLimits, _ progress: ImportProgress,
+        _ console: inout some Console
+    ) throws(ControlFailure) -> ImportCluster? {
+        let purpose: ImportCluster.Purpose = arguments.has("--dry-run") ? .dryRun : .upload
+        do throws(ControlFailure) {
+            try limits.ask(options)
+            let cluster = try ImportCluster(options, for: purpose, limits.format, progress)
+            if purpose == .dryRun { try cluster.createKey() }
+            return cluster
+        } catch {
+            guard purpose == .dryRun else { throw error }
+            console.writeError(
+                "the cluster was not reached, so its limits may differ from those checked here,"
+                    + " and everything counts as new: \(error.message)")
+            return nil
+        }
+    }
+
+    /// A thread that an earlier import has stored as a chat stays one.
+    private func joinThreads(of history: OldHistory, _ cluster: ImportCluster?)
+        throws(ControlFailure)
+    {
+        var kept: Set<String> = []
+        for thread in history.chats where thread.parent != nil {
+            if try cluster?.chat(thread.external) != nil { kept.insert(thread.external) }
+        }
+        do throws(ExportFailure) {
+            try history.joinThreads(except: kept)
+        } catch { throw ControlFailure(error) }
     }
 
     private func choice<Choice: CaseIterable & RawRepresentable<String>>(

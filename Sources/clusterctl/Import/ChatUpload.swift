@@ -2,110 +2,105 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Creates or finds one chat, and brings its entries, members and settings. What people have
-/// changed in Rookery stays.
+/// Creates or opens one chat, and brings its entries, members and settings.
 struct ChatUpload {
+    private typealias Opened = (chat: StoredChat, isNew: Bool)
+
     let chat: OldChat
+    let destination: ChatDestination
     let upload: HistoryUpload
 
-    func run() throws(ControlFailure) {
-        guard let found = try open() else {
+    init(_ chat: OldChat, to destination: ChatDestination, _ upload: HistoryUpload) {
+        (self.chat, self.destination, self.upload) = (chat, destination, upload)
+    }
+
+    /// Returns nil if the chat is left out.
+    func run() throws(ControlFailure) -> ChatReport? {
+        guard let (found, isNew) = try open() else {
             let reason = "the members of \(chat.title ?? chat.external) are gone or disabled here"
             upload.tally.leaveOut(.chats, reason)
             for number in 0..<chat.entriesCount {
                 upload.tally.leaveOut(try upload.entry(number, of: chat), reason)
             }
-            return
+            return nil
         }
-        var entries = EntryUpload(to: found, upload)
-        try entries.run(chat)
-        // These add entries with today's time, so they come after the old ones.
-        guard !chat.isDirect else { return }
-        try changeSettings(of: entries.chat)
-        try changeMembers(of: entries.chat)
+        if isNew { upload.tally[.chats].stored += 1 } else { upload.tally[.chats].present += 1 }
+        let countBefore = upload.tally[.messages].stored
+        var entries = EntryUpload(self, to: found)
+        try entries.run()
+        // Before format 4 its changes get today's time, so they come after the old entries.
+        var group = GroupUpdate(self, after: entries)
+        if !found.isDirect { try group.run() }
+        return ChatReport(
+            name: upload.history.name(of: chat),
+            external: isNew ? destination.external : chat.external,
+            id: found.id.isEmpty ? nil : found.id, isNew: isNew,
+            owner: group.stored.owner.map(name(ofUser:)), membersCount: group.stored.roles.count,
+            messagesCount: upload.tally[.messages].stored - countBefore, moved: entries.moved)
     }
 
-    private func users(_ externals: [String]) -> [String] {
-        externals.compactMap { upload.users[$0] }
+    func user(_ external: String) -> String? {
+        destination.renamed[external] ?? upload.users[external]
     }
 
-    /// Tries each member, since the first may have left or be disabled by now.
-    private func open() throws(ControlFailure) -> StoredChat? {
+    func users(_ externals: [String]) -> [String] { externals.compactMap(user) }
+
+    private func name(ofUser id: String) -> String {
+        let external = (chat.members + chat.former).first { user($0) == id }
+        return external.map(upload.history.name(ofPerson:)) ?? "u\(id)"
+    }
+
+    private func open() throws(ControlFailure) -> Opened? {
+        if let id = destination.id { return try read(id).map { ($0, false) } }
+        if let target = upload.target { return try create(in: target) }
+        var planned = StoredChat(id: "", reader: nil)
+        planned.settings = ["kind": kind, "title": .text((chat.title ?? "").asShownName)]
+        for (place, member) in users(chat.members).enumerated() {
+            planned.roles[member] = place == 0 && !chat.isDirect ? "owner" : "member"
+        }
+        return (planned, true)
+    }
+
+    private var kind: JSONValue { chat.isDirect ? "direct" : "group" }
+
+    private func read(_ id: String) throws(ControlFailure) -> StoredChat? {
+        let people = users(chat.members + chat.former)
+        guard let cluster = upload.cluster, var stored = try cluster.open(id, for: people),
+            !stored.isDirect || people.allSatisfy({ stored.roles[$0] != nil })
+        else { return nil }
+        // A direct chat may have begun as a group of one, but it must not reach a third person.
+        if chat.isDirect, !chat.isOfWhatsApp, !stored.roles.keys.allSatisfy(people.contains) {
+            return nil
+        }
+        stored.seqs.reserveCapacity(chat.entriesCount)
+        try stored.catchUp(cluster)
+        return stored
+    }
+
+    /// Tries each member, since the first may be disabled here.
+    private func create(in target: ImportCluster) throws(ControlFailure) -> Opened? {
         let members = users(chat.members)
         for member in members {
             var body: JSONObject = [
-                "kind": chat.isDirect ? "direct" : "group", "external": .text(chat.external),
+                "kind": kind, "external": .text(destination.external),
                 "time": .integer(chat.time ?? 0), "title": .text(chat.title ?? ""),
                 "user": .text(members.first { $0 != member } ?? member),
                 "members": .array(members.map(JSONValue.text)),
             ]
-            var answer = try create(body, as: member)
+            func send() throws(ControlFailure) -> UserCalls.Answer {
+                try target.attempt(.post, "/v1/chats", JSONValue.object(body).encoded(), as: member)
+            }
+            var answer = try send()
             if chat.isDirect, answer.body["field"] == "external" {
-                // Two people have one direct chat, also if two exports give it different ids.
+                // Two people have one direct chat, also if the export has it under two ids.
                 body.set("external", to: .null)
-                answer = try create(body, as: member)
+                answer = try send()
             }
             if answer.status == 403 { continue }
-            var stored = StoredChat(id: try answer.get()["chat"]?.string ?? "", reader: member)
-            guard try stored.readMembers(upload) else { continue }
-            if chat.isDirect, Set(stored.roles.keys) != Set(members) { return nil }
-            if answer.status == 201 {
-                upload.tally[.chats].stored += 1
-            } else {
-                upload.tally[.chats].present += 1
+            return try read(try answer.get()["chat"]?.string ?? "").map {
+                ($0, answer.status == 201)
             }
-            return stored
         }
         return nil
-    }
-
-    private func create(
-        _ body: JSONObject, as user: String
-    ) throws(ControlFailure) -> UserCalls.Answer {
-        try upload.calls.attempt(.post, "/v1/chats", JSONValue.object(body).encoded(), as: user)
-    }
-
-    private func changeSettings(of stored: StoredChat) throws(ControlFailure) {
-        var body = JSONObject()
-        if let about = chat.about, !stored.settings.contains("about") {
-            body.set("about", to: .text(about))
-        }
-        if chat.isArchived, !stored.settings.contains("post") {
-            for member in stored.roles.keys {
-                try change(.put, "\(stored.path)/settings", ["archived": true], as: member)
-            }
-            body.set("post", to: "admins")
-        }
-        if body.count > 0 { try change(.patch, stored.path, .object(body), as: stored.owner) }
-    }
-
-    private func changeMembers(of stored: StoredChat) throws(ControlFailure) {
-        let (path, owner) = ("\(stored.path)/members/", stored.owner)
-        var roles = stored.roles
-        for user in users(chat.members) where roles[user] == nil && !stored.moved.contains(user) {
-            try change(.put, path + user, ["role": "member"], as: owner)
-            roles[user] = "member"
-        }
-        for user in users(chat.admins)
-        where roles[user] == "member" && !stored.promoted.contains(user) {
-            try change(.put, path + user, ["role": "admin"], as: owner)
-        }
-        // A team may deactivate its old accounts because it has moved. That ends no membership.
-        let gone = users(chat.former.filter { upload.history.person($0)?.isActive == true })
-        for user in gone where roles[user] != nil {
-            if stored.moved.contains(user) {
-                upload.tally.note("people have left a chat there, but were added here and stay")
-            } else {
-                try change(.delete, path + user, nil, as: user)
-            }
-        }
-    }
-
-    private func change(
-        _ method: HTTPMethod, _ target: String, _ body: JSONValue?, as user: String
-    ) throws(ControlFailure) {
-        let answer = try upload.calls.attempt(method, target, body?.encoded() ?? Bytes(), as: user)
-        guard let refusal = answer.refusal else { return }
-        upload.tally.note("changes of \(chat.title ?? chat.external) were refused: \(refusal)")
     }
 }

@@ -17,7 +17,12 @@ struct EntryUpload {
     private static let overtakingsMaximum = 100
 
     private(set) var chat: StoredChat
-    private let upload: HistoryUpload
+    private(set) var moved = ChatReport.MovedTimes()
+    /// The export has nothing new, and ends before an earlier import did.
+    private(set) var isOutdated = false
+    private let source: ChatUpload
+    /// Only for a dry run. Otherwise the cluster decides.
+    private var amendments = AmendmentPlan()
     private var batch: ArraySlice<OldEntry> = []
     private var batchKeys: Set<UInt64> = []
     private var batchBytes = 0
@@ -25,30 +30,56 @@ struct EntryUpload {
     /// The threads that the cluster has refused, for a reason that the export does not show.
     private var closedThreads: Set<String> = []
 
-    init(to chat: StoredChat, _ upload: HistoryUpload) { (self.chat, self.upload) = (chat, upload) }
+    init(_ source: ChatUpload, to chat: StoredChat) { (self.source, self.chat) = (source, chat) }
 
-    mutating func run(_ old: OldChat) throws(ControlFailure) {
-        chat.seqs.reserveCapacity(old.entriesCount)
-        try chat.catchUp(upload)
-        var threads = ThreadPlan(upload.limits.format)
-        for number in 0..<old.entriesCount {
-            var entry = try upload.entry(number, of: old)
+    private var upload: HistoryUpload { source.upload }
+
+    mutating func run() throws(ControlFailure) {
+        for (key, storedKey) in source.destination.storedKeys {
+            chat.seqs[key] = chat.seqs[storedKey]
+        }
+        var (threads, lastTime) = (ThreadPlan(upload.limits.format), Int64(0))
+        let headBefore = chat.head
+        for number in 0..<source.chat.entriesCount {
+            var entry = try upload.entry(number, of: source.chat)
             let key = OldEntry.key(of: entry.source)
+            lastTime = entry.time
             if let seq = chat.seqs[key], seq > 0 {
                 chat.seqs[key] = -seq
-                upload.tally[entry.kind.item].present += 1
-                FileUpload(upload: upload).countFiles(
-                    ofPresent: entry, stored: chat.filesCounts[seq] ?? 0)
+                if let storedKey = source.destination.storedKeys[key] {
+                    chat.seqs[storedKey] = -seq
+                }
+                count(entry, presentAs: chat.importedEntry(at: seq))
             } else if chat.seqs[key] != nil || batchKeys.contains(key) {
                 upload.tally.leaveOut(entry, Tally.repeated)
             } else {
                 let note = threads.place(&entry) { chat.seqs[$0] != nil || batchKeys.contains($0) }
                 if let note { upload.tally.note(note) }
-                try FileUpload(upload: upload).attachFiles(of: &entry)
+                try FileUpload(upload: upload).attachFiles(of: &entry, as: source.user(entry.from))
                 try add(entry, key: key)
             }
         }
         try flush()
+        let missing = chat.imported.filter { chat.seqs[$0.key] == $0.seq }
+        for entry in missing where entry.time >= source.chat.time ?? 0 && entry.time <= lastTime {
+            upload.tally.note(
+                "\(entry.kind.item) of an earlier import are not in this export, and stay")
+        }
+        isOutdated =
+            chat.head == headBefore
+            && missing.contains { $0.kind == .message && $0.time > lastTime }
+    }
+
+    private mutating func count(_ entry: OldEntry, presentAs stored: StoredChat.Entry?) {
+        upload.tally[entry.kind.item].present += 1
+        FileUpload(upload: upload).countFiles(
+            ofPresent: entry, stored: Int(stored?.filesCount ?? 0))
+        if upload.target == nil { _ = amendments.refusal(of: entry) }
+        // The name of a file that is left out is part of the text.
+        guard entry.kind == .message, let stored, Int(stored.filesCount) == entry.files.count,
+            let hash = stored.textHash, hash != StoredChat.hash(of: entry.text)
+        else { return }
+        upload.tally.note("messages have another text in this export, and stay as they are")
     }
 
     private mutating func add(_ entry: OldEntry, key: UInt64) throws(ControlFailure) {
@@ -66,17 +97,48 @@ struct EntryUpload {
     }
 
     private mutating func flush() throws(ControlFailure) {
+        if let target = upload.target {
+            try flush(to: target)
+        } else {
+            for entry in batch { predict(entry) }
+        }
+        (batch, batchBytes, batchFilesCount) = ([], 0, 0)
+        batchKeys.removeAll(keepingCapacity: true)
+    }
+
+    /// Counts the entry as the cluster would take it.
+    private mutating func predict(_ entry: OldEntry) {
+        func seq(of source: String?) -> Int64? {
+            source.flatMap { chat.seqs[OldEntry.key(of: $0)] }.map { abs($0) }
+        }
+        let (target, first) = (seq(of: entry.reference), seq(of: entry.thread))
+        if entry.kind != .message, target.map(chat.deleted.contains) ?? true {
+            return upload.tally.leaveOut(entry, "their message is deleted or missing here")
+        }
+        if let reason = amendments.refusal(of: entry) {
+            return upload.tally.leaveOut(entry, reason)
+        }
+        if let thread = entry.thread, let first, chat.threadless.contains(first) {
+            closedThreads.insert(thread)
+        }
+        let sent = Sent(
+            key: OldEntry.key(of: entry.source), time: max(entry.time, chat.time),
+            hasLostReply: entry.reference != nil && target == nil)
+        count(entry, storedAs: sent)
+    }
+
+    private mutating func flush(to target: ImportCluster) throws(ControlFailure) {
         var overtakings = 0
         while !batch.isEmpty {
-            guard let error = try send(), let entry = batch.first else { continue }
+            guard let error = try send(to: target), let entry = batch.first else { continue }
             let reason = Table.printable(error["message"]?.string ?? "no answer")
             if error["field"] == "time" || error["field"] == "from" {
                 // Somebody has written or left meanwhile.
                 let head = chat.head
-                try chat.catchUp(upload)
+                try chat.catchUp(target)
                 overtakings += 1
                 if chat.head > head, overtakings <= Self.overtakingsMaximum,
-                    try chat.readMembers(upload)
+                    try chat.readMembers(target)
                 {
                     continue
                 }
@@ -89,14 +151,12 @@ struct EntryUpload {
             }
             throw ControlFailure.bad(reason).prefixed("\(entry.origin)")
         }
-        (batch, batchBytes, batchFilesCount) = ([], 0, 0)
-        batchKeys.removeAll(keepingCapacity: true)
     }
 
     /// Drops from the batch what is stored. Returns the error of the entry that is first then.
-    private mutating func send() throws(ControlFailure) -> JSONValue? {
+    private mutating func send(to target: ImportCluster) throws(ControlFailure) -> JSONValue? {
         let (body, sent) = request()
-        let answer = try upload.calls.attempt(.post, "\(chat.path)/import", body)
+        let answer = try target.attempt(.post, "\(chat.path)/import", body)
         if let refusal = answer.refusal, let first = batch.first {
             throw ControlFailure.bad(refusal).prefixed("\(first.origin) or below")
         }
@@ -105,19 +165,19 @@ struct EntryUpload {
             let result = results.popFirst()
             guard let seq = result?["seq"]?.integer else { return result?["error"] ?? .null }
             guard seq == chat.head + 1 else { throw .bad("something else imports into this chat") }
-            let entry = batch.removeFirst()
-            (chat.head, chat.time) = (seq, one.time)
-            chat.seqs[one.key] = -seq
-            count(entry, storedAs: one)
+            count(batch.removeFirst(), storedAs: one)
         }
         return nil
     }
 
-    private func count(_ entry: OldEntry, storedAs sent: Sent) {
+    private mutating func count(_ entry: OldEntry, storedAs sent: Sent) {
+        (chat.head, chat.time) = (chat.head + 1, sent.time)
+        chat.seqs[sent.key] = -chat.head
         upload.tally[entry.kind.item].stored += 1
         if sent.hasLostReply { upload.tally.note(Tally.lostReplies) }
         guard entry.kind == .message else { return }
         if sent.time != entry.time {
+            moved.add(entry.time, movedTo: sent.time)
             upload.tally.note("messages take the time of a later entry that their chat has")
         }
         if let thread = entry.thread, closedThreads.contains(thread) {
@@ -140,7 +200,7 @@ struct EntryUpload {
         json.key("entries")
         json.beginArray()
         for entry in batch where former.count < ImportRequest.formerMembersMaximum {
-            let from = upload.users[entry.from] ?? ""
+            let from = source.user(entry.from) ?? ""
             if chat.roles[from] == nil { former.insert(from) }
             let target = entry.reference.flatMap(seq)
             let one = Sent(

@@ -7,19 +7,18 @@ struct FileUpload {
     let upload: HistoryUpload
 
     /// Gives the message the ids and descriptions of its files, or the names of those left out.
-    func attachFiles(of entry: inout OldEntry) throws(ControlFailure) {
+    func attachFiles(of entry: inout OldEntry, as user: String?) throws(ControlFailure) {
         var descriptions: [JSONValue] = []
         for file in entry.files {
             let description: JSONValue = [
                 "name": .text(file.name), "type": .text(file.type),
                 "size": .integer(file.bytesCount),
             ]
-            let user = upload.users[entry.from]
             guard let id = try begin(file, description, as: user) else {
                 entry.mention(file: file.name)
                 continue
             }
-            try send(file, to: id, as: user)
+            if let target = upload.target { try send(file, to: id, in: target, as: user) }
             entry.attachments.append(id)
             descriptions.append(description)
             upload.tally[.files].stored += 1
@@ -37,7 +36,7 @@ struct FileUpload {
             count: entry.files.count - present)
     }
 
-    /// Returns the id of the upload, or counts why there is none.
+    /// Returns the id of the upload, which is empty in a dry run, or counts why there is none.
     private func begin(
         _ file: OldFile, _ description: JSONValue, as user: String?
     ) throws(ControlFailure) -> String? {
@@ -45,13 +44,16 @@ struct FileUpload {
             upload.tally.leaveOut(.files, reason)
             return nil
         }
-        let answer = try upload.calls.attempt(
+        guard let target = upload.target else { return "" }
+        let answer = try target.attempt(
             .post, "/v1/attachments", description.encoded(), as: user)
         if let reason = answer.refusal { upload.tally.leaveOut(.files, reason) }
         return answer.body["attachment"]?.string
     }
 
-    private func send(_ file: OldFile, to id: String, as user: String?) throws(ControlFailure) {
+    private func send(_ file: OldFile, to id: String, in target: ImportCluster, as user: String?)
+        throws(ControlFailure)
+    {
         var (content, start, stored) = (FileContent?.none, 0, 0)
         func nextPiece() throws(ControlFailure) -> Bytes? {
             do throws(ExportFailure) {
@@ -62,9 +64,10 @@ struct FileUpload {
         while let piece = try nextPiece() {
             // After a repeated call the cluster may have a part of the piece.
             while stored < start + piece.count {
-                let answer = try upload.calls.call(
+                let answer = try target.attempt(
                     .put, "/v1/attachments/\(id)?offset=\(stored)",
-                    piece.suffix(from: stored - start), as: user)
+                    piece.suffix(from: stored - start), as: user
+                ).get()
                 guard let offset = answer["offset"]?.integer, offset > stored else {
                     throw .bad("the upload of \(Table.printable(file.name)) does not advance")
                 }

@@ -5,7 +5,7 @@ import ChatWire
 import Credentials
 import Settings
 
-/// Holds a history against the cluster's limits, and counts what a first import would store.
+/// Holds a history against the cluster's limits, before anything is stored.
 struct HistoryCheck {
     /// The same in every cluster.
     private static let userChatsMaximum = 10_000
@@ -16,17 +16,16 @@ struct HistoryCheck {
     private let history: OldHistory
     let limits: ImportLimits
     private let progress: ImportProgress
-    private var tally: Tally
+    private var entriesCount = 0
     /// By person.
     private var uploadedBytes: [String: Int64] = [:]
     private var chatsCounts: [String: Int] = [:]
 
     init(_ history: OldHistory, _ limits: ImportLimits, _ progress: ImportProgress) {
         (self.history, self.limits, self.progress) = (history, limits, progress)
-        tally = history.tally
     }
 
-    mutating func run() throws(ControlFailure) -> Tally {
+    mutating func run() throws(ControlFailure) {
         do throws(ExportFailure) {
             for person in history.people { try check(person) }
             // The largest chat says how far the limit must go up.
@@ -35,8 +34,6 @@ struct HistoryCheck {
             }
             for chat in history.chats { try checkEntries(of: chat) }
         } catch { throw ControlFailure(error) }
-        (tally[.people].stored, tally[.chats].stored) = (history.people.count, history.chats.count)
-        return tally
     }
 
     private func check(_ person: Person) throws(ExportFailure) {
@@ -74,34 +71,14 @@ struct HistoryCheck {
     }
 
     private mutating func checkEntries(of chat: OldChat) throws(ExportFailure) {
-        var (sources, pinsCount) = (Set<UInt64>(minimumCapacity: chat.entriesCount), 0)
-        var threads = ThreadPlan(limits.format)
+        var sources = Set<UInt64>(minimumCapacity: chat.entriesCount)
         for number in 0..<chat.entriesCount {
-            var entry = try history.entry(number, of: chat)
-            progress.show("checked \(tally[.messages].stored.groupedDigits) messages")
-            guard sources.insert(OldEntry.key(of: entry.source)).inserted else {
-                tally.leaveOut(entry, Tally.repeated)
-                continue
-            }
+            let entry = try history.entry(number, of: chat)
+            entriesCount += 1
+            progress.show("checked \(entriesCount.groupedDigits) entries")
+            guard sources.insert(OldEntry.key(of: entry.source)).inserted else { continue }
             try check(entry)
             for file in entry.files { try check(file, of: entry) }
-            if let reference = entry.reference, !sources.contains(OldEntry.key(of: reference)) {
-                tally.note(Tally.lostReplies)
-            }
-            if let note = threads.place(&entry, isKnown: { sources.contains($0) }) {
-                tally.note(note)
-            }
-            if entry.kind == .message, let note = limits.retentionNote(at: entry.time) {
-                tally.note(note)
-            }
-            if entry.kind == .pin {
-                guard pinsCount < Amendment.pinsMaximum || !entry.isOn else {
-                    tally.leaveOut(entry, "a chat can have \(Amendment.pinsMaximum) pins")
-                    continue
-                }
-                pinsCount += entry.isOn ? 1 : -1
-            }
-            tally[entry.kind.item].stored += 1
         }
     }
 
@@ -142,7 +119,6 @@ struct HistoryCheck {
             let content = try history.files.content(of: file.path)
             while try content.next() != nil { progress.show("checking files") }
             uploadedBytes[entry.from] = used
-            tally[.files].stored += 1
             return
         }
         guard limits.skipsRefusedFiles else {
@@ -150,9 +126,7 @@ struct HistoryCheck {
                 "\(setting) does not allow the file \(file.name) (\(file.type), \(file.bytesCount)"
                     + " bytes): change that setting, or give --skip-refused-files")
         }
-        let reason = "\(setting) does not allow them"
-        refusedFiles[file.path] = reason
-        tally.leaveOut(.files, reason)
+        refusedFiles[file.path] = "\(setting) does not allow them"
     }
 
     private func check(id: String, at origin: Origin) throws(ExportFailure) {

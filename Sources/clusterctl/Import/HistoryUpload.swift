@@ -1,80 +1,89 @@
-import AdminWire
 import Base
 import ChatExports
-import ChatTypes
-import Credentials
-import SystemIO
 
-/// One run of an import: its server key, and what its steps share.
+/// One run of an import, and what its steps share.
 ///
 /// It keeps nothing between runs. Each step asks the cluster what is there and adds the rest, so an
-/// interrupted import and a newer export are the same case.
+/// interrupted import and a newer export are the same case. A dry run takes the same steps without
+/// a `target`, so that its report is that of the import.
 final class HistoryUpload {
-    private static let bot = "rookery-import"
-
     let history: OldHistory
     let limits: ImportLimits
     /// As in `HistoryCheck`.
     let refusedFiles: [String: String]
     let progress: ImportProgress
-    var calls: UserCalls
-    var accounts: NewAccounts
+    /// For reading. Nil in a dry run that reaches no cluster.
+    let cluster: ImportCluster?
     var tally: Tally
-    /// Rookery's ids, by external id.
+    /// Rookery's ids, by external id. A dry run makes up those of new people.
     var users: [String: String] = [:]
 
     init(
-        _ history: OldHistory, _ options: GlobalOptions, _ check: HistoryCheck,
+        _ history: OldHistory, _ cluster: ImportCluster?, _ check: HistoryCheck,
         _ progress: ImportProgress
-    ) throws(ControlFailure) {
-        (self.history, self.progress) = (history, progress)
-        (limits, refusedFiles) = (check.limits, check.refusedFiles)
-        let endpoints = try options.endpoints()
-        let token = ServerKeyToken(secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
-        calls = try UserCalls(endpoints, token: token.text.text ?? "", timeout: options.timeout)
-        (accounts, tally) = (NewAccounts(endpoints), history.tally)
-        // An import that was killed has left its key behind, and a bot can have only a few.
-        if try accounts.ask(AdminRoutes.keys()).keys.contains(where: { $0.name == Self.bot }) {
-            try revokeKeys()
-        }
-        let creation = KeyCreation(
-            name: Self.bot, hash: token.hash, rights: [.read, .write, .members, .users, .import])
-        _ = try accounts.ask(AdminRoutes.createKey(creation))
+    ) {
+        (self.history, self.cluster, self.progress) = (history, cluster, progress)
+        (limits, refusedFiles, tally) = (check.limits, check.refusedFiles, history.tally)
     }
 
-    func run(_ console: inout some Console) throws(ControlFailure) -> [ImportSummary.Link] {
+    /// For changes. Nil in a dry run.
+    var target: ImportCluster? { cluster?.purpose == .upload ? cluster : nil }
+
+    func run(
+        _ choice: ChatSearch.Choice?, _ console: inout some Console
+    ) throws(ControlFailure) -> ImportSummary {
+        let destinations = try destinations(choice)
         var people = PeopleUpload(self)
+        for destination in destinations { people.renamed.merge(destination.renamed) { $1 } }
         try people.create(&console)
-        for chat in history.chats {
+        var chats: [ChatReport] = []
+        for (chat, destination) in zip(history.chats, destinations) {
             do throws(ControlFailure) {
-                try ChatUpload(chat: chat, upload: self).run()
+                if let report = try ChatUpload(chat, to: destination, self).run() {
+                    chats.append(report)
+                }
             } catch {
                 throw error.prefixed(
                     "stopped in \(chat.title ?? chat.external); the next run goes on there")
             }
         }
-        return try people.finish()
-    }
-
-    func revokeKey(_ console: inout some Console) {
-        do throws(ControlFailure) {
-            try revokeKeys()
-        } catch {
-            console.writeError("run \"clusterctl key revoke \(Self.bot)\": \(error.message)")
-        }
+        let links = try people.finish()
+        return ImportSummary(
+            history: history, isDryRun: target == nil, knowsCluster: cluster != nil, tally: tally,
+            newPeople: people.created, chats: chats, links: links)
     }
 
     func entry(_ number: Int, of chat: OldChat) throws(ControlFailure) -> OldEntry {
         let messages = tally[.messages]
         progress.show(
-            "imported \((messages.stored + messages.present).groupedDigits) of"
+            (target == nil ? "counted" : "imported")
+                + " \((messages.stored + messages.present).groupedDigits) of"
                 + " \(messages.read.groupedDigits) messages")
+        return try history.readEntry(number, of: chat)
+    }
+
+    /// All are found first, so that a doubt stops the import before it changes anything.
+    private func destinations(_ choice: ChatSearch.Choice?) throws(ControlFailure)
+        -> [ChatDestination]
+    {
+        var search = cluster.map { ChatSearch(history, $0, choice) }
+        return try history.chats.map { chat throws(ControlFailure) in
+            try search?.destination(of: chat) ?? ChatDestination(external: chat.external)
+        }
+    }
+}
+
+extension OldHistory {
+    func readEntry(_ number: Int, of chat: OldChat) throws(ControlFailure) -> OldEntry {
         do throws(ExportFailure) {
-            return try history.entry(number, of: chat)
+            return try entry(number, of: chat)
         } catch { throw ControlFailure(error) }
     }
 
-    private func revokeKeys() throws(ControlFailure) {
-        _ = try accounts.ask(AdminRoutes.revokeKeys(KeyRevocation(name: Self.bot, key: nil)))
+    func name(ofPerson external: String) -> String { person(external)?.displayName ?? external }
+
+    /// For the report.
+    func name(of chat: OldChat) -> String {
+        chat.title ?? chat.members.prefix(4).map(name(ofPerson:)).joined(separator: ", ")
     }
 }

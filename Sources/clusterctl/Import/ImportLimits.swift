@@ -8,26 +8,13 @@ import SystemIO
 struct ImportLimits {
     private(set) var chats = MachineLimits()
     private(set) var attachments = AttachmentSettings()
-    private(set) var format = ClusterFormat.third
+    private(set) var format = ClusterFormat.fourth
     /// The setting `accounts.strict`.
     private(set) var isStrict = false
     /// Otherwise such a file stops the import before it begins.
     var skipsRefusedFiles = false
     /// When the import began, in milliseconds since 1970.
     let now = SystemClock.now().wall.milliseconds
-
-    init(asking options: GlobalOptions) throws(ControlFailure) { try ask(options) }
-
-    /// A dry run needs no cluster. It takes what it can find out, and says so.
-    init(guessing options: GlobalOptions, _ console: inout some Console) {
-        do throws(ControlFailure) {
-            try ask(options)
-        } catch {
-            console.writeError(
-                "the cluster was not reached, so its limits may differ from those checked here: "
-                    + error.message)
-        }
-    }
 
     /// What the report says about a message of this time. Nil without a retention.
     func retentionNote(at time: Int64) -> String? {
@@ -37,7 +24,8 @@ struct ImportLimits {
             : "messages will expire when they are as old as chats.retentionSeconds"
     }
 
-    private mutating func ask(_ options: GlobalOptions) throws(ControlFailure) {
+    /// After a failure it has the limits of the configuration file, or else the default ones.
+    mutating func ask(_ options: GlobalOptions) throws(ControlFailure) {
         let settings = try options.configuration().settings.node
         (chats, attachments) = (settings.limits, settings.gateway.attachments)
         isStrict = settings.gateway.isStrict

@@ -6,14 +6,17 @@ import ChatExports
 struct ImportSummary {
     typealias Link = (account: UserStatus, email: String?, address: String)
 
-    var tally: Tally
-    var links: [Link] = []
-    private let service: ExportService
-    private let isDryRun: Bool
+    let history: OldHistory
+    let isDryRun: Bool
+    /// Otherwise everything counts as new.
+    let knowsCluster: Bool
+    let tally: Tally
+    /// External ids.
+    let newPeople: Set<String>
+    let chats: [ChatReport]
+    let links: [Link]
 
-    init(_ history: OldHistory, _ tally: Tally, isDryRun: Bool) {
-        (service, self.tally, self.isDryRun) = (history.service, tally, isDryRun)
-    }
+    private var service: ExportService { history.service }
 
     var text: String {
         let titles = ["READ", isDryRun ? "TO STORE" : "STORED", "WERE THERE", "LEFT OUT"]
@@ -23,14 +26,16 @@ struct ImportSummary {
             let row = tally[item]
             table.append([
                 "\(item)", row.read.groupedDigits, row.stored.groupedDigits,
-                isDryRun ? Table.nothing : row.present.groupedDigits,
+                knowsCluster ? row.present.groupedDigits : Table.nothing,
                 row.leftOutCount.groupedDigits,
             ])
         }
         let end =
             "\(count(.people)) users, \(count(.chats)) chats and \(entriesCount) entries are "
             + (isDryRun ? "valid" : "imported")
-        return linksText + table.text + (tally.remarks + [end]).joined(separator: "\n") + "\n"
+        let remarks = tally.remarks + chats.compactMap(\.remark) + [end]
+        let tables = [isDryRun ? peopleText : linksText, chatsText, table.text]
+        return tables.joined() + remarks.joined(separator: "\n") + "\n"
     }
 
     var json: String {
@@ -56,11 +61,18 @@ struct ImportSummary {
                 "email": email.map(JSONValue.text) ?? .null, "link": .text(address),
             ]
         }
+        let people = history.people.map(\.external).map { external -> JSONValue in
+            [
+                "name": .text(history.name(ofPerson: external)), "external": .text(external),
+                "new": .bool(newPeople.contains(external)),
+            ]
+        }
         let all: JSONValue = [
             "users": number(count(.people)), "chats": number(count(.chats)),
             "entries": number(entriesCount), "service": .text(service.rawValue),
             "counts": .object(counts), "left_out": .array(leftOut), "notes": .array(notes),
-            "links": .array(links),
+            "links": .array(links), "people_list": .array(people),
+            "chat_list": .array(chats.map(\.json)),
         ]
         return all.encoded().line
     }
@@ -68,6 +80,22 @@ struct ImportSummary {
     private func count(_ item: Tally.Item) -> Int { tally[item].stored + tally[item].present }
 
     private var entriesCount: Int { count(.messages) + count(.reactions) + count(.pins) }
+
+    private var peopleText: String {
+        var table = Table(columns: ["PERSON", "EXTERNAL ID", "ACCOUNT"].map { .init($0) })
+        for external in history.people.map(\.external) {
+            let state = newPeople.contains(external) ? "new" : "exists"
+            table.append([history.name(ofPerson: external), external, state])
+        }
+        return table.text + "\n"
+    }
+
+    private var chatsText: String {
+        guard !chats.isEmpty else { return "" }
+        var table = Table(columns: ChatReport.columns)
+        for chat in chats { table.append(chat.row) }
+        return table.text + "\n"
+    }
 
     private var linksText: String {
         guard !links.isEmpty else { return "" }

@@ -8,8 +8,10 @@ import HTTPWire
 struct PeopleUpload {
     private static let otherNamesCount: UInt64 = 8
 
+    /// As in `MessageMatch`. These people get no second account.
+    var renamed: [String: String] = [:]
     private let upload: HistoryUpload
-    private var created: Set<String> = []
+    private(set) var created: Set<String> = []
 
     init(_ upload: HistoryUpload) { self.upload = upload }
 
@@ -19,12 +21,15 @@ struct PeopleUpload {
         for person in upload.history.people.sorted(by: { rank($0) < rank($1) }) {
             upload.progress.show("imported \(upload.users.count.groupedDigits) people")
             do throws(ControlFailure) {
-                let target = "/v1/users?external=\(PercentText.encode(person.external))"
-                if let known = try upload.calls.call(.get, target)["users"]?.array?.first {
-                    upload.users[person.external] = known["user"]?.string
+                if let known = try account(of: person) {
+                    upload.users[person.external] = known
                     upload.tally[.people].present += 1
                 } else {
-                    upload.users[person.external] = try create(person, &console)
+                    var user: String? = "new:\(created.count)"
+                    if let target = upload.target {
+                        user = try create(person, in: target, &console)
+                    }
+                    upload.users[person.external] = user
                     upload.tally[.people].stored += 1
                     created.insert(person.external)
                 }
@@ -35,12 +40,13 @@ struct PeopleUpload {
     /// Disables the deactivated, whose files are uploaded by now, and makes links for the others.
     /// Somebody who has logged in here is left alone.
     func finish() throws(ControlFailure) -> [ImportSummary.Link] {
+        guard let target = upload.target else { return [] }
         var links: [ImportSummary.Link] = []
         for person in upload.history.people
         where person.isDeactivated || person.isActive && person.name != nil && !person.hasPassword {
             upload.progress.show("made \(links.count.groupedDigits) links")
             guard let user = UserID(digits: upload.users[person.external] ?? "") else { continue }
-            let account = try upload.accounts.ask(AdminRoutes.user(.id(user)))
+            let account = try target.accounts.ask(AdminRoutes.user(.id(user)))
             guard !account.isDisabled else { continue }
             guard account.devices.isEmpty || created.contains(person.external) else {
                 if person.isDeactivated {
@@ -49,23 +55,36 @@ struct PeopleUpload {
                 continue
             }
             if person.isDeactivated {
-                _ = try upload.accounts.ask(AdminRoutes.changeUser(.id(user), .init(.disable)))
-            } else if try !hasGivenUpPassword(account) {
-                links.append((account, person.email, try upload.accounts.link(for: user)))
+                _ = try target.accounts.ask(AdminRoutes.changeUser(.id(user), .init(.disable)))
+            } else if try !hasGivenUpPassword(account, in: target) {
+                links.append((account, person.email, try target.accounts.link(for: user)))
             }
         }
         return links
     }
 
+    private func account(of person: Person) throws(ControlFailure) -> String? {
+        let profile = try upload.cluster?.profile(of: person.external) ?? .null
+        guard let user = profile["user"]?.string ?? renamed[person.external] else { return nil }
+        if let name = person.displayName, name != person.external,
+            name.asShownName != profile["display_name"]?.string ?? profile["name"]?.string
+        {
+            upload.tally.note("people have another name in this export, and keep their present one")
+        }
+        return user
+    }
+
     /// A user who has linked a provider and turned the password off wants no new one.
-    private func hasGivenUpPassword(_ account: UserStatus) throws(ControlFailure) -> Bool {
+    private func hasGivenUpPassword(_ account: UserStatus, in target: ImportCluster)
+        throws(ControlFailure) -> Bool
+    {
         guard account.access?.hasPassword == false else { return false }
-        let list = try upload.accounts.ask(AdminRoutes.userIdentities(.id(account.user)))
+        let list = try target.accounts.ask(AdminRoutes.userIdentities(.id(account.user)))
         return list.identities.contains { $0.linked != nil }
     }
 
     private func create(
-        _ person: Person, _ console: inout some Console
+        _ person: Person, in target: ImportCluster, _ console: inout some Console
     ) throws(ControlFailure) -> String? {
         guard var account = person.account, person.password == nil else {
             var json = JSONWriter()
@@ -76,11 +95,11 @@ struct PeopleUpload {
             json.member("display_name", ifAny: person.displayName)
             json.member("email", ifAny: person.email)
             json.endObject()
-            return try upload.calls.call(.post, "/v1/users", json.take())["user"]?.string
+            return try target.attempt(.post, "/v1/users", json.take()).get()["user"]?.string
         }
         let wanted = account.name
         for attempt in 0...Self.otherNamesCount {
-            switch try upload.accounts.create(account) {
+            switch try target.accounts.create(account) {
             case .success(let user):
                 guard attempt > 0 else { return user.digits }
                 upload.tally.note("people get a number after their name, which was taken")

@@ -1,0 +1,59 @@
+import Base
+
+/// What an import does to one chat.
+struct ChatReport {
+    /// The messages that are older than an entry which the chat has, and take its time.
+    struct MovedTimes {
+        var count = 0
+        /// In milliseconds since 1970: the oldest and the newest in the export, and what they get.
+        var first: Int64 = 0
+        var last: Int64 = 0
+        var new: Int64 = 0
+
+        mutating func add(_ time: Int64, movedTo newTime: Int64) {
+            if count == 0 { first = time }
+            (count, last, new) = (count + 1, time, newTime)
+        }
+    }
+
+    static let columns: [Table.Column] =
+        ["CHAT", "ID", "STATE", "OWNER"].map { .init($0) }
+        + ["MEMBERS", "NEW MESSAGES"].map { .init($0, .right) }
+
+    let name: String
+    let external: String
+    /// Nil for a new chat in a dry run.
+    let id: String?
+    let isNew: Bool
+    let owner: String?
+    let membersCount: Int
+    let messagesCount: Int
+    let moved: MovedTimes
+
+    var row: [String] {
+        [
+            name, id ?? Table.nothing, isNew ? "new" : "continued", owner ?? Table.nothing,
+            membersCount.groupedDigits, messagesCount.groupedDigits,
+        ]
+    }
+
+    var remark: String? {
+        guard moved.count > 0 else { return nil }
+        let times = [moved.first, moved.last, moved.new].map { WallTime(milliseconds: $0).iso8601 }
+        return "times: \(moved.count.groupedDigits) messages in \(Table.printable(name)), from"
+            + " \(times[0]) to \(times[1]), move to \(times[2])"
+    }
+
+    var json: JSONValue {
+        let times: JSONValue = [
+            "count": .integer(Int64(moved.count)), "first": .integer(moved.first),
+            "last": .integer(moved.last), "to": .integer(moved.new),
+        ]
+        let (chat, owner) = (id.map(JSONValue.text), owner.map(JSONValue.text))
+        return [
+            "name": .text(name), "external": .text(external), "chat": chat ?? .null,
+            "new": .bool(isNew), "owner": owner ?? .null, "members": .integer(Int64(membersCount)),
+            "messages": .integer(Int64(messagesCount)), "moved": moved.count > 0 ? times : .null,
+        ]
+    }
+}

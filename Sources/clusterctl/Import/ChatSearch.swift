@@ -1,0 +1,185 @@
+import Base
+import ChatExports
+
+/// Where a chat of the export goes.
+struct ChatDestination {
+    /// Nil for a new chat.
+    var id: String?
+    /// The id that a new chat gets.
+    var external: String
+    /// Both as in `MessageMatch`.
+    var storedKeys: [UInt64: UInt64] = [:]
+    var renamed: [String: String] = [:]
+}
+
+/// Finds the stored chat that a chat of the export continues.
+///
+/// WhatsApp has no ids for chats, and a digest of the first line stands in. That line changes with
+/// the group's name, and two chats share it if they begin with a broadcast. So their messages
+/// decide. A wrong guess would show a chat to strangers or store it twice, so doubt is an error.
+struct ChatSearch {
+    /// The option `--chat`.
+    enum Choice: Equatable {
+        case new
+        case chat(String)
+    }
+
+    private enum Verdict { case same, doubtful, different }
+
+    private struct Candidate {
+        let stored: StoredChat
+        let match: MessageMatch
+        let verdict: Verdict
+    }
+
+    private let history: OldHistory
+    private let cluster: ImportCluster
+    private let choice: Choice?
+    /// By id.
+    private var storedChats: [String: StoredChat] = [:]
+    /// Of the chat that is looked for.
+    private var messages: [MessageMatch.Message] = []
+    private var users: [String: String] = [:]
+
+    init(_ history: OldHistory, _ cluster: ImportCluster, _ choice: Choice?) {
+        (self.history, self.cluster, self.choice) = (history, cluster, choice)
+    }
+
+    mutating func destination(of chat: OldChat) throws(ControlFailure) -> ChatDestination {
+        guard chat.isOfWhatsApp else {
+            var id = try cluster.chat(chat.external)
+            if id == nil { id = try cluster.directChat(like: chat) }
+            return ChatDestination(id: id, external: chat.external)
+        }
+        var named: [String] = []
+        while let id = try cluster.chat(chat.external(number: named.count + 1)) { named.append(id) }
+        var destination = ChatDestination(external: chat.external(number: named.count + 1))
+        users = try cluster.users(of: chat)
+        guard !users.isEmpty || choice != nil else { return destination }
+        try readMessages(of: chat)
+        guard let found = try find(chat, named: named) else { return destination }
+        (destination.id, destination.storedKeys) = (found.stored.id, found.match.storedKeys)
+        destination.renamed = found.match.renamed.filter {
+            found.stored.roles[$1] != nil || chat.former.contains($0)
+        }
+        return destination
+    }
+
+    private mutating func readMessages(of chat: OldChat) throws(ControlFailure) {
+        var keys: Set<UInt64> = []
+        messages = []
+        for number in 0..<chat.entriesCount {
+            let entry = try history.readEntry(number, of: chat)
+            let message = MessageMatch.Message(entry)
+            if entry.kind == .message, keys.insert(message.key).inserted {
+                messages.append(message)
+            }
+        }
+    }
+
+    /// - Parameter named: the chats that have its external id, or that id with a number.
+    private mutating func find(_ chat: OldChat, named: [String]) throws(ControlFailure)
+        -> Candidate?
+    {
+        if case .chat(let id) = choice {
+            guard let chosen = try compare(chat, with: [id], named: [id]).first else {
+                throw .bad("--chat \(id): none of the export's people is in such a chat")
+            }
+            guard fits(chat, chosen.stored, chosen.match) else {
+                throw .bad("--chat \(id): this is a direct chat, and the export has other people")
+            }
+            return chosen
+        }
+        var candidates = try compare(chat, with: named, named: named)
+        if let same = candidates.last(where: { $0.verdict == .same }) { return same }
+        if let id = try cluster.directChat(like: chat) {
+            return try compare(chat, with: [id], named: [id]).first
+        }
+        guard choice == nil else { return nil }
+        var others: Set<String> = []
+        for user in users.values {
+            let chats = try cluster.chats(of: user)
+            others.formUnion(chats.filter { $0.partner == nil || users.count <= 2 }.map(\.id))
+        }
+        let closed = named.filter { id in !candidates.contains { $0.stored.id == id } }
+        candidates += try compare(chat, with: others.subtracting(named).sorted(), named: named)
+        let same = candidates.filter { $0.verdict == .same }
+        if same.count == 1 { return same[0] }
+        let doubts =
+            candidates.filter { $0.verdict != .different }.map(Self.description)
+            + closed.map { "chat \($0), which begins alike but has none of its people" }
+        guard !doubts.isEmpty else { return nil }
+        throw ControlFailure(
+            chat.origin.failure(
+                "\(history.name(of: chat)) may continue \(doubts.joined(separator: ", or ")). "
+                    + (history.chats.count > 1 ? "Import this chat alone, and give" : "Give")
+                    + " --chat ID to continue a chat, or --chat new"))
+    }
+
+    private static func description(_ candidate: Candidate) -> String {
+        "chat \(candidate.stored.id) (\"\(candidate.stored.title)\"), which has"
+            + " \(candidate.match.sharedCount.groupedDigits) of its messages"
+    }
+
+    private mutating func compare(
+        _ chat: OldChat, with ids: [String], named: [String]
+    ) throws(ControlFailure) -> [Candidate] {
+        var candidates: [Candidate] = []
+        for id in ids {
+            var known = storedChats[id]
+            if known == nil { known = try cluster.open(id, for: users.values.sorted()) }
+            guard var stored = known else { continue }
+            // A group that no import has begun need not be read to its end.
+            if stored.head == 0 { _ = try stored.readPage(cluster) }
+            let isImported = stored.imported.contains { $0.time % 1_000 == 0 }
+            if isImported || named.contains(id) { try stored.catchUp(cluster) }
+            storedChats[id] = stored
+            guard isImported || named.contains(id) else { continue }
+            let match = MessageMatch(messages, stored, users: users)
+            let verdict = try judge(chat, stored, match, named: named)
+            candidates.append(Candidate(stored: stored, match: match, verdict: verdict))
+        }
+        return candidates
+    }
+
+    private func judge(
+        _ chat: OldChat, _ stored: StoredChat, _ match: MessageMatch, named: [String]
+    ) throws(ControlFailure) -> Verdict {
+        let hasTwoAuthors = match.sharedAuthors.count >= 2
+        let sharesEnough = match.sharedCount >= MessageMatch.sharedMinimum
+        let sidesCount = match.agreeingSidesCount
+        guard fits(chat, stored, match) else { return .different }
+        if hasTwoAuthors, sharesEnough, sidesCount == 2 { return .same }
+        let hasSameName = try hasSameName(chat, stored)
+        let goesOn = !match.diverges || match.sharedCount > match.missingCount
+        if named.contains(stored.id), goesOn, hasSameName || hasTwoAuthors { return .same }
+        // One author may have sent the same messages to several chats.
+        guard hasSameName else {
+            let isPersonal = chat.isDirect || stored.isDirect
+            let isAlike = hasTwoAuthors || goesOn && (!isPersonal || !match.renamed.isEmpty)
+            return isAlike && sidesCount > 0 ? .doubtful : .different
+        }
+        let hasNewMembers = chat.members.contains { stored.roles[users[$0] ?? ""] == nil }
+        if goesOn, sidesCount == 2, !hasNewMembers { return .same }
+        return stored.title.isEmpty && !stored.isDirect && sidesCount == 0 ? .different : .doubtful
+    }
+
+    /// A direct chat takes no third person.
+    private func fits(_ chat: OldChat, _ stored: StoredChat, _ match: MessageMatch) -> Bool {
+        !stored.isDirect
+            || (chat.members + chat.former).allSatisfy {
+                stored.roles[match.renamed[$0] ?? users[$0] ?? ""] != nil
+            }
+    }
+
+    /// Until the other person answers, a personal chat is a group under that person's name.
+    private func hasSameName(_ chat: OldChat, _ stored: StoredChat) throws(ControlFailure) -> Bool {
+        switch (chat.isDirect, stored.isDirect) {
+        case (false, false): (chat.title ?? "").asShownName == stored.title
+        case (true, true): chat.members.allSatisfy { stored.roles[users[$0] ?? ""] != nil }
+        case (true, false): chat.members.contains { history.name(ofPerson: $0) == stored.title }
+        case (false, true):
+            stored.roles[try cluster.user(Person.whatsAppID(of: chat.title ?? "")) ?? ""] != nil
+        }
+    }
+}

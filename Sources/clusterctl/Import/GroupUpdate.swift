@@ -1,0 +1,141 @@
+import Base
+import ChatExports
+import HTTPWire
+
+/// Gives a group the title, the settings, the members and the roles that the export shows. What
+/// people have changed in Rookery stays, and the report counts it.
+struct GroupUpdate {
+    private(set) var stored: StoredChat
+    private let source: ChatUpload
+    /// The changes that the export does not undo.
+    private let kept: StoredChat.Changes
+    private let isOutdated: Bool
+    private var hasAddedEntries = false
+
+    init(_ source: ChatUpload, after entries: EntryUpload) {
+        (self.source, stored, isOutdated) = (source, entries.chat, entries.isOutdated)
+        kept = isOutdated ? stored.allChanges : stored.ownChanges
+    }
+
+    private var chat: OldChat { source.chat }
+    private var upload: HistoryUpload { source.upload }
+    /// Otherwise somebody whom the export does not name may well be a member or an admin.
+    private var listsEverybody: Bool {
+        !chat.countsAuthorsAsMembers && upload.history.service != .lines && !isOutdated
+    }
+
+    mutating func run() throws(ControlFailure) {
+        try addMembers()
+        try changeSettings()
+        try removeMembers()
+        try changeRoles()
+        if hasAddedEntries, upload.limits.format < .fourth {
+            upload.tally.note(
+                "chats get an entry of today for members or settings, so the messages of a later"
+                    + " import lose their times: run \"clusterctl upgrade finish\" to avoid that")
+        }
+    }
+
+    private mutating func addMembers() throws(ControlFailure) {
+        for user in source.users(chat.members) where stored.roles[user] == nil {
+            if kept.members.contains(user) {
+                upload.tally.note("people are in a chat there, but have left it here and stay out")
+            } else {
+                try give("member", to: user)
+            }
+        }
+    }
+
+    private mutating func changeSettings() throws(ControlFailure) {
+        var body = JSONObject()
+        for (key, text) in [("title", chat.title?.asShownName), ("about", chat.about)] {
+            let present = stored.settings.object?[key]?.string ?? ""
+            guard let text = text ?? (listsEverybody ? "" : nil), text != present else { continue }
+            if kept.settings.contains(Bytes(key)) || isOutdated && !present.isEmpty {
+                upload.tally.note("titles and purposes differ in the export, and stay as they are")
+            } else {
+                body.set(key, to: .text(text))
+            }
+        }
+        if chat.isArchived != (stored.settings["post"] == "admins"),
+            chat.isArchived || listsEverybody, !kept.settings.contains("post")
+        {
+            let personal: JSONValue = ["archived": .bool(chat.isArchived)]
+            for member in stored.roles.keys {
+                _ = try call(.put, "/settings", personal, as: member)
+            }
+            body.set("post", to: chat.isArchived ? "admins" : "all")
+        }
+        if body.count > 0 { _ = try change(.patch, "", .object(body), as: stored.owner) }
+    }
+
+    private mutating func removeMembers() throws(ControlFailure) {
+        let (members, history) = (source.users(chat.members), upload.history)
+        let others = Set(stored.roles.keys).subtracting(members)
+        guard !others.isEmpty else { return }
+        let former = Set(chat.former)
+        var staying = others.subtracting(kept.members)
+        // A team may deactivate its old accounts because it has moved. That ends no membership.
+        for person in history.people where person.isActive {
+            guard let user = source.user(person.external), others.contains(user),
+                former.contains(person.external) || listsEverybody && staying.contains(user)
+            else { continue }
+            guard staying.remove(user) != nil else {
+                upload.tally.note("people have left a chat there, but were added here and stay")
+                continue
+            }
+            if user == stored.owner, let heir = members.first(where: { stored.roles[$0] != nil }) {
+                try give("owner", to: heir)
+            }
+            if try change(.delete, "/members/\(user)", nil, as: user) { stored.roles[user] = nil }
+        }
+        upload.tally.note(
+            "members from an earlier import are not members in this export, and stay",
+            count: staying.count)
+    }
+
+    private mutating func changeRoles() throws(ControlFailure) {
+        let (members, admins) = (source.users(chat.members), Set(source.users(chat.admins)))
+        for user in members where !kept.roles.contains(user) {
+            if stored.roles[user] == "member", admins.contains(user) {
+                try give("admin", to: user)
+            } else if stored.roles[user] == "admin", listsEverybody, !admins.contains(user),
+                user != members.first
+            {
+                try give("member", to: user)
+            }
+        }
+        // An export that reaches less far back has another first writer, who must not take over.
+        if !chat.isDirect, stored.owner != members.first {
+            upload.tally.note("chats keep their owner, although the export suggests another")
+        }
+    }
+
+    private mutating func give(_ role: String, to user: String) throws(ControlFailure) {
+        let owner = stored.owner
+        guard try change(.put, "/members/\(user)", ["role": .text(role)], as: owner) else { return }
+        if role == "owner", let owner { stored.roles[owner] = "admin" }
+        stored.roles[user] = role
+    }
+
+    /// For calls that add an entry. Times only rise, so 0 gives it that of the entry before it, and
+    /// the messages of a later export can keep theirs.
+    private mutating func change(
+        _ method: HTTPMethod, _ path: String, _ body: JSONValue?, as user: String?
+    ) throws(ControlFailure) -> Bool {
+        hasAddedEntries = true
+        let query = upload.limits.format >= .fourth ? "?time=0" : ""
+        return try call(method, path + query, body, as: user)
+    }
+
+    /// Returns whether the cluster has agreed.
+    private func call(
+        _ method: HTTPMethod, _ path: String, _ body: JSONValue?, as user: String?
+    ) throws(ControlFailure) -> Bool {
+        let answer = try upload.target?.attempt(
+            method, stored.path + path, body?.encoded() ?? Bytes(), as: user)
+        guard let refusal = answer?.refusal else { return true }
+        upload.tally.note("changes of \(chat.title ?? chat.external) were refused: \(refusal)")
+        return false
+    }
+}

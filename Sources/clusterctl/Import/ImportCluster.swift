@@ -1,0 +1,152 @@
+import AdminWire
+import Base
+import ChatExports
+import ChatTypes
+import Credentials
+import HTTPWire
+import SystemIO
+
+/// An import's access to the cluster: its server key, and look-ups that change nothing.
+final class ImportCluster {
+    enum Purpose { case dryRun, upload }
+
+    private static let bot = "rookery-import"
+    /// Far beyond the ids that a cluster gives out.
+    private static let missingUser: JSONValue = "9007199254740991"
+
+    let progress: ImportProgress
+    var accounts: NewAccounts
+    let purpose: Purpose
+    private let format: ClusterFormat
+    private let token = ServerKeyToken(
+        secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
+    private var calls: UserCalls
+    private var key: DeviceID?
+    /// By external id; null for a person without an account.
+    private var profiles: [String: JSONValue] = [:]
+    private var chatLists: [String: [(id: String, partner: String?)]] = [:]
+
+    init(
+        _ options: GlobalOptions, for purpose: Purpose, _ format: ClusterFormat,
+        _ progress: ImportProgress
+    ) throws(ControlFailure) {
+        (self.purpose, self.format, self.progress) = (purpose, format, progress)
+        let endpoints = try options.endpoints()
+        calls = try UserCalls(endpoints, token: token.text.text ?? "", timeout: options.timeout)
+        accounts = NewAccounts(endpoints)
+    }
+
+    /// The first call does this, so that an export which is refused earlier leaves no trace.
+    func createKey() throws(ControlFailure) {
+        guard key == nil else { return }
+        var rights: [KeyRight] = [.read]
+        if purpose == .upload {
+            // An import that was killed has left its key behind, and a bot can have only a few.
+            if try accounts.ask(AdminRoutes.keys()).keys.contains(where: { $0.name == Self.bot }) {
+                try revoke(nil)
+            }
+            rights += [.write, .members, .users, .import]
+        } else if format < .fourth {
+            rights += [.members, .import]
+        }
+        if format >= .fourth { rights.append(.chats) }
+        let creation = KeyCreation(name: Self.bot, hash: token.hash, rights: rights)
+        key = try accounts.ask(AdminRoutes.createKey(creation)).key
+    }
+
+    /// Only its own, so that a dry run does not stop an import.
+    func revokeKey(_ console: inout some Console) {
+        guard let key else { return }
+        do throws(ControlFailure) {
+            try revoke(key)
+        } catch {
+            console.writeError("run \"clusterctl key revoke \(Self.bot)\": \(error.message)")
+        }
+    }
+
+    func attempt(
+        _ method: HTTPMethod, _ target: String, _ body: Bytes = Bytes(), as user: String? = nil
+    ) throws(ControlFailure) -> UserCalls.Answer {
+        try createKey()
+        return try calls.attempt(method, target, body, as: user)
+    }
+
+    /// The account that a person had before this import.
+    func profile(of external: String) throws(ControlFailure) -> JSONValue {
+        if let known = profiles[external] { return known }
+        progress.show("looked for \(profiles.count.groupedDigits) people")
+        let answer = try attempt(.get, "/v1/users?external=\(PercentText.encode(external))")
+        let profile = try answer.get()["users"]?.array?.first ?? .null
+        profiles[external] = profile
+        return profile
+    }
+
+    func user(_ external: String) throws(ControlFailure) -> String? {
+        try profile(of: external)["user"]?.string
+    }
+
+    /// The accounts of the chat's present and former members, by external id.
+    func users(of chat: OldChat) throws(ControlFailure) -> [String: String] {
+        var users: [String: String] = [:]
+        for external in chat.members + chat.former { users[external] = try user(external) }
+        return users
+    }
+
+    func chat(_ external: String) throws(ControlFailure) -> String? {
+        // Earlier formats have no look-up. But a creation returns the chat that has the id, and
+        // creates nothing if one of the members does not exist.
+        let creation: JSONValue = [
+            "kind": "group", "external": .text(external), "time": .integer(0),
+            "members": .array([Self.missingUser]),
+        ]
+        let answer =
+            format >= .fourth
+            ? try attempt(.get, "/v1/chats/ext:\(PercentText.encode(external))")
+            : try attempt(.post, "/v1/chats", creation.encoded())
+        return answer.status == 404 ? nil : try answer.get()["chat"]?.string
+    }
+
+    /// Each chat of the user, with the other member if it is a direct one.
+    func chats(of user: String) throws(ControlFailure) -> [(id: String, partner: String?)] {
+        if let known = chatLists[user] { return known }
+        var (list, query) = ([(id: String, partner: String?)](), "")
+        while true {
+            let page = try attempt(.get, "/v1/chats" + query, as: user).get()
+            for row in page["chats"]?.array ?? [] {
+                guard let id = row["chat"]?.string else { continue }
+                list.append(
+                    (id, row["kind"] == "direct" ? row["users"]?.array?.first?.string : nil))
+            }
+            guard page["done"]?.bool != true, let cursor = page["cursor"]?.string else { break }
+            query = "?cursor=\(PercentText.encode(cursor))"
+        }
+        chatLists[user] = list
+        return list
+    }
+
+    /// Two people have one direct chat, whatever its external id is.
+    func directChat(like chat: OldChat) throws(ControlFailure) -> String? {
+        guard chat.isDirect, let one = try user(chat.members[0]),
+            let other = try user(chat.members[1])
+        else { return nil }
+        return try chats(of: one).first { $0.partner == other }?.id
+    }
+
+    /// The chat with its members, but without its entries. Nil if none of `users` is a member.
+    func open(_ id: String, for users: [String]) throws(ControlFailure) -> StoredChat? {
+        // The key itself also sees the entries that a member has cleared.
+        let readers: [String?] = format >= .fourth ? [nil] : users
+        for reader in readers {
+            var chat = StoredChat(id: id, reader: reader)
+            guard try chat.readMembers(self), users.contains(where: { chat.roles[$0] != nil })
+            else { continue }
+            try chat.readSettings(self)
+            return chat
+        }
+        return nil
+    }
+
+    private func revoke(_ key: DeviceID?) throws(ControlFailure) {
+        _ = try accounts.ask(AdminRoutes.revokeKeys(KeyRevocation(name: Self.bot, key: key)))
+    }
+}

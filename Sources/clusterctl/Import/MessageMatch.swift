@@ -1,0 +1,149 @@
+import ChatExports
+
+/// Pairs the messages of a WhatsApp export with those that a stored chat has from earlier imports.
+///
+/// A message's id is a digest of its line. The line changes with an edit, with the name under which
+/// the phone knows the author, and with whether the export has files. So what the ids leave over is
+/// paired by time, author and text. Each stored message is paired once at most.
+struct MessageMatch {
+    struct Message {
+        let key: UInt64
+        let time: Int64
+        /// An external id.
+        let from: String
+        let textHash: UInt64
+        let isFile: Bool
+
+        init(_ entry: OldEntry) {
+            (key, time, from) = (OldEntry.key(of: entry.source), entry.time, entry.from)
+            textHash = StoredChat.hash(of: entry.text)
+            isFile = !entry.files.isEmpty || WhatsAppMarks.standsForFile(entry.text)
+        }
+    }
+
+    /// What two messages must have in common. Android gives no seconds.
+    private struct Likeness: Hashable {
+        let minute: Int64
+        let from: String?
+        let textHash: UInt64?
+
+        init(_ time: Int64, from: String? = nil, text: UInt64? = nil) {
+            (minute, self.from, textHash) = (time / 60_000, from, text)
+        }
+    }
+
+    /// Two people may well give the same short answer in one minute, but hardly three times.
+    static let sharedMinimum = 3
+    /// How many deleted messages may lie between two that are paired by their order.
+    private static let gapMaximum = 16
+
+    /// The messages with the same time and text on both sides, and their authors.
+    private(set) var sharedCount = 0
+    private(set) var sharedAuthors: Set<String> = []
+    /// The accounts of authors whom an earlier export has named differently, by external id.
+    private(set) var renamed: [String: String] = [:]
+    private let messages: [Message]
+    private let stored: [StoredChat.Entry]
+    /// For each of `messages`, a place in `stored`.
+    private var pairs: [Int?]
+    private var isTaken: [Bool]
+
+    /// - Parameter users: the accounts of the export's people, by external id.
+    init(_ messages: [Message], _ chat: StoredChat, users: [String: String]) {
+        (self.messages, stored) = (messages, chat.imported.filter { $0.kind == .message })
+        pairs = Array(repeating: nil, count: messages.count)
+        isTaken = Array(repeating: false, count: stored.count)
+        pair(exported: { $0.key }, stored: { $0.key })
+        pair(
+            exported: {
+                $0.isFile ? nil : Likeness($0.time, from: users[$0.from], text: $0.textHash)
+            }, stored: { Likeness($0.time, from: $0.from, text: $0.textHash) })
+        sharedAuthors = Set(zip(messages, pairs).filter { $1 != nil }.map(\.0.from))
+        pairRenamed(besides: Set(users.values))
+        sharedCount = pairs.count { $0 != nil }
+        pairChanged(users: users.merging(renamed) { $1 })
+    }
+
+    /// The keys under which the chat has messages whose id has changed, by their key in the export.
+    var storedKeys: [UInt64: UInt64] {
+        var keys: [UInt64: UInt64] = [:]
+        for case (let message, let place?) in zip(messages, pairs)
+        where stored[place].key != message.key {
+            keys[message.key] = stored[place].key
+        }
+        return keys
+    }
+
+    /// The stored messages that the export lacks, although it reaches back to them.
+    var missingCount: Int {
+        zip(stored, isTaken).count { !$1 && $0.time >= messages.first?.time ?? 0 }
+    }
+
+    /// Whether each side goes on with messages that the other lacks.
+    var diverges: Bool { missingCount > 0 && pairs.contains(nil) }
+
+    /// On how many of the two sides most messages are shared, in the period that both cover.
+    var agreeingSidesCount: Int {
+        let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
+        let end = min(messages.last?.time ?? 0, stored.last?.time ?? 0)
+        let surplus = zip(messages, pairs).count { $1 == nil && $0.time >= start && $0.time < end }
+        let missing = zip(stored, isTaken).count { !$1 && $0.time > start && $0.time <= end }
+        return [surplus, missing].count { $0 < sharedCount }
+    }
+
+    private mutating func pairRenamed(besides known: Set<String>) {
+        let wasTaken = isTaken
+        pair(
+            exported: { $0.isFile ? nil : Likeness($0.time, text: $0.textHash) },
+            stored: { known.contains($0.from) ? nil : Likeness($0.time, text: $0.textHash) })
+        var (accounts, texts) = ([String: Set<String>](), [String: Set<UInt64>]())
+        for case (let message, let place?) in zip(messages, pairs) {
+            accounts[message.from, default: []].insert(stored[place].from)
+            if !wasTaken[place] { texts[message.from, default: []].insert(message.textHash) }
+        }
+        for (author, texts) in texts where accounts[author]?.count == 1 {
+            renamed[author] = accounts[author]?.first
+            if texts.count >= Self.sharedMinimum { sharedAuthors.insert(author) }
+        }
+    }
+
+    private mutating func pairChanged(users: [String: String]) {
+        pair(
+            exported: { $0.isFile ? Likeness($0.time, from: users[$0.from]) : nil },
+            stored: { $0.isFile ? Likeness($0.time, from: $0.from) : nil })
+        // An earlier export had all messages before its last minute, so these are edits.
+        let lastMinute = Likeness(stored.last?.time ?? 0).minute
+        pair(
+            exported: { Likeness($0.time, from: users[$0.from]) },
+            stored: {
+                Likeness($0.time).minute < lastMinute ? Likeness($0.time, from: $0.from) : nil
+            })
+        // In the last minute, and where a message had to take a later time, the order decides.
+        for (number, message) in messages.enumerated().dropFirst() where pairs[number] == nil {
+            guard let previous = pairs[number - 1] else { continue }
+            let gap = stored.indices[(previous + 1)...].prefix(Self.gapMaximum)
+            let place = gap.prefix { !isTaken[$0] }.first {
+                let (other, isMoved) = (stored[$0], stored[$0].hasPreviousTime)
+                return other.from == users[message.from]
+                    && (other.time == message.time || isMoved && other.time > message.time)
+            }
+            if let place { (pairs[number], isTaken[place]) = (place, true) }
+        }
+    }
+
+    /// Pairs the remaining messages that have equal values, in their order.
+    private mutating func pair<Value: Hashable>(
+        exported exportedValue: (Message) -> Value?,
+        stored storedValue: (StoredChat.Entry) -> Value?
+    ) {
+        var places: [Value: [Int]] = [:]
+        for place in stored.indices.reversed() where !isTaken[place] {
+            if let value = storedValue(stored[place]) { places[value, default: []].append(place) }
+        }
+        for number in messages.indices where pairs[number] == nil {
+            guard let value = exportedValue(messages[number]), let place = places[value]?.popLast()
+            else { continue }
+            (pairs[number], isTaken[place]) = (place, true)
+        }
+    }
+}
