@@ -18,7 +18,7 @@ public enum StandardError {
         }
     }()
 
-    /// Writes `text` with its control characters as escapes, and waits for that. Errors are ignored.
+    /// Writes `text` with its controls as escapes, and waits for that. Errors are ignored.
     public static func write(_ text: String) {
         QueuedOutput.write(text.escapingControls, to: STDERR_FILENO)
     }

@@ -46,7 +46,7 @@ struct AccountFileTests {
         "may have rows with only a name",
         arguments: [
             "name,email\nida,", "name;hash\nida", "Our staff\nName\nida", "User\nname,hash\nida,",
-            "ida\t\t", "ida::", "ida\n",
+            "ida\t\t", "ida::", "name;\nida;", "ida\n",
         ])
     func names(text: String) throws {
         #expect(try accounts(Bytes(text)) == [["ida", nil, nil, nil, nil]])

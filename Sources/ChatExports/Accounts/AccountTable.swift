@@ -14,6 +14,7 @@ struct AccountTable {
     private static let totals: Set<String> = [
         "total", "totals", "subtotal", "sum", "count", "summe", "gesamt", "totale", "totaal",
     ]
+    private static let separators = ",;\t|"
     private static let rowLinesMaximum = 100
 
     private var separator: Unicode.Scalar = ","
@@ -27,7 +28,7 @@ struct AccountTable {
     /// Nil unless the line names the column of names, and either one more or nothing else.
     init?(heading line: String, at origin: Origin) throws(ExportFailure) {
         guard !line.trimmed.hasPrefix("# ") else { return nil }
-        for candidate in ",;\t|".unicodeScalars {
+        for candidate in Self.separators.unicodeScalars {
             (separator, places) = (candidate, [:])
             heading = line.cells(separatedBy: separator) ?? []
             for (place, title) in heading.enumerated() {
@@ -38,8 +39,9 @@ struct AccountTable {
                     "the columns \"\(heading[other])\" and \"\(title)\" mean the same: remove one")
             }
             guard places[.login] ?? places[.name] != nil else { continue }
-            let isOneCell = !line.contains(where: ",;\t|".contains)
-            if places.count > 1 || isOneCell { return }
+            let titles = heading.filter { !$0.isEmpty }
+            let isAlone = titles.count == 1 && !titles[0].contains(where: Self.separators.contains)
+            if places.count > 1 || isAlone { return }
         }
         return nil
     }
@@ -73,8 +75,8 @@ struct AccountTable {
         let name = cell(hasLogin ? .login : .name) ?? ""
         guard places.keys.count(where: { cell($0) != nil }) > 1 || Self.canStandAlone(name) else {
             throw ExportFailure(
-                "this row has one value alone, which looks like a note or a total: if it is an"
-                    + " account, give its name and a display name")
+                "this row has one value alone, so it may be a note or a total. If it is an account,"
+                    + " give a name of a to z, digits, _, . and -, and a display name")
         }
         let whole = String(parts: [cell(.first), cell(.last)], separator: " ").nonEmpty
         return AccountFile.Account(
