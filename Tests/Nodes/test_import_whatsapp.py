@@ -1,0 +1,102 @@
+"""WhatsApp's exports have no ids, so their messages show which stored chat they continue."""
+
+import itertools
+import unittest
+
+from harness import nodes
+from harness.imports import Cluster, notes
+
+NUMBERS = itertools.count()
+TALK = ["01 Oda: Who has the key?", "02 Pim: I do", "03 Ruta: Good", "04 Oda: It is back"]
+
+
+class Continuing(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Cluster()).start()
+
+    def setUp(self):
+        # Each test has its own people and titles, which end with this.
+        self.mark = next(NUMBERS)
+
+    def export(self, title, lines):
+        """Each line begins with its minute."""
+        named = (line.replace(":", f"{self.mark}:", 1) for line in lines)
+        text = "".join(f"19/03/2024, 18:{line[:2]} -{line[2:]}\n" for line in named)
+        return {f"WhatsApp Chat with {title}{self.mark}.txt": text}
+
+    def bring(self, title, lines, *options):
+        return self.cluster.bring(self.export(title, lines), *options)
+
+    def refusal(self, title, lines, *options):
+        words = self.cluster.import_words(self.export(title, lines))
+        done = self.cluster.run("clusterctl", *words, *options)
+        self.assertNotEqual(done.returncode, 0, done.stdout)
+        return done.stderr
+
+    def user(self, name):
+        return self.cluster.user(f"whatsapp:{name}{self.mark}")
+
+    def texts(self, name):
+        chats = self.cluster.chats(f"whatsapp:{name}{self.mark}")
+        return [[one["text"] for one in chat["messages"]] for chat in chats]
+
+    def test_a_shorter_export_with_files_adds_only_what_is_new(self):
+        self.bring("Choir", [*TALK, "05 Pim: <Media omitted>"])
+        pictures = ["05 Pim: a.jpg (file attached)\nOur boat", "05 Pim: b.jpg (file attached)"]
+        files = self.export("Band", TALK[1:] + pictures) | {"a.jpg": "a", "b.jpg": "b"}
+        counts = self.cluster.bring(files)["counts"]
+        self.assertEqual((counts["files"]["stored"], counts["files"]["left_out"]), (1, 1))
+        self.bring("Band", TALK + ["05 Pim: <Media omitted>"] * 2)
+        self.assertEqual([texts[4:] for texts in self.texts("Oda")], [["<Media omitted>", ""]])
+
+    def test_a_message_that_took_a_later_time_is_found_with_its_file(self):
+        chat = self.bring("Choir", TALK)["chat_list"][0]["chat"]
+        path = f"/v1/chats/{chat}/messages"
+        self.cluster.call(path, self.user("Oda"), "POST", nodes.message("here"))
+        self.bring("Choir", [*TALK, "05 Pim: <Media omitted>"])
+        self.bring("Choir", [*TALK, "05 Pim: a.jpg (file attached)", "06 Pim: New"])
+        self.assertEqual(self.texts("Oda")[0][4:], ["here", "<Media omitted>", "New"])
+
+    def test_a_renamed_contact_keeps_the_account_and_the_direct_chat(self):
+        talk = ["01 Pim: a", "02 Oda: b", "03 Pim: c", "04 Pim: d", "05 Pim: e"]
+        self.bring("+47 555", [line.replace("Pim", "+47 555") for line in talk[:4]])
+        for _ in range(2):
+            self.assertEqual(notes(self.bring("Pim", talk), "another name"), 1)
+        self.assertEqual((self.texts("Oda"), self.user("Pim")), ([list("abcde")], None))
+
+    def test_chats_that_begin_with_the_same_broadcasts_stay_apart(self):
+        start = ["01 Oda: a", "02 Oda: b", "03 Oda: c"]
+        chats = {"Pim": "Pim", "Ruta": "Ruta", "Nils": "Choir", "Ida": "Band"}
+        lines = [
+            self.cluster.lines(self.export(title, [*start, f"04 {name}: {name}"]))
+            for name, title in chats.items()
+        ]
+        for text in ["".join(lines[:2]), *reversed(lines), *lines]:
+            self.cluster.bring({"history.jsonl": text})
+        for name in chats:
+            self.assertEqual(self.texts(name), [["a", "b", "c", name]])
+
+    def test_a_personal_chat_goes_on_when_the_other_person_has_answered(self):
+        self.bring("Pim", ["01 Oda: a"])
+        self.bring("Ruta", ["01 Oda: a", "02 Ruta: b"])
+        self.bring("Pim", ["01 Oda: a", "03 Pim: c"])
+        self.assertEqual(self.texts("Oda"), [["a", "c"], ["a", "b"]])
+        self.assertEqual(self.texts("Pim"), [["a", "c"]])
+
+    def test_a_doubt_stops_the_import_until_the_operator_decides(self):
+        chat = self.bring("Choir", TALK)["chat_list"][0]["chat"]
+        later, other = ["10 Oda: a", "11 Nils: b"], ["20 Oda: c"]
+        for options in [["--dry-run"], []]:
+            self.assertRegex(self.refusal("Choir", later, *options), f"chat {chat} .*--chat new")
+        self.assertIn("none of the export's", self.refusal("Choir", later, "--chat", "999999"))
+        self.assertIn("id of a chat, or new", self.refusal("Choir", later, "--chat", "old"))
+        self.assertIsNone(self.user("Nils"))
+        for _ in range(2):
+            self.bring("Choir", later, "--chat", chat)
+            self.bring("Choir", other, "--chat", "new")
+        self.assertEqual(list(map(len, self.texts("Oda"))), [6, 1])
+
+    def test_a_direct_chat_takes_no_third_person(self):
+        chat = self.bring("Pim", TALK[:2])["chat_list"][0]["chat"]
+        self.assertIn("this is a direct chat", self.refusal("Choir", TALK, "--chat", chat))
