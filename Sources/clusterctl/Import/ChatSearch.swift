@@ -151,7 +151,7 @@ struct ChatSearch {
         guard fits(chat, stored, match) else { return .different }
         if hasTwoAuthors, sharesEnough, sidesCount == 2 { return .same }
         let hasSameName = try hasSameName(chat, stored)
-        let goesOn = !match.diverges || match.sharedCount > match.missingCount
+        let goesOn = !match.diverges || match.sharedCount > match.missingCount && !match.hasStranger
         if named.contains(stored.id), goesOn, hasSameName || hasTwoAuthors { return .same }
         // One author may have sent the same messages to several chats.
         guard hasSameName else {

@@ -47,10 +47,13 @@ struct MessageMatch {
     /// For each of `messages`, a place in `stored`.
     private var pairs: [Int?]
     private var isTaken: [Bool]
+    /// The accounts of the export's people.
+    private let known: Set<String>
 
     /// - Parameter users: the accounts of the export's people, by external id.
     init(_ messages: [Message], _ chat: StoredChat, users: [String: String]) {
         (self.messages, stored) = (messages, chat.imported.filter { $0.kind == .message })
+        known = Set(users.values)
         pairs = Array(repeating: nil, count: messages.count)
         isTaken = Array(repeating: false, count: stored.count)
         pair(exported: { $0.key }, stored: { $0.key })
@@ -59,8 +62,7 @@ struct MessageMatch {
                 $0.isFile ? nil : Likeness($0.time, from: users[$0.from], text: $0.textHash)
             }, stored: { Likeness($0.time, from: $0.from, text: $0.textHash) })
         sharedAuthors = Set(zip(messages, pairs).filter { $1 != nil }.map(\.0.from))
-        pairRenamed(besides: Set(users.values))
-        sharedCount = pairs.count { $0 != nil }
+        pairRenamed()
         pairChanged(users: users.merging(renamed) { $1 })
     }
 
@@ -82,6 +84,13 @@ struct MessageMatch {
     /// Whether each side goes on with messages that the other lacks.
     var diverges: Bool { missingCount > 0 && pairs.contains(nil) }
 
+    /// Whether somebody whom the export does not know has written one of the missing messages.
+    var hasStranger: Bool {
+        zip(stored, isTaken).contains {
+            !$1 && $0.time >= messages.first?.time ?? 0 && !known.contains($0.from)
+        }
+    }
+
     /// On how many of the two sides most messages are shared, in the period that both cover.
     var agreeingSidesCount: Int {
         let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
@@ -91,19 +100,32 @@ struct MessageMatch {
         return [surplus, missing].count { $0 < sharedCount }
     }
 
-    private mutating func pairRenamed(besides known: Set<String>) {
-        let wasTaken = isTaken
+    private mutating func pairRenamed() {
+        let (known, end) = (known, stored.last?.time ?? 0)
         pair(
             exported: { $0.isFile ? nil : Likeness($0.time, text: $0.textHash) },
             stored: { known.contains($0.from) ? nil : Likeness($0.time, text: $0.textHash) })
+        sharedCount = pairs.count { $0 != nil }
         var (accounts, texts) = ([String: Set<String>](), [String: Set<UInt64>]())
+        for (message, place) in zip(messages, pairs) where place != nil {
+            texts[message.from, default: []].insert(message.textHash)
+        }
+        sharedAuthors.formUnion(texts.filter { $1.count >= Self.sharedMinimum }.keys)
+        if sharedAuthors.count >= 2 {
+            // Somebody with only files or edited messages has no text to be recognized by.
+            pair(
+                exported: { texts[$0.from] == nil && $0.time < end ? Likeness($0.time) : nil },
+                stored: { known.contains($0.from) ? nil : Likeness($0.time) })
+        }
+        var changed: Set<String> = []
         for case (let message, let place?) in zip(messages, pairs) {
             accounts[message.from, default: []].insert(stored[place].from)
-            if !wasTaken[place] { texts[message.from, default: []].insert(message.textHash) }
+            if stored[place].key != message.key, !known.contains(stored[place].from) {
+                changed.insert(message.from)
+            }
         }
-        for (author, texts) in texts where accounts[author]?.count == 1 {
+        for author in changed where accounts[author]?.count == 1 {
             renamed[author] = accounts[author]?.first
-            if texts.count >= Self.sharedMinimum { sharedAuthors.insert(author) }
         }
     }
 
