@@ -119,6 +119,44 @@ class SecondImport(unittest.TestCase):
         self.assertEqual((notes(report, "titles and purposes"), notes(report, "stay out")), (2, 1))
         self.assertEqual([key["name"] for key in cluster.order("key", "list")["keys"]], ["t"])
 
+    def test_a_bridge_keeps_each_name_if_the_second_export_begins_with_another(self):
+        for second, name in enumerate(["Ruta", "Nils"]):
+            post = {"id": name, "timestamp": f"2024-03-09T16:00:0{second}+00:00", "content": "hi"}
+            post["author"] = {"id": "bridge", "name": name, "isBot": True}
+            self.tried.bring({"a.json": {"channel": {"id": "bridged"}, "messages": [post]}})
+        (chat,) = self.tried.chats("discord:bridge")
+        self.assertEqual([one["text"] for one in chat["messages"]], ["hi", "Nils:\nhi"])
+
+    def test_an_export_for_a_range_of_dates_continues_threads(self):
+        for export in [exports.telegram, exports.discord]:
+            team = exports.Team(52)
+            team.time += team.time % 2
+            # An odd second puts a message into Telegram's topic.
+            first = team.time = team.time + 1
+            team.events.append(exports.Event("message", first, team.creator, "first"))
+            team.write(thread=first)
+            externals = people(self.tried.bring(export(team)))
+            team.events = []
+            team.write(thread=first)
+            files = export(team)
+            if export is exports.telegram:
+                del files["result.json"]["messages"][0]
+            self.bring_as_planned(self.tried, files)
+            old, new = self.tried.chats(*externals)[0]["messages"][-2:]
+            self.assertEqual((new["time"], new.get("thread")), (team.time * 1000, old["thread"]))
+
+    def test_a_renamed_user_and_channel_of_mattermost_go_on(self):
+        team = exports.Team(53).go_on(1)
+        self.tried.bring(exports.mattermost(team))
+        team.write()
+        text = exports.mattermost(team)["all.jsonl"].replace("u5301", "ida").replace("c53", "hike")
+        for count in [1, 0]:
+            counts = self.tried.bring({"all.jsonl": text})["counts"]
+            stored = [
+                counts[item]["stored"] for item in ("people", "chats", "messages", "reactions")
+            ]
+            self.assertEqual(stored, [0, 0, count, 0])
+
     def test_an_older_export_undoes_nothing(self):
         team = exports.Team(51)
         older = exports.mattermost(team)

@@ -2,6 +2,7 @@
 
 import itertools
 import unittest
+import zipfile
 
 from harness import nodes
 from harness.imports import Cluster, notes
@@ -100,3 +101,52 @@ class Continuing(unittest.TestCase):
     def test_a_direct_chat_takes_no_third_person(self):
         chat = self.bring("Pim", TALK[:2])["chat_list"][0]["chat"]
         self.assertIn("this is a direct chat", self.refusal("Choir", TALK, "--chat", chat))
+
+    def test_the_seconds_of_an_iphone_may_differ_between_exports(self):
+        talk = {10: "Oda: a", 59: "Pim: b", 70: "Oda: c", 200: "Pim: d"}
+        talk |= dict.fromkeys(range(115, 125), "Oda: \u200eimage omitted")
+        for jitter, stored in [(0, 14), (1, 0), (-1, 0)]:
+            text = ""
+            for second, line in sorted(talk.items()):
+                minutes, seconds = divmod(second + jitter, 60)
+                named = line.replace(":", f"{self.mark}:")
+                text += f"[19.03.24, 18:{minutes:02}:{seconds:02}] {named}\n"
+            counts = self.cluster.bring({"Choir.txt": text})["counts"]["messages"]
+            self.assertEqual((counts["stored"], counts["present"]), (stored, 14 - stored))
+            talk[200] += " or not"
+
+    def test_another_time_zone_stores_nothing_twice(self):
+        talk = ["01 Oda: a", "02 Pim: b", "03 Oda: c", "04 Pim: ok", "19 Pim: ok"]
+        self.bring("Pim", talk)
+        later = [f"{int(line[:2]) + 15}{line[2:]}" for line in [*talk, "30 Oda: new"]]
+        for _ in range(2):
+            self.assertEqual(notes(self.bring("Pim", later), "another time zone"), 5)
+        self.assertEqual(self.texts("Oda"), [["a", "b", "c", "ok", "ok", "new"]])
+
+    def test_the_texts_of_an_erased_account_do_not_come_back(self):
+        for title in ["Choir", "Pim"]:
+            self.setUp()
+            talk = ["01 Oda: a", "02 Pim: secret", "03 Oda: c"]
+            self.bring(title, talk)
+            self.cluster.order("user", "erase", f"pim{self.mark}", "--accept-loss")
+            for text in ["secret", "secret, edited"]:
+                talk[1] = f"02 Pim: {text}"
+                self.assertEqual(self.bring(title, talk)["counts"]["messages"]["stored"], 0)
+
+    def test_a_chat_that_an_earlier_release_has_garbled_goes_on(self):
+        def bring_zip(lines):
+            path = self.cluster.folder / "packed.zip"
+            with zipfile.ZipFile(path, "w") as packed:
+                packed.writestr(*self.export("XXX", lines).popitem())
+            path.write_bytes(path.read_bytes().replace(b"XXX", "Хор".encode("cp866")))
+            words = ["import", path, "--zone", "UTC", "--encoding", "CP866"]
+            counts = self.cluster.order(*words)["counts"]
+            return counts["chats"]["stored"], counts["messages"]["stored"]
+
+        talk = ["01 Юля: да", "02 Глеб: нет", "03 Юля: жаль"]
+        # In a folder the option still applies to every text, as it did in a zip file.
+        self.bring("Хор", talk[:2], "--encoding", "CP866")
+        self.assertEqual(bring_zip(talk), (0, 1))
+        self.setUp()
+        self.assertEqual([bring_zip(talk[:2]), bring_zip(talk)], [(1, 2), (0, 1)])
+        self.assertEqual(self.texts("Юля"), [["да", "нет", "жаль"]])

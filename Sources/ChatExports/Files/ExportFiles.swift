@@ -21,6 +21,7 @@ public final class ExportFiles {
     let paths: [String]
     private let place: Place
     private let encoding: String?
+    private var appliesEncodingToUTF8 = false
 
     /// - Parameter encoding: of texts without a byte-order mark, and of the names in a zip file.
     ///   The default is UTF-8.
@@ -36,6 +37,15 @@ public final class ExportFiles {
             }
         paths = all.filter { !$0.lastPathPart.hasPrefix("._") }.sorted()
     }
+
+    /// The same files, with their encoding applied to every text.
+    init(garbling other: ExportFiles) {
+        (name, paths, place, encoding) = (other.name, other.paths, other.place, other.encoding)
+        appliesEncodingToUTF8 = true
+    }
+
+    /// Packing an export again changes the encoding of its names, but not of its texts.
+    var exemptsUTF8: Bool { encoding != nil && hasLegacyNames && !appliesEncodingToUTF8 }
 
     var isOneFile: Bool { if case .alone = place { true } else { false } }
 
@@ -74,8 +84,7 @@ public final class ExportFiles {
     }
 
     func text(of path: String) throws(ExportFailure) -> TextStream {
-        // Packing an export again changes the encoding of its names, but not of its texts.
-        let isUnicode = encoding != nil && hasLegacyNames ? try isUTF8(path) : false
+        let isUnicode = exemptsUTF8 ? try isUTF8(path) : false
         return try TextStream(try content(of: path), encoding: isUnicode ? nil : encoding)
     }
 

@@ -37,6 +37,11 @@ public struct OldChat: Sendable {
 
     public var entriesCount: Int { places.count }
 
+    /// This also holds after a conversion to lines.
+    public func isOf(_ service: ExportService) -> Bool {
+        external.hasPrefix("\(service.rawValue):")
+    }
+
     /// Decides who is a member, and who owns it. An owner must be able to log in.
     mutating func settleMembers(isActive: (String) -> Bool) {
         let gone = Set(former)

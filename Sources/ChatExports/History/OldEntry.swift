@@ -50,6 +50,11 @@ public struct OldEntry: Hashable, Sendable {
         return ClientMessageID(time: WallTime(milliseconds: 0), random: random).low
     }
 
+    /// Puts the name under which it was posted before the text.
+    public mutating func sign(as name: String) {
+        text = String(parts: ["\(name.prefix(bytes: 256).asShownName):", text])
+    }
+
     /// Keeps the name of a file that does not come along.
     public mutating func mention(file name: String) {
         text = String(parts: [text, "[\(name)]"], separator: " ")

@@ -1,3 +1,8 @@
+extension OldEntry {
+    /// Follows the source of a missing first message, in that of the name which takes its place.
+    public static let threadNameSuffix = "/title"
+}
+
 extension OldHistory {
     /// Moves each chat that has a `parent` into that chat, as a thread.
     ///
@@ -63,7 +68,8 @@ extension OldHistory {
         }
         // With the source of the missing message, it would keep a later import from bringing that.
         let name = OldEntry(
-            source: "\(source)/title".fittingID, time: first.time, from: first.from,
+            source: (source + OldEntry.threadNameSuffix).fittingID, time: first.time,
+            from: first.from,
             text: thread.title ?? "Thread", origin: thread.origin)
         try add(name, to: &channel)
         tally.note("messages are added, with the names of threads that lack a first message")

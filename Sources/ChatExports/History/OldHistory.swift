@@ -15,6 +15,8 @@ public final class OldHistory {
     public internal(set) var tally = Tally()
     /// What the operator should check, each with its place in the export.
     public private(set) var warnings: [String] = []
+    /// The keys of the messages that bots posted under their first name in this export.
+    public private(set) var unsignedBotMessages: Set<UInt64> = []
     let options: ExportOptions
     let spool: EntrySpool
     /// Places in `people` and `chats`, by external id.
@@ -68,6 +70,18 @@ public final class OldHistory {
             warnings.append(
                 "\(person.origin): the e-mail address of \(person.external) has a control"
                     + " character, and is left out")
+        }
+    }
+
+    /// The export as earlier releases read it, which applied `--encoding` also to UTF-8. Nil if
+    /// they cannot have stored its messages under other ids.
+    public func garbledReading() -> OldHistory? {
+        guard files.exemptsUTF8, service == .whatsapp || service == .lines else { return nil }
+        do throws(ExportFailure) {
+            return try OldHistory(ExportFiles(garbling: files), options)
+        } catch {
+            // They refused the export for the same reason, and have stored nothing of it.
+            return nil
         }
     }
 
@@ -155,8 +169,10 @@ public final class OldHistory {
         if let name, case let author = person(message.from),
             name != author?.displayName ?? author?.name
         {
-            message.text = String(parts: ["\(name.prefix(bytes: 256).asShownName):", message.text])
-            tally.note("messages begin with the name under which they were posted")
+            message.sign(as: name)
+            tally.note(Tally.signed)
+        } else if name != nil, person(message.from)?.isBot == true {
+            unsignedBotMessages.insert(OldEntry.key(of: message.source))
         }
         try add(message, to: &chat)
         return true

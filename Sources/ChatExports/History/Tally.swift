@@ -18,6 +18,7 @@ public struct Tally: Hashable, Sendable {
         public var leftOutCount: Int { leftOut.values.reduce(0, +) }
     }
 
+    public static let signed = "messages begin with the name under which they were posted"
     static let unknownKind = "their kind is not known here:"
     static let withoutMessage = "they belong to a notice, or to a message that is left out"
     static let missingMessage = "their messages are not in the export, or are left out"

@@ -1,10 +1,6 @@
 extension OldChat {
     static let whatsAppPrefix = "whatsapp:"
 
-    /// The ids of such a chat and of its messages are made from their text, so they may differ
-    /// between two exports. That also holds after a conversion to lines.
-    public var isOfWhatsApp: Bool { external.hasPrefix(Self.whatsAppPrefix) }
-
     /// The id to take if other chats have the ids with all lower numbers. The first number is 1.
     public func external(number: Int) -> String {
         number == 1 ? external : "\(external)/\(number)".fittingID
@@ -25,7 +21,7 @@ extension OldHistory {
         func name(_ chat: OldChat) -> String {
             chat.title ?? (chat.isDirect ? chat.members.sorted().joined(separator: "+") : "")
         }
-        guard chat.isOfWhatsApp, let other = placeOfChat(chat.external),
+        guard chat.isOf(.whatsapp), let other = placeOfChat(chat.external),
             name(chats[other]) != name(chat)
         else { return }
         chat.external = "\(chat.external)/\(name(chat).shortDigest)".fittingID

@@ -54,15 +54,16 @@ struct ImportCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let progress = ImportProgress()
-        let history = try read(progress)
+        var history = try read(progress)
         for warning in history.warnings { console.writeError(warning) }
         guard !arguments.has("--lines") else { return try writeLines(of: history, &console) }
-        guard chat == nil || history.chats.map(\.isOfWhatsApp) == [true] else {
+        guard chat == nil || history.chats.map({ $0.isOf(.whatsapp) }) == [true] else {
             throw .usage("--chat needs an export of WhatsApp that has one chat")
         }
         var limits = ImportLimits()
         let cluster = try connect(options, &limits, progress, &console)
         defer { cluster?.revokeKey(&console) }
+        if let cluster { history = try GarbledImport.reading(of: history, for: cluster, &console) }
         try joinThreads(of: history, cluster)
         limits.skipsRefusedFiles = arguments.has("--skip-refused-files")
         for warning in limits.isStrict ? history.leaveOutInvalidAddresses() : [] {

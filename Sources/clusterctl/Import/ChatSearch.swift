@@ -7,9 +7,10 @@ struct ChatDestination {
     var id: String?
     /// The id that a new chat gets.
     var external: String
-    /// Both as in `MessageMatch`.
+    /// These three are as in `MessageMatch`.
     var storedKeys: [UInt64: UInt64] = [:]
     var renamed: [String: String] = [:]
+    var shiftedCount = 0
 }
 
 /// Finds the stored chat that a chat of the export continues.
@@ -46,7 +47,7 @@ struct ChatSearch {
     }
 
     mutating func destination(of chat: OldChat) throws(ControlFailure) -> ChatDestination {
-        guard chat.isOfWhatsApp else {
+        guard chat.isOf(.whatsapp) else {
             var id = try cluster.chat(chat.external)
             if id == nil { id = try cluster.directChat(like: chat) }
             return ChatDestination(id: id, external: chat.external)
@@ -55,26 +56,15 @@ struct ChatSearch {
         while let id = try cluster.chat(chat.external(number: named.count + 1)) { named.append(id) }
         var destination = ChatDestination(external: chat.external(number: named.count + 1))
         users = try cluster.users(of: chat)
-        guard !users.isEmpty || choice != nil else { return destination }
-        try readMessages(of: chat)
+        guard !users.isEmpty || !named.isEmpty || choice != nil else { return destination }
+        messages = try history.messages(of: chat)
         guard let found = try find(chat, named: named) else { return destination }
         (destination.id, destination.storedKeys) = (found.stored.id, found.match.storedKeys)
+        destination.shiftedCount = found.match.shiftedCount
         destination.renamed = found.match.renamed.filter {
             found.stored.roles[$1] != nil || chat.former.contains($0)
         }
         return destination
-    }
-
-    private mutating func readMessages(of chat: OldChat) throws(ControlFailure) {
-        var keys: Set<UInt64> = []
-        messages = []
-        for number in 0..<chat.entriesCount {
-            let entry = try history.readEntry(number, of: chat)
-            let message = MessageMatch.Message(entry)
-            if entry.kind == .message, keys.insert(message.key).inserted {
-                messages.append(message)
-            }
-        }
     }
 
     /// - Parameter named: the chats that have its external id, or that id with a number.
@@ -148,7 +138,11 @@ struct ChatSearch {
         let hasTwoAuthors = match.sharedAuthors.count >= 2
         let sharesEnough = match.sharedCount >= MessageMatch.sharedMinimum
         let sidesCount = match.agreeingSidesCount
-        guard fits(chat, stored, match) else { return .different }
+        guard fits(chat, stored, match) else {
+            // A new chat would bring back the texts that were erased with the partner's account.
+            let isKnown = sidesCount == 2 && match.hasErased && !match.hasStranger
+            return chat.isDirect && isKnown ? .same : .different
+        }
         if hasTwoAuthors, sharesEnough, sidesCount == 2 { return .same }
         let hasSameName = try hasSameName(chat, stored)
         let goesOn = !match.diverges || match.sharedCount > match.missingCount && !match.hasStranger

@@ -69,7 +69,7 @@ struct ChatUpload {
             !stored.isDirect || people.allSatisfy({ stored.roles[$0] != nil })
         else { return nil }
         // A direct chat may have begun as a group of one, but it must not reach a third person.
-        if chat.isDirect, !chat.isOfWhatsApp, !stored.roles.keys.allSatisfy(people.contains) {
+        if chat.isDirect, !chat.isOf(.whatsapp), !stored.roles.keys.allSatisfy(people.contains) {
             return nil
         }
         stored.seqs.reserveCapacity(chat.entriesCount)

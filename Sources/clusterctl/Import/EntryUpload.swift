@@ -35,10 +35,9 @@ struct EntryUpload {
     private var upload: HistoryUpload { source.upload }
 
     mutating func run() throws(ControlFailure) {
-        for (key, storedKey) in source.destination.storedKeys {
-            chat.seqs[key] = chat.seqs[storedKey]
-        }
+        adoptChangedIDs()
         var (threads, lastTime) = (ThreadPlan(upload.limits.format), Int64(0))
+        var storedThreads = StoredThreads(source.chat)
         let headBefore = chat.head
         for number in 0..<source.chat.entriesCount {
             var entry = try upload.entry(number, of: source.chat)
@@ -46,15 +45,15 @@ struct EntryUpload {
             lastTime = entry.time
             if let seq = chat.seqs[key], seq > 0 {
                 chat.seqs[key] = -seq
-                if let storedKey = source.destination.storedKeys[key] {
-                    chat.seqs[storedKey] = -seq
-                }
                 count(entry, presentAs: chat.importedEntry(at: seq))
             } else if chat.seqs[key] != nil || batchKeys.contains(key) {
                 upload.tally.leaveOut(entry, Tally.repeated)
+            } else if !storedThreads.place(&entry, in: &chat) {
+                upload.tally.leaveOut(entry, "they name threads whose first message is stored")
             } else {
                 let note = threads.place(&entry) { chat.seqs[$0] != nil || batchKeys.contains($0) }
                 if let note { upload.tally.note(note) }
+                sign(&entry, key: key)
                 try FileUpload(upload: upload).attachFiles(of: &entry, as: source.user(entry.from))
                 try add(entry, key: key)
             }
@@ -70,6 +69,17 @@ struct EntryUpload {
             && missing.contains { $0.kind == .message && $0.time > lastTime }
     }
 
+    /// Lists the stored messages under the ids that they have in this export. One message's new id
+    /// may be another's old one.
+    private mutating func adoptChangedIDs() {
+        let (storedKeys, seqs) = (source.destination.storedKeys, chat.seqs)
+        for storedKey in storedKeys.values { chat.seqs[storedKey] = nil }
+        for (key, storedKey) in storedKeys { chat.seqs[key] = seqs[storedKey] }
+        upload.tally.note(
+            "messages were imported in another time zone, and keep their times: check --zone",
+            count: source.destination.shiftedCount)
+    }
+
     private mutating func count(_ entry: OldEntry, presentAs stored: StoredChat.Entry?) {
         upload.tally[entry.kind.item].present += 1
         FileUpload(upload: upload).countFiles(
@@ -80,6 +90,15 @@ struct EntryUpload {
             let hash = stored.textHash, hash != StoredChat.hash(of: entry.text)
         else { return }
         upload.tally.note("messages have another text in this export, and stay as they are")
+    }
+
+    /// A bridge's account keeps the name from an earlier export, which may be somebody else's.
+    private func sign(_ entry: inout OldEntry, key: UInt64) {
+        guard let name = upload.otherNames[entry.from],
+            upload.history.unsignedBotMessages.contains(key)
+        else { return }
+        entry.sign(as: name)
+        upload.tally.note(Tally.signed)
     }
 
     private mutating func add(_ entry: OldEntry, key: UInt64) throws(ControlFailure) {

@@ -17,6 +17,8 @@ final class HistoryUpload {
     var tally: Tally
     /// Rookery's ids, by external id. A dry run makes up those of new people.
     var users: [String: String] = [:]
+    /// The export's names of those whose accounts have another, by external id.
+    var otherNames: [String: String] = [:]
 
     init(
         _ history: OldHistory, _ cluster: ImportCluster?, _ check: HistoryCheck,
@@ -67,9 +69,12 @@ final class HistoryUpload {
         -> [ChatDestination]
     {
         var search = cluster.map { ChatSearch(history, $0, choice) }
-        return try history.chats.map { chat throws(ControlFailure) in
+        var found = try history.chats.map { chat throws(ControlFailure) in
             try search?.destination(of: chat) ?? ChatDestination(external: chat.external)
         }
+        var renames = cluster.map { MattermostRenames(history, $0) }
+        try renames?.apply(to: &found)
+        return found
     }
 }
 
@@ -78,6 +83,19 @@ extension OldHistory {
         do throws(ExportFailure) {
             return try entry(number, of: chat)
         } catch { throw ControlFailure(error) }
+    }
+
+    /// Each message once, in the form for comparing it with stored ones.
+    func messages(of chat: OldChat) throws(ControlFailure) -> [MessageMatch.Message] {
+        var (messages, keys) = ([MessageMatch.Message](), Set<UInt64>())
+        for number in 0..<chat.entriesCount {
+            let entry = try readEntry(number, of: chat)
+            let message = MessageMatch.Message(entry)
+            if entry.kind == .message, keys.insert(message.key).inserted {
+                messages.append(message)
+            }
+        }
+        return messages
     }
 
     func name(ofPerson external: String) -> String { person(external)?.displayName ?? external }

@@ -8,7 +8,9 @@ import ChatExports
 struct MessageMatch {
     struct Message {
         let key: UInt64
-        let time: Int64
+        var time: Int64
+        /// Whether `time` was moved into the time zone of an earlier import.
+        var isShifted = false
         /// An external id.
         let from: String
         let textHash: UInt64
@@ -21,15 +23,10 @@ struct MessageMatch {
         }
     }
 
-    /// What two messages must have in common. Android gives no seconds.
-    private struct Likeness: Hashable {
-        let minute: Int64
-        let from: String?
-        let textHash: UInt64?
-
-        init(_ time: Int64, from: String? = nil, text: UInt64? = nil) {
-            (minute, self.from, textHash) = (time / 60_000, from, text)
-        }
+    /// What two messages must have in common, besides their time.
+    struct Likeness: Hashable {
+        var from: String?
+        var text: UInt64?
     }
 
     /// Two people may well give the same short answer in one minute, but hardly three times.
@@ -44,6 +41,8 @@ struct MessageMatch {
     private(set) var renamed: [String: String] = [:]
     private let messages: [Message]
     private let stored: [StoredChat.Entry]
+    /// See `MessageTimes.periods`.
+    private let periods: [ClosedRange<Int64>]
     /// For each of `messages`, a place in `stored`.
     private var pairs: [Int?]
     private var isTaken: [Bool]
@@ -52,15 +51,17 @@ struct MessageMatch {
 
     /// - Parameter users: the accounts of the export's people, by external id.
     init(_ messages: [Message], _ chat: StoredChat, users: [String: String]) {
-        (self.messages, stored) = (messages, chat.imported.filter { $0.kind == .message })
+        stored = chat.imported.filter { $0.kind == .message }
+        periods = MessageTimes.periods(of: stored)
+        self.messages = MessageTimes.aligning(messages, with: stored, users: users)
         known = Set(users.values)
         pairs = Array(repeating: nil, count: messages.count)
         isTaken = Array(repeating: false, count: stored.count)
-        pair(exported: { $0.key }, stored: { $0.key })
+        // In another time zone, an id may be that of an equal line from another hour.
+        pairByID { !$0.isShifted }
         pair(
-            exported: {
-                $0.isFile ? nil : Likeness($0.time, from: users[$0.from], text: $0.textHash)
-            }, stored: { Likeness($0.time, from: $0.from, text: $0.textHash) })
+            exported: { $0.isFile ? nil : Likeness(from: users[$0.from], text: $0.textHash) },
+            stored: { Likeness(from: $0.from, text: $0.textHash) })
         sharedAuthors = Set(zip(messages, pairs).filter { $1 != nil }.map(\.0.from))
         pairRenamed()
         pairChanged(users: users.merging(renamed) { $1 })
@@ -74,6 +75,12 @@ struct MessageMatch {
             keys[message.key] = stored[place].key
         }
         return keys
+    }
+
+    /// The messages that the chat has in another time zone.
+    var shiftedCount: Int {
+        let changed = storedKeys
+        return messages.count { $0.isShifted && changed[$0.key] != nil }
     }
 
     /// The stored messages that the export lacks, although it reaches back to them.
@@ -91,6 +98,11 @@ struct MessageMatch {
         }
     }
 
+    /// Whether the export has messages that were erased here with their author's account.
+    var hasErased: Bool {
+        zip(stored, isTaken).contains { $1 && $0.textHash == nil && !known.contains($0.from) }
+    }
+
     /// On how many of the two sides most messages are shared, in the period that both cover.
     var agreeingSidesCount: Int {
         let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
@@ -100,11 +112,20 @@ struct MessageMatch {
         return [surplus, missing].count { $0 < sharedCount }
     }
 
+    private mutating func pairByID(where isWanted: (Message) -> Bool) {
+        var places: [UInt64: Int] = [:]
+        for place in stored.indices where !isTaken[place] { places[stored[place].key] = place }
+        for (number, message) in messages.enumerated() where pairs[number] == nil {
+            guard isWanted(message), let place = places[message.key] else { continue }
+            (pairs[number], isTaken[place]) = (place, true)
+        }
+    }
+
     private mutating func pairRenamed() {
         let (known, end) = (known, stored.last?.time ?? 0)
         pair(
-            exported: { $0.isFile ? nil : Likeness($0.time, text: $0.textHash) },
-            stored: { known.contains($0.from) ? nil : Likeness($0.time, text: $0.textHash) })
+            exported: { $0.isFile ? nil : Likeness(text: $0.textHash) },
+            stored: { known.contains($0.from) ? nil : Likeness(text: $0.textHash) })
         sharedCount = pairs.count { $0 != nil }
         var (accounts, texts) = ([String: Set<String>](), [String: Set<UInt64>]())
         for (message, place) in zip(messages, pairs) where place != nil {
@@ -114,13 +135,14 @@ struct MessageMatch {
         if sharedAuthors.count >= 2 {
             // Somebody with only files or edited messages has no text to be recognized by.
             pair(
-                exported: { texts[$0.from] == nil && $0.time < end ? Likeness($0.time) : nil },
-                stored: { known.contains($0.from) ? nil : Likeness($0.time) })
+                exported: { texts[$0.from] == nil && $0.time < end ? Likeness() : nil },
+                stored: { known.contains($0.from) ? nil : Likeness() })
         }
         var changed: Set<String> = []
         for case (let message, let place?) in zip(messages, pairs) {
             accounts[message.from, default: []].insert(stored[place].from)
-            if stored[place].key != message.key, !known.contains(stored[place].from) {
+            let other = stored[place]
+            if other.key != message.key, other.textHash != nil, !known.contains(other.from) {
                 changed.insert(message.from)
             }
         }
@@ -131,41 +153,50 @@ struct MessageMatch {
 
     private mutating func pairChanged(users: [String: String]) {
         pair(
-            exported: { $0.isFile ? Likeness($0.time, from: users[$0.from]) : nil },
-            stored: { $0.isFile ? Likeness($0.time, from: $0.from) : nil })
+            exported: { $0.isFile ? Likeness(from: users[$0.from]) : nil },
+            stored: { $0.isFile ? Likeness(from: $0.from) : nil })
+        pairByID { $0.isShifted }
         // An earlier export had all messages before its last minute, so these are edits.
-        let lastMinute = Likeness(stored.last?.time ?? 0).minute
+        let lastMinute = MessageTimes.startOfMinute(stored.last?.time ?? 0)
         pair(
-            exported: { Likeness($0.time, from: users[$0.from]) },
-            stored: {
-                Likeness($0.time).minute < lastMinute ? Likeness($0.time, from: $0.from) : nil
-            })
+            exported: { Likeness(from: users[$0.from]) },
+            stored: { $0.time < lastMinute ? Likeness(from: $0.from) : nil })
+        // Of an erased account's messages only the times are left. They must not come back.
+        let known = known
+        pair(
+            exported: { _ in Likeness() },
+            stored: { $0.textHash == nil && !known.contains($0.from) ? Likeness() : nil })
         // In the last minute, and where a message had to take a later time, the order decides.
         for (number, message) in messages.enumerated().dropFirst() where pairs[number] == nil {
             guard let previous = pairs[number - 1] else { continue }
             let gap = stored.indices[(previous + 1)...].prefix(Self.gapMaximum)
             let place = gap.prefix { !isTaken[$0] }.first {
-                let (other, isMoved) = (stored[$0], stored[$0].hasPreviousTime)
+                let (other, delay) = (stored[$0], stored[$0].time - message.time)
                 return other.from == users[message.from]
-                    && (other.time == message.time || isMoved && other.time > message.time)
+                    && (abs(delay) <= MessageTimes.jitter || other.hasPreviousTime && delay > 0)
             }
             if let place { (pairs[number], isTaken[place]) = (place, true) }
         }
     }
 
-    /// Pairs the remaining messages that have equal values, in their order.
-    private mutating func pair<Value: Hashable>(
-        exported exportedValue: (Message) -> Value?,
-        stored storedValue: (StoredChat.Entry) -> Value?
+    /// Pairs the remaining messages that are alike and have about the same time, in their order.
+    private mutating func pair(
+        exported exportedValue: (Message) -> Likeness?,
+        stored storedValue: (StoredChat.Entry) -> Likeness?
     ) {
-        var places: [Value: [Int]] = [:]
+        var places: [Likeness: [Int]] = [:]
         for place in stored.indices.reversed() where !isTaken[place] {
             if let value = storedValue(stored[place]) { places[value, default: []].append(place) }
         }
-        for number in messages.indices where pairs[number] == nil {
-            guard let value = exportedValue(messages[number]), let place = places[value]?.popLast()
-            else { continue }
-            (pairs[number], isTaken[place]) = (place, true)
+        for (number, message) in messages.enumerated() {
+            while pairs[number] == nil, let value = exportedValue(message),
+                let place = places[value]?.last, periods[place].lowerBound <= message.time
+            {
+                places[value]?.removeLast()
+                if periods[place].contains(message.time) {
+                    (pairs[number], isTaken[place]) = (place, true)
+                }
+            }
         }
     }
 }

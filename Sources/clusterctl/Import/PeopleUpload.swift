@@ -69,6 +69,7 @@ struct PeopleUpload {
         if let name = person.displayName, name != person.external,
             name.asShownName != profile["display_name"]?.string ?? profile["name"]?.string
         {
+            upload.otherNames[person.external] = name
             upload.tally.note("people have another name in this export, and keep their present one")
         }
         return user

@@ -56,6 +56,8 @@ struct StoredChat {
     /// Messages that take no reactions, and those that cannot begin a thread.
     private(set) var deleted: Set<Int64> = []
     private(set) var threadless: Set<Int64> = []
+    /// The first message of the imported thread that a message is in, or begins.
+    private(set) var threads: [Int64: Int64] = [:]
     private(set) var allChanges = Changes()
     /// Without those that an import has made in format 4.
     private(set) var ownChanges = Changes()
@@ -137,6 +139,10 @@ struct StoredChat {
         // The cluster makes an imported entry's id from its time. A client makes its id earlier.
         guard id.time.milliseconds == time, let kind = Self.kinds[entry["kind"]?.string ?? ""]
         else { return }
+        if let first = entry["thread"]?.integer {
+            threads[head] = first
+            threads[first] = first
+        }
         let (text, count) = (entry["text"]?.string, entry["attachments"]?.array?.count ?? 0)
         imported.append(
             Entry(

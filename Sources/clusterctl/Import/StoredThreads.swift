@@ -1,0 +1,44 @@
+import ChatExports
+
+/// Continues the threads of an earlier import when an export lacks their beginning, as one for a
+/// range of dates does.
+struct StoredThreads {
+    private let isOfDiscord: Bool
+    private let isOfTelegram: Bool
+    /// The source that stands for the topic of each new message, by `OldEntry.key`.
+    private var topics: [UInt64: String] = [:]
+
+    init(_ chat: OldChat) {
+        (isOfDiscord, isOfTelegram) = (chat.isOf(.discord), chat.isOf(.telegram))
+    }
+
+    /// Takes the new entries in their order. Returns false for a thread's name that would stand in
+    /// for a first message which the chat has.
+    mutating func place(_ entry: inout OldEntry, in chat: inout StoredChat) -> Bool {
+        guard entry.kind == .message else { return true }
+        if isOfTelegram, entry.thread == nil { inheritTopic(&entry, in: &chat) }
+        guard isOfDiscord else { return true }
+        let suffix = OldEntry.threadNameSuffix
+        if let thread = entry.thread, chat.seqs[OldEntry.key(of: thread + suffix)] != nil {
+            entry.thread = thread + suffix
+        }
+        guard entry.source.hasSuffix(suffix),
+            let seq = chat.seqs[OldEntry.key(of: String(entry.source.dropLast(suffix.count)))]
+        else { return true }
+        chat.seqs[OldEntry.key(of: entry.source)] = -abs(seq)
+        return false
+    }
+
+    /// A message in a topic replies to the topic's title, or to another message in it.
+    private mutating func inheritTopic(_ entry: inout OldEntry, in chat: inout StoredChat) {
+        guard let target = entry.reference.map({ OldEntry.key(of: $0) }) else { return }
+        entry.thread = topics[target]
+        if let seq = chat.seqs[target], let first = chat.threads[abs(seq)] {
+            // The chat has only a digest of the title's source, so it gets a second one.
+            let source = "topic/\(first)"
+            chat.seqs[OldEntry.key(of: source)] = -first
+            entry.thread = source
+        }
+        topics[OldEntry.key(of: entry.source)] = entry.thread
+    }
+}
