@@ -137,8 +137,8 @@ class Continuing(unittest.TestCase):
         def bring_zip(lines):
             path = self.cluster.folder / "packed.zip"
             with zipfile.ZipFile(path, "w") as packed:
-                packed.writestr(*self.export("XXX", lines).popitem())
-            path.write_bytes(path.read_bytes().replace(b"XXX", "Хор".encode("cp866")))
+                packed.writestr(*self.export("NNN", lines).popitem())
+            path.write_bytes(path.read_bytes().replace(b"NNN", "Хор".encode("cp866")))
             words = ["import", path, "--zone", "UTC", "--encoding", "CP866"]
             counts = self.cluster.order(*words)["counts"]
             return counts["chats"]["stored"], counts["messages"]["stored"]
