@@ -1,4 +1,6 @@
-import CSystem
+#if os(Linux) && !PORTABLE
+    import CSystem
+#endif
 
 /// Makes small `Bytes` as slices of shared blocks, so that many of them cost one allocation.
 ///
@@ -49,10 +51,13 @@ public struct ByteArena: Sendable {
 
     /// Returns the offset of `count` unused bytes, in a new block if need be.
     private mutating func claim(_ count: Int) -> Int {
-        if !block.isEmpty {
-            let start = withBlock { csystem_fetch_add($0.baseAddress, count) }
-            if start + count <= blockBytes { return start }
-        }
+        // Without the atomic counter, each value gets a new block. The client library has no arena.
+        #if os(Linux) && !PORTABLE
+            if !block.isEmpty {
+                let start = withBlock { csystem_fetch_add($0.baseAddress, count) }
+                if start + count <= blockBytes { return start }
+            }
+        #endif
         block = ByteWriter.allocate(blockBytes)
         withBlock { $0.storeBytes(of: Self.counterBytes + count, as: Int.self) }
         return Self.counterBytes

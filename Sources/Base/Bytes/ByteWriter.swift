@@ -1,4 +1,6 @@
-public import CSystem
+#if os(Linux) && !PORTABLE
+    public import CSystem
+#endif
 
 /// Appends values to a growing buffer, little-endian unless the name says otherwise.
 ///
@@ -146,7 +148,11 @@ public struct ByteWriter: Sendable {
     }
 
     /// Begins to load the written bytes into the processor's cache.
-    public func prefetch() { withUnsafeBytes { csystem_prefetch($0.baseAddress, $0.count) } }
+    public func prefetch() {
+        #if os(Linux) && !PORTABLE
+            withUnsafeBytes { csystem_prefetch($0.baseAddress, $0.count) }
+        #endif
+    }
 
     // MARK: Capacity
 
@@ -207,9 +213,13 @@ public struct ByteWriter: Sendable {
     /// 540, since it looks up its own type each time.
     @inlinable
     static func allocate(_ count: Int) -> [UInt8] {
-        guard count <= Int(CSYSTEM_BLANK_BYTES) else {
-            return [UInt8](unsafeUninitializedCapacity: count) { $1 = count }
-        }
-        return [UInt8](UnsafeBufferPointer(start: csystem_blank(), count: count))
+        #if os(Linux) && !PORTABLE
+            guard count <= Int(CSYSTEM_BLANK_BYTES) else {
+                return [UInt8](unsafeUninitializedCapacity: count) { $1 = count }
+            }
+            return [UInt8](UnsafeBufferPointer(start: csystem_blank(), count: count))
+        #else
+            return [UInt8](repeating: 0, count: count)
+        #endif
     }
 }

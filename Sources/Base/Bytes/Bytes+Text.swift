@@ -1,13 +1,20 @@
-private import CSystem
+#if os(Linux) && !PORTABLE
+    private import CSystem
+#endif
 
 // Functions for text that is stored as UTF-8.
 extension Bytes {
     /// Where `byte` first occurs.
     public func offset(of byte: UInt8) -> Int? {
         withUnsafeBytes { bytes in
-            guard let start = bytes.baseAddress, let found = memchr(start, Int32(byte), bytes.count)
-            else { return nil }
-            return UnsafeRawPointer(found) - start
+            #if os(Linux) && !PORTABLE
+                guard let start = bytes.baseAddress,
+                    let found = memchr(start, Int32(byte), bytes.count)
+                else { return nil }
+                return UnsafeRawPointer(found) - start
+            #else
+                return bytes.firstIndex(of: byte)
+            #endif
         }
     }
 

@@ -1,4 +1,6 @@
-private import CSystem
+#if os(Linux) && !PORTABLE
+    private import CSystem
+#endif
 
 /// CRC-32C (Castagnoli), as in RFC 3720 appendix B.4; the check value of "123456789" is e3069283.
 public enum CRC32C {
@@ -6,11 +8,15 @@ public enum CRC32C {
     public static func checksum(
         of bytes: UnsafeRawBufferPointer, after previous: UInt32 = 0
     ) -> UInt32 {
-        guard let base = bytes.baseAddress else { return previous }
-        let start = base.assumingMemoryBound(to: UInt8.self)
-        return hasHardware
-            ? csystem_crc32c_hardware(previous, start, bytes.count)
-            : checksumByTable(of: bytes, after: previous)
+        #if os(Linux) && !PORTABLE
+            guard let base = bytes.baseAddress else { return previous }
+            let start = base.assumingMemoryBound(to: UInt8.self)
+            return hasHardware
+                ? csystem_crc32c_hardware(previous, start, bytes.count)
+                : checksumByTable(of: bytes, after: previous)
+        #else
+            return checksumByTable(of: bytes, after: previous)
+        #endif
     }
 
     public static func checksum(of bytes: Bytes, after previous: UInt32 = 0) -> UInt32 {
@@ -26,7 +32,9 @@ public enum CRC32C {
         return ~crc
     }
 
-    private static let hasHardware = csystem_has_crc32c() != 0
+    #if os(Linux) && !PORTABLE
+        private static let hasHardware = csystem_has_crc32c() != 0
+    #endif
 
     private static let table: [UInt32] = (0..<256).map { index in
         (0..<8).reduce(UInt32(index)) { crc, _ in

@@ -44,7 +44,15 @@ public enum SHA1 {
         }
 
         mutating func absorb(block: UnsafeRawBufferPointer, at offset: Int) {
-            var schedule = InlineArray<16, UInt32>(repeating: 0)
+            withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 16) {
+                absorb(block: block, at: offset, schedule: $0)
+            }
+        }
+
+        private mutating func absorb(
+            block: UnsafeRawBufferPointer, at offset: Int,
+            schedule: UnsafeMutableBufferPointer<UInt32>
+        ) {
             for index in 0..<16 {
                 let word = block.loadUnaligned(fromByteOffset: offset + 4 * index, as: UInt32.self)
                 schedule[index] = UInt32(bigEndian: word)

@@ -5,12 +5,15 @@ public struct SHA256: Sendable {
     public static let digestBytes = 32
     public static let blockBytes = 64
 
-    private var state: InlineArray<8, UInt32> = [
+    // These are tuples because `InlineArray` needs iOS 26.
+    private typealias Eight<Word> = (Word, Word, Word, Word, Word, Word, Word, Word)
+
+    private var state: Eight<UInt32> = (
         0x6a09_e667, 0xbb67_ae85, 0x3c6e_f372, 0xa54f_f53a,
-        0x510e_527f, 0x9b05_688c, 0x1f83_d9ab, 0x5be0_cd19,
-    ]
-    /// The beginning of an incomplete block: the first `pendingCount` bytes are valid.
-    private var pending = InlineArray<64, UInt8>(repeating: 0)
+        0x510e_527f, 0x9b05_688c, 0x1f83_d9ab, 0x5be0_cd19
+    )
+    /// The beginning of an incomplete block: `pendingCount` bytes, and then zeros.
+    private var pending: Eight<UInt64> = (0, 0, 0, 0, 0, 0, 0, 0)
     private var pendingCount = 0
     private var totalBytes: UInt64 = 0
 
@@ -32,8 +35,7 @@ public struct SHA256: Sendable {
         var offset = 0
         if pendingCount > 0 {
             offset = min(Self.blockBytes - pendingCount, bytes.count)
-            for index in 0..<offset { pending[pendingCount + index] = bytes[index] }
-            pendingCount += offset
+            appendToPending(bytes[..<offset])
             guard pendingCount == Self.blockBytes else { return }
             compressPending()
         }
@@ -42,11 +44,7 @@ public struct SHA256: Sendable {
                 &state, UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + Self.blockBytes]))
             offset += Self.blockBytes
         }
-        while offset < bytes.count {
-            pending[pendingCount] = bytes[offset]
-            pendingCount += 1
-            offset += 1
-        }
+        appendToPending(bytes[offset...])
     }
 
     /// Returns the digest of everything so far, 32 bytes. Do not use the value afterwards.
@@ -54,57 +52,62 @@ public struct SHA256: Sendable {
         var digest: [UInt8] = []
         digest.reserveCapacity(Self.digestBytes)
         pad()
-        for index in 0..<8 {
-            Swift.withUnsafeBytes(of: state[index].bigEndian) { digest.append(contentsOf: $0) }
+        Swift.withUnsafeBytes(of: state) { words in
+            for index in 0..<8 {
+                let word = words.load(fromByteOffset: 4 * index, as: UInt32.self)
+                Swift.withUnsafeBytes(of: word.bigEndian) { digest.append(contentsOf: $0) }
+            }
         }
         return Bytes(digest)
     }
 
     /// Appends one bit, zeros, and the length in bits as 64 bits, up to a whole block.
     private mutating func pad() {
-        let bits = totalBytes &* 8
-        pending[pendingCount] = 0x80
-        pendingCount += 1
-        if pendingCount > Self.blockBytes - 8 {
-            while pendingCount < Self.blockBytes {
-                pending[pendingCount] = 0
-                pendingCount += 1
-            }
-            compressPending()
-        }
-        while pendingCount < Self.blockBytes - 8 {
-            pending[pendingCount] = 0
-            pendingCount += 1
-        }
-        for index in 0..<8 {
-            pending[Self.blockBytes - 8 + index] = UInt8(
-                truncatingIfNeeded: bits >> UInt64(56 - 8 * index))
-        }
+        Swift.withUnsafeBytes(of: 0x80 as UInt8) { appendToPending($0[...]) }
+        if pendingCount > Self.blockBytes - 8 { compressPending() }
+        pending.7 = (totalBytes &* 8).bigEndian
         compressPending()
+    }
+
+    private mutating func appendToPending(_ bytes: Slice<UnsafeRawBufferPointer>) {
+        let start = pendingCount
+        pendingCount += bytes.count
+        Swift.withUnsafeMutableBytes(of: &pending) {
+            UnsafeMutableRawBufferPointer(rebasing: $0[start...])
+                .copyMemory(from: UnsafeRawBufferPointer(rebasing: bytes))
+        }
     }
 
     private mutating func compressPending() {
         let block = pending
         Swift.withUnsafeBytes(of: block) { Self.compress(&state, $0) }
+        pending = (0, 0, 0, 0, 0, 0, 0, 0)
         pendingCount = 0
     }
 
     /// Processes one block. The message schedule reuses 16 words on the stack, so nothing is
     /// allocated.
-    private static func compress(
-        _ state: inout InlineArray<8, UInt32>, _ block: UnsafeRawBufferPointer
-    ) {
+    private static func compress(_ state: inout Eight<UInt32>, _ block: UnsafeRawBufferPointer) {
         invariant(block.count == blockBytes, "a block of \(block.count)")
-        var words = InlineArray<16, UInt32>(repeating: 0)
+        withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 16) {
+            compress(&state, block, words: $0)
+        }
+    }
+
+    @inline(__always)
+    private static func compress(
+        _ state: inout Eight<UInt32>, _ block: UnsafeRawBufferPointer,
+        words: UnsafeMutableBufferPointer<UInt32>
+    ) {
+        let constants = Self.constants
         for index in 0..<16 {
             words[index] = UInt32(
                 bigEndian: block.loadUnaligned(fromByteOffset: index * 4, as: UInt32.self))
         }
-        var (a, b, c, d) = (state[0], state[1], state[2], state[3])
-        var (e, f, g, h) = (state[4], state[5], state[6], state[7])
+        var (a, b, c, d, e, f, g, h) = state
         var step = 0
         while step < 64 {
-            if step >= 16 { extend(&words) }
+            if step >= 16 { extend(words) }
             var index = 0
             while index < 16 {
                 let first =
@@ -119,19 +122,19 @@ public struct SHA256: Sendable {
             }
             step += 16
         }
-        state[0] &+= a
-        state[1] &+= b
-        state[2] &+= c
-        state[3] &+= d
-        state[4] &+= e
-        state[5] &+= f
-        state[6] &+= g
-        state[7] &+= h
+        state.0 &+= a
+        state.1 &+= b
+        state.2 &+= c
+        state.3 &+= d
+        state.4 &+= e
+        state.5 &+= f
+        state.6 &+= g
+        state.7 &+= h
     }
 
     /// Computes the next 16 words of the schedule in place.
     @inline(__always)
-    private static func extend(_ words: inout InlineArray<16, UInt32>) {
+    private static func extend(_ words: UnsafeMutableBufferPointer<UInt32>) {
         var index = 0
         while index < 16 {
             let near = words[(index + 1) & 15]
@@ -148,7 +151,7 @@ public struct SHA256: Sendable {
         word >> count | word << (32 - count)
     }
 
-    private static let constants: InlineArray<64, UInt32> = [
+    private static let constants: [UInt32] = [
         0x428a_2f98, 0x7137_4491, 0xb5c0_fbcf, 0xe9b5_dba5,
         0x3956_c25b, 0x59f1_11f1, 0x923f_82a4, 0xab1c_5ed5,
         0xd807_aa98, 0x1283_5b01, 0x2431_85be, 0x550c_7dc3,
