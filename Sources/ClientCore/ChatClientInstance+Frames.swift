@@ -73,7 +73,8 @@ extension ChatClientInstance {
             return didFailRequest(number, report, at: now, into: &directives)
         }
         if let time = report.time { correctClock(by: time, at: now) }
-        switch report.code.retry {
+        let isReported = report.code == .outOfOrder && settings.reportsOutOfOrder
+        switch isReported ? .no : report.code.retry {
         case .no:
             guard let sent = sends.remove(number) else { return }
             directives.append(

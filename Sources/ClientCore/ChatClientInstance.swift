@@ -83,12 +83,13 @@ public struct ChatClientInstance: Sendable {
     /// When the connection counts as dead unless bytes arrive before.
     var deadAt: Instant?
     /// The server's clock minus this client's.
-    var clockOffsetMilliseconds: Int64 = 0
+    public internal(set) var clockOffsetMilliseconds: Int64
 
     /// - Precondition: `settings` names a node.
     public init(settings: ChatClientSettings, seed: UInt64) {
         invariant(!settings.nodes.isEmpty, "the settings name no node")
         self.settings = settings
+        clockOffsetMilliseconds = settings.clockOffsetMilliseconds
         random = SeededRandom(seed: seed)
         nodeIndex = random.below(settings.nodes.count)
         backoff = Backoff(minimum: settings.backoffMinimum, maximum: settings.backoffMaximum)
@@ -96,7 +97,7 @@ public struct ChatClientInstance: Sendable {
 
     // MARK: - Calls of the application
 
-    /// Opens the first connection. Call this once, before anything else.
+    /// Opens the first connection. Later calls do nothing.
     public mutating func start(at now: Moment, into directives: inout [ChatClientDirective]) {
         guard case .idle = link else { return }
         dial(settings.home, at: now, into: &directives)
@@ -153,6 +154,16 @@ public struct ChatClientInstance: Sendable {
         pump(at: now.monotonic)
         flush(into: &directives)
         return true
+    }
+
+    /// Stops repeating a message, and reports no answer to it. If it was sent, it may still arrive.
+    public mutating func withdraw(
+        _ id: ClientMessageID, from chat: ChatID, at now: Moment,
+        into directives: inout [ChatClientDirective]
+    ) {
+        sends.remove(id, of: chat)
+        pump(at: now.monotonic)
+        flush(into: &directives)
     }
 
     /// Tells the cluster how far the user has received and read a chat. Dropped without a

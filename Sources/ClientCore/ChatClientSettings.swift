@@ -25,6 +25,11 @@ public struct ChatClientSettings: Sendable {
     public var receipts = ReceiptMode.each
     /// Whether the client makes `notice` reports.
     public var reportsNotices = false
+    /// Whether `out_of_order` is reported as a refusal. Otherwise the message is repeated, which
+    /// never ends if the one that it follows was refused.
+    public var reportsOutOfOrder = false
+    /// The server's clock minus the client's, until a node tells its time.
+    public var clockOffsetMilliseconds: Int64 = 0
     /// The largest number of sends without an answer. Further messages are queued.
     public var sendsOutstandingMaximum = 64
     /// The largest number of unacknowledged messages. Further ones are not accepted.

@@ -53,6 +53,12 @@ struct SendQueue: Sendable {
         return message
     }
 
+    /// Removes the message with this id, if it is pending. O(count).
+    mutating func remove(_ id: ClientMessageID, of chat: ChatID) {
+        let index = slots.firstIndex { $0?.draft.clientID == id && $0?.chat == chat }
+        if let index { _ = remove(firstNumber + Int64(index)) }
+    }
+
     /// The next message to send. It counts as sent from now on.
     mutating func takeQueued(answerBy deadline: Instant) -> SendFrame? {
         while nextQueued < slots.count {
