@@ -23,13 +23,16 @@ extension RookeryClient {
     }
 
     /// Like `send`, but a repeat for the same message and `part` adds nothing, in any run of the
-    /// program. That holds while the message is less than seven days old.
+    /// program. That holds while the message is less than seven days old. The answer goes to the
+    /// message's thread, unless it names another one.
     ///
     /// - Parameter part: 0 to 4,095; it tells several answers to one message apart.
     public func answerOnce(_ message: ChatMessage, with answer: OutgoingMessage, part: UInt16 = 0)
         async throws(ChatClientFailure)
     {
         guard part < 4_096 else { throw .invalid("part is \(part), and must be below 4096") }
+        var answer = answer
+        answer.thread = answer.thread ?? message.thread
         var draft = try draft(of: answer)
         // The id must be the same in every release, and in the JavaScript library.
         draft.clientID = ClientMessageID(
