@@ -283,6 +283,20 @@ for (offset, user) in modules.enumerated() {
     }
 }
 
+/// The client library uses these modules only on Linux.
+let linuxModules: Set<String> = ["CSystem", "SystemIO"]
+
+/// `ROOKERY_PORTABLE` builds the library on Linux as for other systems, see scripts/test-portable.
+/// `Gateway` is left out too, because only one comparison in the tests needs that large module.
+let isPortable = Context.environment["ROOKERY_PORTABLE"] != nil
+let omitted: Set<String> = isPortable ? linuxModules.union(["Gateway"]) : []
+
+func dependencies(_ names: [String]) -> [Target.Dependency] {
+    names.filter { !omitted.contains($0) }.map {
+        .target(name: $0, condition: linuxModules.contains($0) ? .when(platforms: [.linux]) : nil)
+    }
+}
+
 /// `ROOKERY_MODULE` lists modules, separated by commas. Then the package has only these, what they
 /// need, and their tests. `Tidy` stands for the rules in `Tests/TidyTests`.
 let only: [String]? = Context.environment["ROOKERY_MODULE"]?.split(separator: ",").map(String.init)
@@ -290,7 +304,7 @@ let built: [Module] = {
     guard let only else { return modules }
     var names: Set<String> = []
     func add(_ name: String) {
-        guard names.insert(name).inserted else { return }
+        guard !omitted.contains(name), names.insert(name).inserted else { return }
         module(name, for: "ROOKERY_MODULE").module.uses.forEach(add)
     }
     for name in only where name != "Tidy" {
@@ -307,13 +321,16 @@ let tested: [Module] = built.filter { $0.hasTests && isWanted($0.name) }
 let planted: [SwiftSetting] =
     Context.environment["ROOKERY_PLANTED_FAULTS"] == nil ? [] : [.define("PLANTED_FAULTS")]
 
+let portable: [SwiftSetting] = isPortable ? [.define("PORTABLE")] : []
+
 let common: [SwiftSetting] =
     [
         .swiftLanguageMode(.v6),
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("MemberImportVisibility"),
-        .treatAllWarnings(as: .error),
-    ] + planted
+        // A warning on a system that no test covers must not stop an app's build.
+        .treatAllWarnings(as: .error, .when(platforms: [.linux])),
+    ] + planted + portable
 
 /// Measured: without the first, generics are not specialised across modules (65 times slower
 /// decoding); without the second, every mutation of a class property is checked at run time.
@@ -329,7 +346,7 @@ let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .rele
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 func target(_ module: Module) -> Target {
-    let uses = module.uses.map { Target.Dependency.byName(name: $0) }
+    let uses = dependencies(module.uses)
     // The `fast` flags would put the commit into its module's interface, and programs would be
     // recompiled after each commit.
     let flags: [SwiftSetting] =
@@ -355,9 +372,7 @@ func target(_ module: Module) -> Target {
 }
 
 func tests(_ module: Module) -> Target {
-    let uses = ([module.name] + module.uses + module.testUses).map {
-        Target.Dependency.byName(name: $0)
-    }
+    let uses = dependencies([module.name] + module.uses + module.testUses)
     return .testTarget(
         name: "\(module.name)Tests", dependencies: uses + ["TestSupport"],
         exclude: module.testFiles,
@@ -390,6 +405,8 @@ let testSupport: [Target] =
 
 let package = Package(
     name: "Rookery",
+    // For the library `ChatClient`. The programs need Linux.
+    platforms: [.iOS(.v18), .macOS(.v15)],
     products: programs + libraries + preloadedProducts,
     targets: built.map(target) + plugins + preloadedTargets + tested.map(tests) + testSupport
         + (isWanted("Tidy") ? [.testTarget(name: "TidyTests", swiftSettings: common)] : [])

@@ -1,6 +1,6 @@
 /// Why a call or a sequence of a `RookeryClient` has failed.
 public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertible {
-    /// An argument is wrong. Nothing was sent.
+    /// An argument is wrong, or the folder cannot be written. Nothing was sent.
     case invalid(String)
     /// The cluster's answer; decide by its `code`.
     case refused(ErrorReport)
@@ -22,6 +22,10 @@ public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertibl
     /// That of `refused`.
     public var code: ErrorCode? {
         if case .refused(let report) = self { report.code } else { nil }
+    }
+
+    var isTemporary: Bool {
+        if case .unreachable = self { true } else { code?.retry ?? .no != .no }
     }
 
     public var description: String {

@@ -17,6 +17,8 @@ public enum ChatEvent: Hashable, Sendable {
     /// Of the users named by `watch`.
     case presence([Presence])
 
+    var isConnection: Bool { if case .connected = self { true } else { false } }
+
     var carriedEntry: EntryFrame? {
         switch self {
         case .message(let message): message.entry

@@ -11,6 +11,10 @@ public enum ChatNotice: Hashable, Sendable {
     case account(AccountEvent)
     /// The cluster has refused a `signal` or `setTyping` of this client.
     case refused(ErrorReport)
+    /// The result of `unsent(in:)` has changed.
+    case unsent(chat: ChatID)
+    /// The results of `storedChats()` and `storedHistory(of:)` may have changed.
+    case folderUpdated
 
     init?(_ frame: ServerFrame) {
         switch frame {

@@ -137,9 +137,3 @@ public struct Inbox: AsyncSequence, Sendable {
         }
     }
 }
-
-extension ChatClientFailure {
-    fileprivate var isTemporary: Bool {
-        if case .unreachable = self { true } else { code?.retry ?? .no != .no }
-    }
-}

@@ -1,5 +1,4 @@
 import ClientCore
-import SystemIO
 
 /// The known nodes of a cluster. Makes an HTTP call at one after the other until it is answered.
 actor NodeList {
@@ -9,7 +8,7 @@ actor NodeList {
     private static let answerTimeout = Duration.seconds(12)
     private static let learnedMaximum = 8
 
-    let trust: TLSTrust?
+    let transport: any ClientTransport
     private let given: [ServerAddress]
     /// Those that nodes have named, the newest last.
     private var learned: [ServerAddress] = []
@@ -27,11 +26,7 @@ actor NodeList {
             throw .invalid("urls must be all http or all https")
         }
         self.given = given
-        do throws(TLSFailure) {
-            trust = first.usesTLS ? try TLSTrust(OpenSSL(), file: options.authorityFile) : nil
-        } catch {
-            throw .invalid("\(error)")
-        }
+        transport = try options.chosenTransport(for: first)
     }
 
     /// Adds the addresses that a node has named, and returns all.
@@ -45,9 +40,9 @@ actor NodeList {
     /// Repeats the call while the cluster asks for that, and gives up once every node was silent.
     func perform(_ call: HTTPCall) async throws(ChatClientFailure) -> HTTPAnswer {
         let nodes = given + learned
-        let deadline = SystemClock.instant() + Self.retryTimeout
+        let deadline = DeviceSystem.instant() + Self.retryTimeout
         var index = nodes.firstIndex { $0 == lastAnswered } ?? 0
-        var random = SeededRandom(seed: SystemRandom.seed())
+        var random = SeededRandom(seed: DeviceSystem.seed())
         var backoff = Backoff(minimum: .milliseconds(100), maximum: .seconds(2))
         var silences: [String] = []
         while !Task.isCancelled {
@@ -67,7 +62,7 @@ actor NodeList {
                 failure =
                     Task.isCancelled ? .cancelled : .unreachable(silences.joined(separator: "; "))
             }
-            guard silences.count < nodes.count, SystemClock.instant() + delay < deadline else {
+            guard silences.count < nodes.count, DeviceSystem.instant() + delay < deadline else {
                 throw failure
             }
             index = (index + 1) % nodes.count
@@ -82,16 +77,33 @@ actor NodeList {
 
     /// - Throws: an `ErrorReport` only if the node has sent it.
     private func exchange(_ call: HTTPCall, with node: ServerAddress) async throws -> HTTPAnswer {
-        let transport = try Transport(to: node, trusting: trust, silenceMaximum: Self.answerTimeout)
-        defer { transport.close() }
-        let deadline = SystemClock.instant() + Self.retryTimeout
+        let connection = try NodeConnection(
+            to: node, over: transport, silenceMaximum: Self.answerTimeout)
+        var timeout = Self.endAfterSilence(connection.events)
+        defer {
+            timeout.cancel()
+            connection.close()
+        }
+        let deadline = DeviceSystem.instant() + Self.retryTimeout
         var caller = HTTPCaller(to: node)
-        transport.send(caller.write(call))
-        for try await case .received(let bytes) in transport.events {
-            if let answer = try Self.answer(completedBy: bytes, of: &caller) { return answer }
-            if SystemClock.instant() > deadline { break }
+        for try await event in connection.events.stream {
+            switch event {
+            case .connected: if caller.outstandingCount == 0 { connection.send(caller.write(call)) }
+            case .received(let bytes):
+                if let answer = try Self.answer(completedBy: bytes, of: &caller) { return answer }
+            }
+            if DeviceSystem.instant() > deadline { break }
+            timeout.cancel()
+            timeout = Self.endAfterSilence(connection.events)
         }
         throw NoAnswer(description: "no complete answer")
+    }
+
+    private static func endAfterSilence(_ events: TransportEvents) -> Task<Void, Never> {
+        Task {
+            guard await pause(for: answerTimeout) else { return }
+            events.ended(NoAnswer(description: "timed out after \(answerTimeout)"))
+        }
     }
 
     private static func answer(

@@ -1,5 +1,4 @@
 import ClientCore
-import SystemIO
 
 // Files travel in chunks, so a lost node costs one chunk. Their size follows the line.
 extension RookeryClient {
@@ -16,7 +15,7 @@ extension RookeryClient {
         var (offset, size) = (0, ChunkSize())
         while offset < count {
             let chunk = bytes.slice(offset..<min(offset + size.bytes, count))
-            let began = SystemClock.instant()
+            let began = DeviceSystem.instant()
             let stored: UInt64
             do {
                 stored = try await perform(.putChunk(of: id, at: offset), body: chunk) {
@@ -30,7 +29,7 @@ extension RookeryClient {
                 throw .unreachable("\(id) has \(stored) bytes after the chunk at \(offset)")
             }
             offset = Int(stored)
-            size.adapt(to: SystemClock.instant() - began)
+            size.adapt(to: DeviceSystem.instant() - began)
         }
         return id
     }
@@ -42,7 +41,7 @@ extension RookeryClient {
         var size = ChunkSize()
         while true {
             let range = content.count..<content.count + size.bytes
-            let began = SystemClock.instant()
+            let began = DeviceSystem.instant()
             do {
                 content += try await perform(.attachment(attachment)) { $0.range = range }
                     .body.array
@@ -54,7 +53,7 @@ extension RookeryClient {
                 }
             }
             if content.count != range.upperBound { return content }
-            size.adapt(to: SystemClock.instant() - began)
+            size.adapt(to: DeviceSystem.instant() - began)
         }
     }
 

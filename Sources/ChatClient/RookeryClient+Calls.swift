@@ -21,15 +21,22 @@ extension RookeryClient {
 
     /// All chats of the user, the most recent first.
     public func chats() async throws(ChatClientFailure) -> [ConversationHead] {
-        var chats: [ConversationHead] = []
-        var cursor: Bytes?
-        while true {
-            let page = try await perform(.chats(cursor: cursor, limit: Page.limitMaximum))
+        try await changedChats(since: nil).chats
+    }
+
+    /// All pages of the list as one.
+    func changedChats(since cursor: Bytes?) async throws(ChatClientFailure) -> ConversationPage {
+        var all = try await perform(.chats(cursor: cursor, limit: Page.limitMaximum))
+            .value(ConversationPage.self)
+        while !all.isDone {
+            let page = try await perform(.chats(cursor: all.cursor, limit: Page.limitMaximum))
                 .value(ConversationPage.self)
-            chats += page.chats
-            if page.isDone { return chats }
-            cursor = page.cursor
+            all.chats += page.chats
+            all.changes += page.changes
+            all.isReset = all.isReset || page.isReset
+            (all.cursor, all.isDone) = (page.cursor, page.isDone)
         }
+        return all
     }
 
     /// The direct chat with a user. The first call creates it.
@@ -95,6 +102,7 @@ extension RookeryClient {
         of chat: ChatID, before: SequenceNumber? = nil, limit: Int = 50
     ) async throws(ChatClientFailure) -> [ChatMessage] {
         guard limit > 0 else { throw .invalid("limit is \(limit), and must be at least 1") }
+        keepHistory(of: chat)
         var newestFirst: [ChatMessage] = []
         var oldest = before
         while newestFirst.count < limit, oldest.map({ $0.rawValue > 1 }) ?? true {
@@ -146,6 +154,7 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) -> EntryPage {
         guard limit > 0 else { throw .invalid("limit is \(limit), and must be at least 1") }
         try await requireThirdFormat()
+        keepHistory(of: chat)
         let filter =
             switch threads {
             case .everything: ""

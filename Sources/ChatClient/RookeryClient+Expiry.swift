@@ -1,10 +1,9 @@
 import ClientCore
-import SystemIO
 
 // Messages that expire.
 extension RookeryClient {
     /// Compare `expires` with this time, because the device's clock may be wrong.
-    public var clusterTime: WallTime { instance.serverTime(at: SystemClock.now()) }
+    public var clusterTime: WallTime { instance.serverTime(at: DeviceSystem.now()) }
 
     /// Lets later messages expire after so many seconds; 0 turns that off. The admins of a group
     /// may do it, and both members of a direct chat.
@@ -20,12 +19,23 @@ extension RookeryClient {
     /// The event without content that has expired while it waited for the app.
     nonisolated func withoutExpiredContent(_ event: ChatEvent) async -> ChatEvent {
         guard let entry = event.carriedEntry, await hasExpired(entry) else { return event }
-        var rest = EntryFrame(
-            chat: entry.chat, seq: entry.seq, ord: entry.ord, time: entry.time, from: entry.from,
-            kind: entry.kind)
-        (rest.digest, rest.bodyHash, rest.clientID) = (entry.digest, entry.bodyHash, entry.clientID)
-        (rest.target, rest.thread, rest.replies) = (entry.target, entry.thread, entry.replies)
-        (rest.isDeleted, rest.isExpired) = (true, true)
-        return .entry(rest)
+        return .entry(entry.expired())
+    }
+}
+
+extension EntryFrame {
+    /// The entry as the cluster shows it after its deletion.
+    func deleted() -> EntryFrame {
+        var rest = EntryFrame(chat: chat, seq: seq, ord: ord, time: time, from: from, kind: kind)
+        (rest.digest, rest.bodyHash, rest.clientID) = (digest, bodyHash, clientID)
+        (rest.target, rest.thread, rest.replies) = (target, thread, replies)
+        rest.isDeleted = true
+        return rest
+    }
+
+    func expired() -> EntryFrame {
+        var rest = deleted()
+        rest.isExpired = true
+        return rest
     }
 }

@@ -1,6 +1,5 @@
 import ClientCore
 import HTTPWire
-import SystemIO
 
 // Makes an HTTP call with the client's token.
 extension RookeryClient {
@@ -37,8 +36,9 @@ extension RookeryClient {
         } catch {
             throw .invalid("invalid path \((route.target.text ?? "").debugDescription): \(error)")
         }
+        if token.isEmpty, let failure = await refreshToken() { throw failure }
         var call = HTTPCall(route, body: body, token: token)
-        if route.method == "POST" { call.idempotencyKey = String(SystemRandom.seed(), radix: 16) }
+        if route.method == "POST" { call.idempotencyKey = String(DeviceSystem.seed(), radix: 16) }
         adjust(&call)
         guard call.onBehalfOf == nil || login == nil else {
             throw .invalid("onBehalfOf needs a log-in with a server key")

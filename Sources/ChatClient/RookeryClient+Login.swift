@@ -89,10 +89,15 @@ extension RookeryClient {
     }
 
     /// Continues the log-in that `saveLogin` got last.
+    ///
+    /// With a folder it returns at once, also offline, and connects in the background.
     public static func resume(
         _ login: Login, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
         let nodes = try NodeList(options)
+        if options.folder != nil {
+            return try await connect(login.user, login, token: Bytes(), home: nil, nodes, options)
+        }
         let (login, token) = try await renew(login, nodes, options)
         return try await connect(login.user, login, token: token, home: nil, nodes, options)
     }
@@ -108,10 +113,22 @@ extension RookeryClient {
         end(.loggedOut)
     }
 
+    /// Ends the client with `loggedOut` and erases the user's files, also offline. The device stays
+    /// in the account, and keeps its notifications.
+    public func logOutLocally() async throws(ChatClientFailure) {
+        if let ending, ending != .loggedOut { throw ending }
+        end(.loggedOut)
+        // `saveLogin` must not be called after the app has removed the log-in.
+        refresh?.cancel()
+        _ = await refresh?.value
+    }
+
     private static func openSession(
         _ request: Bytes, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
         let nodes = try NodeList(options)
+        // A wrong path must not add a device to the account.
+        if let path = options.folder { try UserFolder.create(path) }
         let answer = try await nodes.perform(HTTPCall(.openSession, body: request))
             .value(SessionAnswer.self)
         options.saveLogin?(Login(answer))
@@ -132,7 +149,8 @@ extension RookeryClient {
             settings.nodes = await nodes.learn(home.others + [home.url])
             settings.home = settings.nodes[0].sibling(at: home.url)
         }
-        let client = RookeryClient(user, login, settings: settings, nodes: nodes, options: options)
+        let client = try RookeryClient(
+            user, login, settings: settings, nodes: nodes, options: options)
         try await client.start()
         return client
     }
@@ -196,7 +214,11 @@ extension RookeryClient {
             return error
         }
         if let ending { return ending }
-        step { instance, now, _ in instance.replaceToken(token, at: now) }
+        step { instance, now, directives in
+            instance.replaceToken(token, at: now)
+            // A client that was resumed from its folder has waited for this first token.
+            instance.start(at: now, into: &directives)
+        }
         scheduleRefresh(after: Self.refreshInterval)
         return nil
     }

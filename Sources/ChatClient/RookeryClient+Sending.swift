@@ -1,11 +1,11 @@
 import ClientCore
-import SystemIO
 
 // Messages and their amendments. They travel over the socket, which repeats them until they are
 // stored.
 extension RookeryClient {
     /// Returns when a majority has stored the message, however long the cluster is away. The chat
-    /// gets it once. To keep the order of two messages, await the first.
+    /// gets it once. To keep the order of two messages, await the first. With a folder, a message
+    /// is still sent after `closed` or `cancelled`, by this client or the next one.
     @discardableResult
     public func send(
         _ text: String, to chat: ChatID, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
@@ -84,7 +84,7 @@ extension RookeryClient {
         return try await send(draft, to: chat)
     }
 
-    func makeClientID() -> ClientMessageID { instance.makeClientID(at: SystemClock.now()) }
+    func makeClientID() -> ClientMessageID { instance.makeClientID(at: DeviceSystem.now()) }
 
     func draft(of message: OutgoingMessage) throws(ChatClientFailure) -> MessageDraft {
         try require(
@@ -125,7 +125,11 @@ extension RookeryClient {
         // The client may have ended while a call waited for `requireThirdFormat`.
         if let ending { throw ending }
         if isClosing { throw .closed }
-        guard step({ $0.send(draft, to: chat, at: $1, into: &$2) }) else { throw .overflow }
+        if folder != nil {
+            _ = try enqueue(draft, to: chat)
+        } else if !step({ $0.send(draft, to: chat, at: $1, into: &$2) }) {
+            throw .overflow
+        }
         return try await result {
             sends[SendKey(id: draft.clientID, chat: chat), default: []].append($0)
         }

@@ -1,13 +1,16 @@
 import ClientCore
-import SystemIO
 
 // Carries out the directives of the `ChatClientInstance`, and passes on its reports.
 extension RookeryClient {
     /// Above the interval of pings and their timeout, so the instance notices silence first.
     private static let silenceMaximum = Duration.seconds(60)
 
-    /// Returns when the client follows all chats, so that it reports every later entry.
+    /// Returns when the client follows all chats, so that it reports every later entry. Without
+    /// a token it returns at once.
     func start() async throws(ChatClientFailure) {
+        // Messages may have expired while no client ran.
+        saveCache()
+        guard !token.isEmpty else { return scheduleRefresh(after: .zero) }
         scheduleRefresh(after: Self.refreshInterval)
         step { $0.start(at: $1, into: &$2) }
         let timeout = Task {
@@ -29,6 +32,7 @@ extension RookeryClient {
         step { $0.stop(at: $1, into: &$2) }
         timer?.task.cancel()
         refreshTimer?.cancel()
+        closeFolder()
         firstSync?.yield(.failure(reason))
         for send in sends.values.joined() { send.yield(.failure(reason)) }
         sends = [:]
@@ -41,15 +45,16 @@ extension RookeryClient {
         _ call: (inout ChatClientInstance, Moment, inout [ChatClientDirective]) -> Value
     ) -> Value {
         var directives: [ChatClientDirective] = []
-        let value = call(&instance, SystemClock.now(), &directives)
+        let value = call(&instance, DeviceSystem.now(), &directives)
         for directive in directives {
             switch directive {
             case .connect(let id, let address): Task { await connect(id, to: address) }
-            case .send(let id, let bytes): transports[id]?.send(bytes)
-            case .close(let id): transports.removeValue(forKey: id)?.close()
+            case .send(let id, let bytes): connections[id]?.send(bytes)
+            case .close(let id): connections.removeValue(forKey: id)?.close()
             case .report(let report): if ending == nil { handle(report) }
             }
         }
+        sendBatches()
         setTimer()
         return value
     }
@@ -57,10 +62,10 @@ extension RookeryClient {
     private func connect(_ id: ConnectionID, to address: ServerAddress) async {
         guard ending == nil else { return }
         do {
-            let transport = try Transport(
-                to: address, trusting: nodes.trust, silenceMaximum: Self.silenceMaximum)
-            transports[id] = transport
-            for try await event in transport.events {
+            let connection = try NodeConnection(
+                to: address, over: nodes.transport, silenceMaximum: Self.silenceMaximum)
+            connections[id] = connection
+            for try await event in connection.events.stream {
                 switch event {
                 case .connected: step { $0.handle(.connected(id), at: $1, into: &$2) }
                 case .received(let bytes):
@@ -70,7 +75,7 @@ extension RookeryClient {
         } catch {
             socketFailure = "\(address): \(error)"
         }
-        transports[id] = nil
+        connections.removeValue(forKey: id)?.close()
         step { $0.handle(.closed(id), at: $1, into: &$2) }
     }
 
@@ -80,7 +85,7 @@ extension RookeryClient {
         if let timer, timer.deadline <= deadline { return }
         timer?.task.cancel()
         let task = Task {
-            await pause(for: max(.zero, deadline - SystemClock.instant()))
+            await pause(for: max(.zero, deadline - DeviceSystem.instant()))
             guard !Task.isCancelled else { return }
             timer = nil
             step { $0.timeDidAdvance(to: $1, into: &$2) }
@@ -89,27 +94,47 @@ extension RookeryClient {
     }
 
     private func handle(_ report: ChatClientReport) {
-        if let event = ChatEvent(report) { eventSubscribers.publish(event) }
+        store(report)
+        if let event = ChatEvent(report), hasCaughtUp || !event.isConnection {
+            eventSubscribers.publish(event)
+        }
         switch report {
         case .welcomed(let welcome):
-            device = welcome.device
+            (device, node) = (welcome.device, welcome.node)
             wakeInboxes()
             Task { await didConnect(welcome) }
-        case .caughtUp: firstSync.take()?.yield(.success(()))
+        case .caughtUp: didCatchUp()
         case .acknowledged(let id, let chat, let receipt):
-            settle(SendKey(id: id, chat: chat), .success(receipt))
+            didAcknowledge(SendKey(id: id, chat: chat), receipt)
         case .refused(let id, let chat, let report):
-            settle(SendKey(id: id, chat: chat), .failure(.refused(report)))
+            didRefuse(SendKey(id: id, chat: chat), report)
+        case .disconnected: cancelBatches()
         case .stopped(let reason): didStop(reason)
         case .entry(let entry): if entry.from != user { wakeInboxes() }
         case .notice(let frame):
             if let notice = ChatNotice(frame) { noticeSubscribers.publish(notice) }
-        case .disconnected, .skipped, .left, .changed, .receipt, .presence: break
+        case .skipped, .left, .changed, .receipt, .presence: break
         }
     }
 
-    private func settle(_ key: SendKey, _ result: Result<SendReceipt, ChatClientFailure>) {
-        for send in sends.removeValue(forKey: key) ?? [] { send.yield(result) }
+    /// - Returns: whether a call still waited for the result.
+    @discardableResult
+    func settle(_ key: SendKey, _ result: Result<SendReceipt, ChatClientFailure>) -> Bool {
+        var isAwaited = false
+        for send in sends.removeValue(forKey: key) ?? [] {
+            if case .enqueued = send.yield(result) { isAwaited = true }
+        }
+        return isAwaited
+    }
+
+    /// The first `connected` waits until the client follows all chats. Otherwise an entry could
+    /// fall between the history that the app then reads and the events.
+    private func didCatchUp() {
+        guard !hasCaughtUp else { return }
+        hasCaughtUp = true
+        if let node { eventSubscribers.publish(.connected(node)) }
+        firstSync.take()?.yield(.success(()))
+        if folder != nil { scheduleUpdate() }
     }
 
     private func didConnect(_ welcome: Welcome) async {
@@ -122,6 +147,7 @@ extension RookeryClient {
 
     /// The node has refused the token or the session. A refresh tells whether the log-in lasts.
     private func didStop(_ reason: Disconnection) {
+        cancelBatches()
         if case .refused(let report) = reason, !report.code.concernsLogin {
             return end(.refused(report))
         }

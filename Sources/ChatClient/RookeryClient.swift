@@ -3,7 +3,6 @@
 @_exported public import ChatTypes
 @_exported public import ChatWire
 import ClientCore
-import SystemIO
 
 /// One device of a user. It stays connected to some node and logged in until `close` is called.
 ///
@@ -28,15 +27,20 @@ public actor RookeryClient {
     let options: ClientOptions
     /// Nil if `token` is a server key.
     var login: Login?
-    /// From `welcome`, which arrives before the app gets the client.
+    /// From the log-in. That of a server key comes with `welcome`, before the app gets the client.
     public internal(set) var device = DeviceID(0)
+    /// Empty until the first refresh, if the client was resumed with a folder.
     var token: Bytes
     /// All callers share one, because a refresh token works once.
     var refresh: Task<ChatClientFailure?, Never>?
     var refreshTimer: Task<Void, Never>?
 
     var instance: ChatClientInstance
-    var transports: [ConnectionID: Transport] = [:]
+    var connections: [ConnectionID: NodeConnection] = [:]
+    /// The node of the last `welcome`.
+    var node: NodeID?
+    /// Whether the client has begun to follow all chats.
+    var hasCaughtUp = false
     var timer: (deadline: Instant, task: Task<Void, Never>)?
     /// Why the client has ended.
     var ending: ChatClientFailure?
@@ -57,16 +61,43 @@ public actor RookeryClient {
     /// The same for format 4.
     var hasFourthFormat = false
 
+    /// Without a folder, `outbox` and `cache` stay empty.
+    let folder: UserFolder?
+    var outbox: UnsentQueue
+    var cache: ChatCache
+    var saveTimer: (deadline: Instant, task: Task<Void, Never>)?
+    /// The last call of `updateFolder`.
+    var update: Task<ChatClientFailure?, Never>?
+    var updateLoop: Task<Void, Never>?
+    var isUpdateDue = false
+
+    /// For a status line. The events `connected` and `disconnected` tell of its changes.
+    public var isConnected: Bool { hasCaughtUp && instance.isConnected }
+
     init(
         _ user: UserID, _ login: Login?, settings: ChatClientSettings, nodes: NodeList,
         options: ClientOptions
-    ) {
+    ) throws(ChatClientFailure) {
+        let folder = try UserFolder(of: user, options)
+        var settings = settings
+        if let folder {
+            settings.reportsOutOfOrder = true
+            // The outbox has the limit. Files that two clients have left can exceed it.
+            settings.sendsQueuedMaximum = .max
+            settings.clockOffsetMilliseconds =
+                folder.load(StoredClock.self).first?.offsetMilliseconds ?? 0
+        }
+        self.folder = folder
+        outbox = UnsentQueue(folder?.load(UnsentMessage.self) ?? [])
+        cache = ChatCache(
+            folder?.load(StoredList.self).first, folder?.load(StoredHistory.self) ?? [])
+        if let login { device = login.device }
         self.login = login
         self.nodes = nodes
         self.options = options
         self.user = user
         token = settings.token
-        instance = ChatClientInstance(settings: settings, seed: SystemRandom.seed())
+        instance = ChatClientInstance(settings: settings, seed: DeviceSystem.seed())
     }
 
     /// What happens from now on. The entries of a chat come in order and once.
@@ -102,14 +133,19 @@ public actor RookeryClient {
     /// - Parameter timeout: after so long without an answer, the remaining sends throw `closed`.
     public func close(timeout: Duration = .seconds(10)) async {
         isClosing = true
-        var (waitingCount, answered) = (sends.count, SystemClock.instant())
-        while !sends.isEmpty, SystemClock.instant() - answered < timeout {
+        var (waitingCount, answered) = (unfinishedCount, DeviceSystem.instant())
+        // The next client needs the `Login` of a running refresh.
+        while unfinishedCount > 0 || refresh != nil, DeviceSystem.instant() - answered < timeout {
             guard await pause(for: Self.closingCheckInterval) else { break }
-            if sends.count < waitingCount {
-                (waitingCount, answered) = (sends.count, SystemClock.instant())
-            }
+            if unfinishedCount < waitingCount { answered = DeviceSystem.instant() }
+            waitingCount = unfinishedCount
         }
         end(.closed)
+    }
+
+    /// The messages that `close` waits for. Offline, those of `enqueue` just stay in the folder.
+    private var unfinishedCount: Int {
+        sends.isEmpty && !instance.isConnected ? 0 : max(sends.count, outbox.waitingCount)
     }
 
     func require(_ count: Int, _ unit: String, atMost limit: Int) throws(ChatClientFailure) {

@@ -32,7 +32,7 @@ struct ClientTests {
             let sends = await anna.sendAndClose(40, to: chat, timeout: .seconds(60))
             #expect(try await ben.history(of: chat).count == 40)
             for send in sends { _ = try await send.value }
-            try cluster.kill(1)
+            cluster.kill(1)
             let lost = await ben.sendAndClose(1, to: chat, timeout: .milliseconds(50))[0]
             #expect(try await failure { try await lost.value } == .closed)
         }
@@ -61,6 +61,27 @@ struct ClientTests {
                 if case .message = event { break }
             }
             #expect(try await anna.history(of: chat).map(\.text) == ["After"])
+        }
+    }
+
+    @Test func `an app's transport carries all connections, and each is closed once`() async throws
+    {
+        try await ProxiedCluster.run { cluster in
+            let transport = TestTransport()
+            var options = cluster.options
+            options.transport = transport
+            func register() async throws -> RookeryClient {
+                try await RookeryClient.register("anna", password: ProxiedCluster.password, options)
+            }
+            let anna = cluster.keep(try await register())
+            #expect(transport.state.withLock { $0.openCount } == 1)
+            await anna.close()
+            #expect(transport.state.withLock { $0.openCount } == 0)
+            transport.state.withLock { $0.losesAnswers = true }
+            #expect(try await failure(of: register)?.description.contains("timed out") == true)
+            #expect(transport.state.withLock { $0.openCount } == 0)
+            options.authorityFile = "authority.pem"
+            #expect(try await failure(of: register)?.description.hasPrefix("authorityFile") == true)
         }
     }
 

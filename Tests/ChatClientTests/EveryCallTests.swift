@@ -1,8 +1,11 @@
 import ChatClient
 import Credentials
-import Gateway
 import Synchronization
 import Testing
+
+#if !PORTABLE
+    import Gateway
+#endif
 
 @Suite("The Swift library and the table of operations", .needsPrograms, .timeLimit(.minutes(3)))
 struct EveryCallTests {
@@ -28,14 +31,16 @@ struct EveryCallTests {
             try await tour.identities()
             try await tour.logIns()
             try await tour.forgottenPassword()
-            let calls = cluster.proxies[0].state.withLock { $0.calls }
-            let served = Set(
-                calls.map { call in OperationTable.endpoints.first { Self.matches(call, $0) } })
-            // Long polling only stands in for the WebSocket, which this library always has.
-            let missing = OperationTable.endpoints.filter {
-                !served.contains($0) && !$0.contains("/v1/poll")
-            }
-            #expect(missing == [])
+            #if !PORTABLE
+                let calls = cluster.proxies[0].state.withLock { $0.calls }
+                let served = Set(
+                    calls.map { call in OperationTable.endpoints.first { Self.matches(call, $0) } })
+                // Long polling only stands in for the WebSocket, which this library always has.
+                let missing = OperationTable.endpoints.filter {
+                    !served.contains($0) && !$0.contains("/v1/poll")
+                }
+                #expect(missing == [])
+            #endif
         }
     }
 

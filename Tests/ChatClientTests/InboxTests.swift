@@ -34,13 +34,14 @@ struct InboxTests {
             let texts = (0..<30).map { "\($0)" }
             async let running = Self.answer(as: bot, after: InboxPositions(), until: "19")
             for text in texts {
-                if text == "10" { try cluster.kill(Int(home.node.rawValue)) }
+                if text == "10" { cluster.kill(Int(home.node.rawValue)) }
                 try await anna.send(text, to: chat)
             }
             let first = try await running
             #expect(first.texts == Array(texts[...19]))
 
-            let deadFirst = ClientOptions(urls: [home.url] + cluster.options.urls)
+            var deadFirst = cluster.options
+            deadFirst.urls.insert(home.url, at: 0)
             let again = cluster.keep(try await RookeryClient.logIn(key: key, deadFirst))
             let second = try await Self.answer(as: again, after: first.stored, until: "29")
             #expect(second.texts == Array(texts[19...]))
@@ -85,6 +86,24 @@ struct InboxTests {
             async let rest = idle.take(1)
             await bot.close()
             #expect(try await rest == [])
+        }
+    }
+
+    @Test(.needsPrograms)
+    func `an answer goes to the thread of its message, unless it names another`() async throws {
+        try await ProxiedCluster.run { cluster in
+            let (anna, bot) = (try await cluster.user("anna"), try await cluster.bot())
+            let chat = try await anna.openChat(with: bot.user)
+            let first = try await anna.send("Order 1", to: chat).seq
+            let other = try await anna.send("Order 2", to: chat).seq
+            try await anna.send(OutgoingMessage("When?", thread: first), to: chat)
+            let messages = try await bot.inbox().take(3)
+            try await bot.answerOnce(messages[0], with: OutgoingMessage("Thanks"))
+            try await bot.answerOnce(messages[2], with: OutgoingMessage("Today"))
+            try await bot.answerOnce(
+                messages[2], with: OutgoingMessage("Too", thread: other), part: 1)
+            #expect(
+                try await anna.history(of: chat, limit: 3).map(\.thread) == [nil, first, other])
         }
     }
 

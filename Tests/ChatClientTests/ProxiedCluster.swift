@@ -1,24 +1,20 @@
 import ChatClient
 import Foundation
-import SystemIO
 import Testing
 
-/// Real nodes, each behind a `Proxy`. The programs are those beside the test program.
+/// Real nodes, each behind a `Proxy`. The programs are in `ROOKERY_PROGRAMS`, or else beside the
+/// test program.
 final class ProxiedCluster {
-    private final class Node {
-        var child: ChildProcess
-        init(_ child: consuming ChildProcess) { self.child = child }
-    }
-
     static let password = "correct horse"
-    fileprivate static let programs = Bundle.main.bundlePath
+    fileprivate static let programs =
+        ProcessInfo.processInfo.environment["ROOKERY_PROGRAMS"] ?? Bundle.main.bundlePath
 
     private(set) var proxies: [Proxy] = []
     private(set) var options = ClientOptions(urls: [])
-    private let folder: Folder
-    private var nodes: [Int: Node] = [:]
+    let folder: String
+    private var nodes: [Int: Process] = [:]
     private var clients: [RookeryClient] = []
-    private var configuration: [String] { ["--config", folder.path(of: "cluster.json5")] }
+    private var configuration: [String] { ["--config", folder + "/cluster.json5"] }
 
     static func run(nodes count: Int = 1, _ body: (ProxiedCluster) async throws -> Void)
         async throws
@@ -34,13 +30,18 @@ final class ProxiedCluster {
         }
         for client in cluster.clients { await client.close(timeout: .zero) }
         for proxy in cluster.proxies { proxy.stop() }
-        cluster.nodes = [:]
-        try cluster.folder.removeTree()
+        for number in cluster.nodes.keys { cluster.kill(number) }
+        try FileManager.default.removeItem(atPath: cluster.folder)
         if let failure { throw failure }
     }
 
     private init(_ count: Int) throws {
-        folder = try Folder.temporary(prefix: "chat-client")
+        folder =
+            NSTemporaryDirectory() + "chat-client-" + ProcessInfo.processInfo.globallyUniqueString
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
+        #if PORTABLE
+            options.transport = TestTransport()
+        #endif
         var entries: [String] = []
         for number in 1...count {
             let ports = (0..<5).map { _ in Proxy.freePort() }
@@ -60,21 +61,29 @@ final class ProxiedCluster {
                         events: ["email_confirmation"] }],
               gateway: { messagesPerSecond: 0 }, nodes: [\(entries.joined(separator: ","))] }
             """
-        try folder.replace("cluster.json5", by: Bytes(text))
+        try Data(text.utf8).write(to: URL(filePath: folder + "/cluster.json5"))
     }
 
     /// Starts the nodes that do not run.
     func start() async throws {
         for number in 1...proxies.count where nodes[number] == nil {
-            nodes[number] = Node(
-                try ChildProcess.start(
-                    Self.programs + "/chatnode", configuration + ["--node", "\(number)"],
-                    standardError: folder.path(of: "n\(number).log")))
+            let (node, log) = (Process(), URL(filePath: "\(folder)/n\(number).log"))
+            try Data().write(to: log)
+            node.executableURL = URL(filePath: Self.programs + "/chatnode")
+            node.arguments = configuration + ["--node", "\(number)"]
+            node.standardOutput = FileHandle.nullDevice
+            node.standardError = try FileHandle(forWritingTo: log)
+            try node.run()
+            nodes[number] = node
         }
         try await control("status", "--wait", "60")
     }
 
-    func kill(_ number: Int) throws { try nodes.removeValue(forKey: number)?.child.end() }
+    func kill(_ number: Int) {
+        guard let node = nodes.removeValue(forKey: number) else { return }
+        if node.isRunning { Glibc.kill(node.processIdentifier, SIGKILL) }
+        node.waitUntilExit()
+    }
 
     /// Runs `clusterctl`, and returns its output.
     @discardableResult
@@ -113,10 +122,11 @@ final class ProxiedCluster {
             Data(bytes.array).base64EncodedString().replacing("+", with: "-")
                 .replacing("/", with: "_").replacing("=", with: "")
         }
-        let expires = SystemClock.now().wall.milliseconds / 1_000 + 600
+        let expires = Int64(time(nil)) + 600
         let claims: JSONValue = ["sub": .text(subject), "name": "Eva", "exp": .integer(expires)]
         let signed = encoded(#"{"alg":"HS256"}"#) + "." + encoded(claims.encoded())
-        let secret = try Folder(folder.path(of: "secrets")).read("app-app").slice(0..<64)
+        let secret = Bytes(
+            Array(try Data(contentsOf: URL(filePath: folder + "/secrets/app-app")).prefix(64)))
         return signed + "." + encoded(HMAC(key: secret).code(for: Bytes(signed)))
     }
 }

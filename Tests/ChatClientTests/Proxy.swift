@@ -1,6 +1,5 @@
 import Foundation
 import Synchronization
-import SystemIO
 import Testing
 
 /// Stands between clients and one node on loopback. It notes the calls, and does harm when told to.
@@ -53,9 +52,10 @@ final class Proxy: Sendable {
         }
     }
 
-    private static let portCounter = Atomic(SystemRandom.seed())
+    /// Test programs that run side by side begin far apart.
+    private static let portCounter = Atomic(UInt64(getpid()) * 1_009)
 
-    private static func open(
+    static func open(
         _ port: UInt16, with call: (Int32, UnsafePointer<sockaddr>?, socklen_t) -> Int32
     ) -> Int32? {
         let made = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)

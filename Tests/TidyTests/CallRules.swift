@@ -62,6 +62,8 @@ enum CallRules {
     private static func applies(_ rule: Rule, to file: SourceFile) -> Bool {
         // The one place where our own bugs stop the process.
         if file.path == "Sources/Base/Invariant.swift" { return false }
+        // The client library reads clocks and randomness here, since it cannot use SystemIO.
+        if file.path == "Sources/ChatClient/DeviceSystem.swift" { return false }
         switch rule.place {
         case .everywhere: return true
         case .sources: return !file.isTest

@@ -33,8 +33,8 @@ enum ImportRules {
         let instead = replacements[module] ?? "a module of ours"
         switch user.kind {
         case "pure": return "\(user.name) is pure and may not import \(module): use \(instead)"
-        case "io" where module.hasPrefix("Foundation"):
-            return "no module imports \(module): use \(instead)"
+        case "io" where module.hasPrefix("Foundation") && user.name != "ChatClient":
+            return "only the client library imports \(module): use \(instead)"
         default: return nil
         }
     }

@@ -9,6 +9,8 @@ struct Project {
         /// `pure`, `io` or `test`.
         let kind: String
         let uses: [String]
+        /// Whether the client library needs it.
+        var servesClients = false
 
         var isProgram: Bool { layer == "programs" }
         var folder: String { "\(kind == "test" ? "ChaosTests" : "Sources")/\(name)" }
@@ -88,7 +90,8 @@ struct Project {
             let names = uses.components(separatedBy: "\"").enumerated()
             return Module(
                 name: name, layer: layer, kind: kind,
-                uses: names.filter { $0.offset % 2 == 1 }.map(\.element))
+                uses: names.filter { $0.offset % 2 == 1 }.map(\.element),
+                servesClients: part.contains("servesClients: true"))
         }
     }
 

@@ -66,6 +66,34 @@ import Testing
         #expect(ImportRules.findings(in: machinery, modules: Self.modules).map(\.line) == [2])
     }
 
+    @Test("the client library uses the modules of Linux only behind their condition")
+    func portability() {
+        let modules = Project.modules(
+            in: ["Base", "ChatClient", "CSystem"].map {
+                "Module(name: \"\($0)\", layer: .base, kind: .io, uses: [], servesClients: true)"
+            }.joined())
+        let text = """
+            import Foundation
+            import Glibc
+            #if os(Linux) && !PORTABLE
+                import CSystem
+                csystem_blank()
+            #else
+                csystem_blank()
+            #endif
+            import CSystem
+            var bytes: InlineArray<4, UInt8>
+            var words: [4 of UInt32]
+            """
+        func lines(at path: String) -> [Int] {
+            PortabilityRules.findings(in: file(text, at: path), modules: modules).map(\.line)
+        }
+        #expect(lines(at: "Sources/Base/Some.swift") == [2, 7, 9, 10, 11])
+        #expect(lines(at: "Sources/ChatClient/Some.swift") == [2, 4, 7, 9, 10, 11])
+        #expect(lines(at: "Sources/ChatClient/Transports/Some.swift") == [2, 7, 9, 10, 11])
+        #expect(lines(at: "Sources/Raft/Some.swift") == [])
+    }
+
     @Test("long functions and lists of parameters are found")
     func sizes() {
         let long = "func a() {\n" + String(repeating: "b()\n", count: 69) + "}"

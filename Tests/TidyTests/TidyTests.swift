@@ -36,6 +36,13 @@ import Testing
         expectNone(project.files.flatMap { ImportRules.findings(in: $0, modules: project.modules) })
     }
 
+    @Test("the client library needs only Foundation outside its transports")
+    func portability() {
+        #expect(project.modules.contains { $0.name == "HTTPWire" && $0.servesClients })
+        expectNone(
+            project.files.flatMap { PortabilityRules.findings(in: $0, modules: project.modules) })
+    }
+
     @Test("nothing hides time, chance or failure")
     func calls() {
         expectNone(project.files.flatMap { CallRules.findings(in: $0, modules: project.modules) })

@@ -1,0 +1,185 @@
+import ClientCore
+
+/// The list and the histories of the folder, in memory. It knows what to fetch and to save.
+struct ChatCache {
+    private static let historiesMaximum = 50
+    private static let overtakingMaximum = 10_000
+
+    private(set) var list = StoredList()
+    private(set) var histories: [ChatID: StoredHistory] = [:]
+    var isListUnsaved = false
+    /// The chats whose history has changed or was dropped since it was saved.
+    var unsavedChats: Set<ChatID> = []
+    /// The chats that the app has read, and that wait for a whole page.
+    private(set) var opened: [ChatID] = []
+    /// Those that got one in this run. Once is needed, since no entry tells of a changed retention.
+    private var filled: Set<ChatID> = []
+    /// The chats that have no row yet, although a push has added the user.
+    private var added: Set<ChatID> = []
+    /// The reports since the present fetch began. Its answer may be older, so they are applied
+    /// again. Nil without a fetch, or if they were too many.
+    private var overtaking: [ChatClientReport]?
+
+    init() {}
+
+    init(_ list: StoredList?, _ stored: [StoredHistory]) {
+        self.list = list ?? StoredList()
+        for history in stored { histories[history.chat] = history }
+    }
+
+    // MARK: Pushes and time
+
+    /// Returns whether the report changes the list or a history.
+    @discardableResult
+    mutating func receive(_ report: ChatClientReport) -> Bool {
+        switch report {
+        case .entry(let entry): receive(entry)
+        case .changed(let change): receive(change)
+        case .left(let chat): remove(chat)
+        case .welcomed, .disconnected, .stopped, .acknowledged, .refused, .skipped, .caughtUp,
+            .receipt, .presence, .notice:
+            return false
+        }
+        overtaking?.append(report)
+        if overtaking?.count == Self.overtakingMaximum { overtaking = nil }
+        return true
+    }
+
+    /// The app reads this chat. Returns whether that calls for a new fetch.
+    mutating func open(_ chat: ChatID) -> Bool {
+        if histories[chat] != nil { use(chat) }
+        guard !filled.contains(chat), !opened.contains(chat) else { return false }
+        opened = (opened + [chat]).suffix(Self.historiesMaximum)
+        return true
+    }
+
+    /// Removes the content that has expired, or that the user has cleared.
+    mutating func sweep(at now: WallTime) {
+        for chat in Set(list.rows.keys).union(histories.keys) { sweep(chat, at: now) }
+    }
+
+    mutating func sweep(_ chat: ChatID, at now: WallTime) {
+        let cleared = list.rows[chat]?.settings.hiddenThrough ?? .zero
+        func hasExpired(_ entry: EntryFrame) -> Bool { entry.expires.map { $0 <= now } ?? false }
+        if histories[chat]?.removeMessages(where: { hasExpired($0) || $0.seq <= cleared }) == true {
+            unsavedChats.insert(chat)
+        }
+        replaceQuotedEntries(of: chat) { entry in
+            if hasExpired(entry) { return entry.expired() }
+            return entry.seq <= cleared && entry.text != nil ? entry.deleted() : nil
+        }
+    }
+
+    var nextExpiry: WallTime? {
+        let quoted = list.rows.values.flatMap { $0.quotedEntries.compactMap(\.expires) }
+        return (quoted + histories.values.flatMap { $0.messages.compactMap(\.expires) }).min()
+    }
+
+    /// The history as its file should have it; nil if there should be no file.
+    mutating func historyToSave(of chat: ChatID) -> StoredHistory? {
+        histories[chat]?.limitBytes()
+        return histories[chat]
+    }
+
+    // MARK: Fetches
+
+    mutating func beginFetch() { overtaking = [] }
+
+    mutating func endFetch() { overtaking = nil }
+
+    /// The chats that have changed, although the list of changed chats has no row for them.
+    func outdatedRows(beside page: ConversationPage, at now: WallTime) -> Set<ChatID> {
+        var chats = added
+        for row in list.rows.values where row.recount.map({ $0 <= now }) == true {
+            chats.insert(row.chat)
+        }
+        for case .chat(let change) in page.changes where change.change != .removed {
+            chats.insert(change.chat)
+        }
+        return chats.subtracting(page.chats.map(\.chat))
+    }
+
+    /// Takes all that has changed since the cursor of the list.
+    mutating func receive(_ page: ConversationPage) {
+        guard let reports = overtaking.take() else { return }
+        if page.isReset { list.rows = [:] }
+        for case .chat(let change) in page.changes where change.change == .removed {
+            remove(change.chat)
+        }
+        for row in page.chats { list.rows[row.chat] = row }
+        for chat in histories.keys where page.isReset || list.rows[chat] == nil {
+            dropHistory(of: chat)
+        }
+        (list.cursor, isListUnsaved, added) = (page.cursor, true, [])
+        for report in reports { receive(report) }
+    }
+
+    /// How many of a chat's newest entries to fetch; nil for none.
+    func missingCount(of chat: ChatID) -> Int? {
+        guard let row = list.rows[chat] else { return nil }
+        if opened.contains(chat) { return StoredHistory.entriesMaximum }
+        return histories[chat]?.missingCount(head: row.head)
+    }
+
+    /// Takes a page of a chat's newest entries.
+    mutating func receive(_ page: EntryPage, of chat: ChatID, limit: Int) {
+        guard let reports = overtaking.take(), list.rows[chat] != nil else { return }
+        if limit == StoredHistory.entriesMaximum {
+            opened.removeAll { $0 == chat }
+            filled.insert(chat)
+        }
+        if histories[chat] == nil { use(chat) }
+        histories[chat]?.receive(page)
+        unsavedChats.insert(chat)
+        for report in reports { receive(report) }
+    }
+
+    private mutating func receive(_ entry: EntryFrame) {
+        if entry.kind == .delete {
+            replaceQuotedEntries(of: entry.chat) { quoted in
+                let message = quoted.kind == .edit ? quoted.target : quoted.seq
+                return message == entry.target ? quoted.deleted() : nil
+            }
+        }
+        guard histories[entry.chat] != nil || entry.kind == .message else { return }
+        use(entry.chat)
+        histories[entry.chat]?.receive(entry)
+        unsavedChats.insert(entry.chat)
+    }
+
+    private mutating func receive(_ change: ConversationChange) {
+        if change.change == .removed { return remove(change.chat) }
+        if change.change == .added, list.rows[change.chat] == nil { added.insert(change.chat) }
+        guard change.change == .settings, let settings = change.settings else { return }
+        list.rows[change.chat]?.settings = settings
+        isListUnsaved = true
+    }
+
+    private mutating func replaceQuotedEntries(
+        of chat: ChatID, _ change: (EntryFrame) -> EntryFrame?
+    ) {
+        if list.rows[chat]?.replaceEntries(change) == true { isListUnsaved = true }
+    }
+
+    /// Makes the chat's history the most recent one, and drops the oldest if there are too many.
+    private mutating func use(_ chat: ChatID) {
+        let latest = histories.values.map(\.lastUse).max() ?? 0
+        histories[chat, default: StoredHistory(of: chat)].lastUse = latest &+ 1
+        while histories.count > Self.historiesMaximum,
+            let oldest = histories.values.min(by: { $0.lastUse < $1.lastUse })
+        {
+            dropHistory(of: oldest.chat)
+        }
+    }
+
+    private mutating func remove(_ chat: ChatID) {
+        (list.rows[chat], isListUnsaved) = (nil, true)
+        added.remove(chat)
+        dropHistory(of: chat)
+    }
+
+    private mutating func dropHistory(of chat: ChatID) {
+        filled.remove(chat)
+        if histories.removeValue(forKey: chat) != nil { unsavedChats.insert(chat) }
+    }
+}

@@ -1,0 +1,109 @@
+import ClientCore
+
+// Reads the list and the histories of the folder, and writes their files.
+extension RookeryClient {
+    /// Changes within this time share one write.
+    private static let saveDelayMilliseconds: Int64 = 1_000
+    /// Also limits how late a message leaves its file after a jump of the clock.
+    private static let sweepIntervalMilliseconds: Int64 = 60_000
+
+    /// The list of chats in the folder, the most recent first. It needs no connection.
+    public func storedChats() -> [ConversationHead] {
+        cache.sweep(at: clusterTime)
+        return cache.list.sortedRows
+    }
+
+    /// The newest messages of a chat that the folder has, the oldest first. It needs no connection.
+    public func storedHistory(of chat: ChatID) -> [ChatMessage] {
+        keepHistory(of: chat)
+        cache.sweep(chat, at: clusterTime)
+        return cache.histories[chat]?.messages.compactMap(ChatMessage.init) ?? []
+    }
+
+    func requireFolder() throws(ChatClientFailure) -> UserFolder {
+        if let ending { throw ending }
+        guard let folder else { throw .invalid("this call needs ClientOptions.folder") }
+        return folder
+    }
+
+    func keepHistory(of chat: ChatID) {
+        if folder != nil, cache.open(chat) { scheduleUpdate() }
+    }
+
+    func store(_ report: ChatClientReport) {
+        guard let folder else { return }
+        if case .welcomed = report {
+            let clock = StoredClock(offsetMilliseconds: instance.clockOffsetMilliseconds)
+            folder.reporting { try folder.write(clock) }
+        } else if !cache.receive(report) {
+            return
+        }
+        scheduleSave(inMilliseconds: Self.saveDelayMilliseconds)
+        scheduleUpdate()
+    }
+
+    /// Writes what has changed, and sets the timer for the next expiry.
+    ///
+    /// - Returns: the last of the failures, which are all reported.
+    @discardableResult
+    func saveCache() -> ChatClientFailure? {
+        guard let folder else { return nil }
+        let now = clusterTime
+        cache.sweep(at: now)
+        var failure: ChatClientFailure?
+        func save<Value: FolderFile>(_ value: Value?, as name: String) -> Bool {
+            do {
+                if let value {
+                    try folder.write(value)
+                } else {
+                    try folder.remove(name, Value.kind)
+                }
+                return true
+            } catch {
+                failure = error
+                folder.report(error.description)
+                // The old file may have deleted messages, and removing it needs no free space.
+                if value != nil { folder.reporting { try folder.remove(name, Value.kind) } }
+                return false
+            }
+        }
+        // The list comes last: once its cursor is saved, the cluster does not repeat a `reset`.
+        for chat in cache.unsavedChats where save(cache.historyToSave(of: chat), as: chat.digits) {
+            cache.unsavedChats.remove(chat)
+        }
+        if cache.isListUnsaved { cache.isListUnsaved = !save(cache.list, as: cache.list.name) }
+        if let expiry = cache.nextExpiry {
+            scheduleSave(inMilliseconds: expiry.milliseconds - now.milliseconds)
+        }
+        if failure != nil { scheduleSave(inMilliseconds: Self.sweepIntervalMilliseconds) }
+        return failure
+    }
+
+    /// The client has ended, and does not touch the folder after this.
+    func closeFolder() {
+        saveTimer?.task.cancel()
+        updateLoop?.cancel()
+        update?.cancel()
+        if ending == .loggedOut {
+            folder?.erase()
+            (cache, outbox) = (ChatCache(), UnsentQueue([]))
+        } else {
+            saveCache()
+        }
+    }
+
+    private func scheduleSave(inMilliseconds wanted: Int64) {
+        let delay = Duration.milliseconds(
+            min(max(wanted, Self.saveDelayMilliseconds), Self.sweepIntervalMilliseconds))
+        let deadline = DeviceSystem.instant() + delay
+        guard ending == nil, saveTimer.map({ deadline < $0.deadline }) ?? true else { return }
+        saveTimer?.task.cancel()
+        let task = Task {
+            await pause(for: delay)
+            guard !Task.isCancelled else { return }
+            saveTimer = nil
+            saveCache()
+        }
+        saveTimer = (deadline, task)
+    }
+}

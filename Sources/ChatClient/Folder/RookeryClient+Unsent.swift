@@ -1,0 +1,182 @@
+import ClientCore
+
+// The outbox in the folder. A message's file has its client id before the message first leaves, and
+// is removed after the acknowledgement. So a restart repeats the id, and the chat gets it once.
+extension RookeryClient {
+    /// How far the time in a client id may lie ahead of its entry.
+    private static let clientIDLeadMilliseconds: Int64 = 60_000
+    private static let searchRetryInterval = Duration.seconds(2)
+
+    /// Returns as soon as the message is in `ClientOptions.folder`. The chat gets it once, and
+    /// after this client's earlier messages, also if the app is restarted meanwhile.
+    @discardableResult
+    public func enqueue(
+        _ message: OutgoingMessage, to chat: ChatID
+    ) throws(ChatClientFailure) -> UnsentMessage {
+        try enqueue(draft(of: message), to: chat)
+    }
+
+    /// The unsent messages in the folder, of one chat or of all, the oldest first.
+    public func unsent(in chat: ChatID? = nil) -> [UnsentMessage] { outbox.messages(in: chat) }
+
+    /// Sends a refused message again.
+    public func retry(_ message: UnsentMessage) throws(ChatClientFailure) {
+        let folder = try requireFolder()
+        guard var stored = outbox.message(message.id, in: message.chat),
+            stored.refusal.take() != nil
+        else { return }
+        try folder.write(stored)
+        putBack(stored)
+        sendBatches()
+    }
+
+    /// Removes an unsent message. One that is already on its way may still arrive.
+    public func discard(_ message: UnsentMessage) throws(ChatClientFailure) {
+        let folder = try requireFolder()
+        guard let stored = outbox.message(message.id, in: message.chat) else { return }
+        try folder.remove(stored.name, .unsent)
+        finish(stored, .failure(.cancelled))
+        withdraw(stored)
+    }
+
+    func enqueue(_ draft: MessageDraft, to chat: ChatID) throws(ChatClientFailure) -> UnsentMessage
+    {
+        let folder = try requireFolder()
+        if isClosing { throw .closed }
+        // `answerOnce` repeats the id of an earlier call, or of an earlier run.
+        if let same = outbox.message(draft.clientID, in: chat) {
+            try retry(same)
+            return same
+        }
+        guard outbox.count < UnsentQueue.messagesMaximum else { throw .overflow }
+        // An invalid draft could not be read from its file.
+        try require(valid: .send(SendFrame(id: .number(0), chat: chat, draft: draft)))
+        let message = UnsentMessage(
+            id: draft.clientID, chat: chat, number: outbox.nextNumber, draft: draft)
+        try folder.write(message)
+        outbox.append(message)
+        noticeSubscribers.publish(.unsent(chat: chat))
+        sendBatches()
+        return message
+    }
+
+    func sendBatches() {
+        guard folder != nil, instance.isConnected else { return }
+        let batches = outbox.takeBatches(at: clusterTime)
+        guard !batches.isEmpty else { return }
+        step { instance, now, directives in
+            for message in batches {
+                let isTaken = instance.send(
+                    message.draft, to: message.chat, at: now, into: &directives)
+                invariant(isTaken, "with a folder, only the outbox limits the messages")
+            }
+        }
+    }
+
+    /// The next connection gets new batches, since ids may have grown old by then.
+    func cancelBatches() {
+        for message in outbox.cancelBatches() { withdraw(message) }
+    }
+
+    func didAcknowledge(_ key: SendKey, _ receipt: SendReceipt) {
+        if let message = outbox.message(key.id, in: key.chat) {
+            finish(message, .success(receipt))
+        } else {
+            settle(key, .success(receipt))
+        }
+    }
+
+    func didRefuse(_ key: SendKey, _ report: ErrorReport) {
+        guard let message = outbox.message(key.id, in: key.chat) else {
+            settle(key, .failure(.refused(report)))
+            return
+        }
+        switch report.code {
+        case .outOfOrder: outbox.putBack(message)
+        case .clientIDEarly: renewID(of: message, after: report)
+        case .clientIDExpired: Task { await renewIDUnlessArrived(message, after: report) }
+        // An earlier run has given another text to `answerOnce`.
+        case .clientIDConflict: finish(message, .failure(.refused(report)))
+        default: fail(message, report)
+        }
+    }
+
+    private func withdraw(_ message: UnsentMessage) {
+        step { $0.withdraw(message.clientID, from: message.chat, at: $1, into: &$2) }
+    }
+
+    private func putBack(_ message: UnsentMessage) {
+        outbox.putBack(message)
+        noticeSubscribers.publish(.unsent(chat: message.chat))
+    }
+
+    private func finish(_ message: UnsentMessage, _ result: Result<SendReceipt, ChatClientFailure>)
+    {
+        folder?.reporting { try folder?.remove(message.name, .unsent) }
+        outbox.remove(message)
+        settle(SendKey(id: message.id, chat: message.chat), result)
+        noticeSubscribers.publish(.unsent(chat: message.chat))
+    }
+
+    /// A `send` that still waits gets the refusal. Otherwise the message stays, to keep its text.
+    private func fail(_ message: UnsentMessage, _ report: ErrorReport) {
+        if settle(SendKey(id: message.id, chat: message.chat), .failure(.refused(report))) {
+            return finish(message, .failure(.refused(report)))
+        }
+        var refused = message
+        refused.refusal = report
+        folder?.reporting { try folder?.write(refused) }
+        putBack(refused)
+    }
+
+    private func renewID(of message: UnsentMessage, after report: ErrorReport) {
+        var renewed = message
+        renewed.draft.clientID = makeClientID()
+        do {
+            try folder?.write(renewed)
+            putBack(renewed)
+        } catch {
+            // With an id that its file lacks, a restart would send the message a second time.
+            folder?.report(error.description)
+            fail(message, report)
+        }
+    }
+
+    /// The cluster forgets ids after seven days, so only the chat's log says whether an earlier
+    /// attempt has arrived. Later messages of the chat wait meanwhile.
+    private func renewIDUnlessArrived(_ message: UnsentMessage, after report: ErrorReport) async {
+        func isUnchanged() -> Bool {
+            ending == nil && outbox.message(message.id, in: message.chat) == message
+        }
+        defer { sendBatches() }
+        do {
+            let entry = try await findEntry(of: message)
+            guard isUnchanged() else { return }
+            guard let entry else { return renewID(of: message, after: report) }
+            var receipt = SendReceipt(seq: entry.seq, ord: entry.ord, time: entry.time)
+            (receipt.isDuplicate, receipt.isChanged) = (true, entry.isChanged)
+            finish(message, .success(receipt))
+        } catch {
+            if error.isTemporary { await pause(for: Self.searchRetryInterval) }
+            guard isUnchanged() else { return }
+            guard case .refused(let refusal) = error, !error.isTemporary else {
+                return outbox.putBack(message)
+            }
+            fail(message, refusal)
+        }
+    }
+
+    private func findEntry(of message: UnsentMessage) async throws(ChatClientFailure) -> EntryFrame?
+    {
+        let earliest = message.clientID.time.milliseconds - Self.clientIDLeadMilliseconds
+        var position = PagePosition.newest
+        while true {
+            let page = try await entries(of: message.chat, position).entries
+            let found = page.first { $0.clientID == message.clientID && $0.from == user }
+            guard found == nil, let first = page.first, first.time.milliseconds >= earliest,
+                first.seq.rawValue > 1
+            else { return found }
+            position = .before(first.seq)
+        }
+    }
+}

@@ -1,0 +1,95 @@
+import ClientCore
+
+// Fetches what pushes do not bring into the folder: rows, missed entries and changed messages.
+extension RookeryClient {
+    /// Each fetch opens a connection, so a busy chat must not cause one for each entry.
+    private static let updateInterval = Duration.seconds(5)
+
+    /// Brings the list and the histories in the folder up to date, and returns when they are
+    /// saved. While the client is connected, it does that by itself within seconds.
+    public func updateFolder() async throws(ChatClientFailure) {
+        _ = try requireFolder()
+        // A running update may have missed the latest changes, so this one begins after it.
+        let task = Task { [earlier = update] in
+            _ = await earlier?.value
+            return await fetchAndSave()
+        }
+        update = task
+        try await result { (promise: Promise<Void>) in
+            Task { promise.yield(await task.value.map(Result.failure) ?? .success(())) }
+        }
+    }
+
+    func scheduleUpdate() {
+        isUpdateDue = true
+        guard updateLoop == nil, instance.isConnected else { return }
+        updateLoop = Task {
+            while isUpdateDue, instance.isConnected {
+                isUpdateDue = false
+                do throws(ChatClientFailure) {
+                    try await updateFolder()
+                } catch {
+                    if error.isTemporary {
+                        isUpdateDue = true
+                    } else if error.code != nil {
+                        folder?.report("cannot update the folder: \(error)")
+                    }
+                }
+                await pause(for: Self.updateInterval)
+            }
+            updateLoop = nil
+        }
+    }
+
+    private func fetchAndSave() async -> ChatClientFailure? {
+        var failure: ChatClientFailure?
+        do {
+            try await fetchList()
+            for chat in Set(cache.opened).union(cache.histories.keys) {
+                try await fetchHistory(of: chat)
+                // The missed entries may have changed older messages.
+                try await fetchHistory(of: chat)
+            }
+        } catch {
+            failure = error
+        }
+        cache.endFetch()
+        if let ending { return ending }
+        noticeSubscribers.publish(.folderUpdated)
+        return saveCache() ?? failure
+    }
+
+    private func fetchList() async throws(ChatClientFailure) {
+        cache.beginFetch()
+        var page = try await changedChats(since: cache.list.cursor)
+        for id in cache.outdatedRows(beside: page, at: clusterTime) {
+            do {
+                page.chats.append(try await chat(id))
+            } catch {
+                guard error.code == .notFound else { throw error }
+                page.changes.append(.chat(ConversationChange(chat: id, change: .removed)))
+            }
+        }
+        if let ending { throw ending }
+        cache.receive(page)
+    }
+
+    private func fetchHistory(of chat: ChatID) async throws(ChatClientFailure) {
+        guard var limit = cache.missingCount(of: chat) else { return }
+        cache.beginFetch()
+        do throws(ChatClientFailure) {
+            var page = try await entries(of: chat, limit: limit)
+            if limit < StoredHistory.entriesMaximum,
+                cache.histories[chat]?.isContinued(by: page) != true
+            {
+                limit = StoredHistory.entriesMaximum
+                page = try await entries(of: chat, limit: limit)
+            }
+            if let ending { throw ending }
+            cache.receive(page, of: chat, limit: limit)
+        } catch {
+            guard error.code == .notFound else { throw error }
+            cache.receive(ChatClientReport.left(chat))
+        }
+    }
+}

@@ -1,0 +1,44 @@
+/// A message or an amendment in `ClientOptions.folder` that the cluster has not confirmed.
+public struct UnsentMessage: Hashable, Identifiable, Sendable {
+    /// The first `clientID`. Its `time` says when the message was written.
+    public let id: ClientMessageID
+    public let chat: ChatID
+    /// Why the cluster has refused it. It then waits for `retry` or `discard`.
+    public internal(set) var refusal: ErrorReport?
+    /// Orders the messages, also if the clock has gone back.
+    let number: UInt64
+    var draft: MessageDraft
+
+    /// The `clientID` that its entry will have. It changes if the cluster refuses the id's time.
+    public var clientID: ClientMessageID { draft.clientID }
+    /// Nil for a message.
+    public var amendment: Amendment? { draft.extras?.amendment }
+    public var text: String { draft.text.text ?? "" }
+    public var replyTo: SequenceNumber? { draft.replyTo }
+    public var thread: SequenceNumber? { draft.extras?.thread }
+    public var mentions: [UserID] { draft.mentions }
+    public var mentionsAll: Bool { draft.mentionsAll }
+    public var attachments: [String] { draft.attachments }
+    public var type: Bytes? { draft.extras?.type }
+    /// A JSON value.
+    public var data: Bytes? { draft.extras?.data }
+}
+
+extension UnsentMessage: FolderFile {
+    static let kind = UserFolder.Kind.unsent
+    var name: String { "\(chat.digits)-\(id)" }
+
+    init(from reader: inout ByteReader) throws {
+        id = ClientMessageID(high: try reader.read(UInt64.self), low: try reader.read(UInt64.self))
+        chat = ChatID(try reader.read(UInt64.self))
+        number = try reader.read(UInt64.self)
+        draft = try MessageDraft(decoding: reader.readCounted())
+        if try reader.readBool() { refusal = try ErrorReport(decoding: reader.readCounted()) }
+    }
+
+    func encode(into writer: inout ByteWriter) {
+        for word in [id.high, id.low, chat.rawValue, number] { writer.write(word) }
+        writer.writeCounted(draft.encoded())
+        writer.writeOptional(refusal) { $0.writeCounted($1.encoded()) }
+    }
+}

@@ -1,0 +1,97 @@
+/// Decides which unsent messages leave next, so that each chat gets them in order.
+///
+/// A chat has one batch on its way at a time. Each message of a batch `follows` the one before, and
+/// the first follows none. So a refused message holds up later ones only until the next batch.
+struct UnsentQueue {
+    private struct Chat {
+        /// The oldest first.
+        var messages: [UnsentMessage] = []
+        /// The client ids of the batch that have no answer yet.
+        var outstanding: Set<ClientMessageID> = []
+    }
+
+    static let messagesMaximum = 10_000
+    private static let batchMessagesMaximum = 10
+    /// An id of this age may have expired, and `follows` does not wait for an expired one.
+    private static let oldIDMilliseconds: Int64 = 86_400_000
+
+    private var chats: [ChatID: Chat] = [:]
+    /// The chats in which a batch may have become possible.
+    private var due: Set<ChatID> = []
+    private(set) var nextNumber: UInt64 = 0
+
+    init(_ stored: [UnsentMessage]) {
+        for message in stored.sorted(by: { $0.number < $1.number }) { append(message) }
+    }
+
+    var count: Int { chats.values.reduce(0) { $0 + $1.messages.count } }
+
+    /// The number of messages that were not refused.
+    var waitingCount: Int {
+        chats.values.reduce(0) { sum, chat in sum + chat.messages.count { $0.refusal == nil } }
+    }
+
+    func messages(in chat: ChatID?) -> [UnsentMessage] {
+        if let chat { return chats[chat]?.messages ?? [] }
+        return chats.values.flatMap(\.messages).sorted { $0.number < $1.number }
+    }
+
+    /// Finds a message by its first client id, or by its present one.
+    func message(_ id: ClientMessageID, in chat: ChatID) -> UnsentMessage? {
+        chats[chat]?.messages.first { $0.id == id || $0.clientID == id }
+    }
+
+    mutating func append(_ message: UnsentMessage) {
+        chats[message.chat, default: Chat()].messages.append(message)
+        nextNumber = message.number &+ 1
+        due.insert(message.chat)
+    }
+
+    /// Takes the message out of its batch. It keeps its place among the chat's messages.
+    mutating func putBack(_ message: UnsentMessage) {
+        if let index = release(message) { chats[message.chat]?.messages[index] = message }
+    }
+
+    mutating func remove(_ message: UnsentMessage) {
+        if let index = release(message) { chats[message.chat]?.messages.remove(at: index) }
+        if chats[message.chat]?.messages.isEmpty == true { chats[message.chat] = nil }
+    }
+
+    /// The messages to send now, with their `follows`.
+    mutating func takeBatches(at now: WallTime) -> [UnsentMessage] {
+        var taken: [UnsentMessage] = []
+        for id in due.sorted() {
+            guard let chat = chats[id], chat.outstanding.isEmpty else { continue }
+            let waiting = chat.messages.lazy.filter { $0.refusal == nil }
+            var batch = Array(waiting.prefix(Self.batchMessagesMaximum))
+            let old = WallTime(milliseconds: now.milliseconds - Self.oldIDMilliseconds)
+            if batch.contains(where: { $0.clientID.time < old }) { batch = [batch[0]] }
+            for index in batch.indices.dropFirst() {
+                batch[index].draft.follows = batch[index - 1].clientID
+            }
+            chats[id]?.outstanding = Set(batch.map(\.clientID))
+            taken += batch
+        }
+        due = []
+        return taken
+    }
+
+    /// Ends all batches because the connection is lost, and returns their messages.
+    mutating func cancelBatches() -> [UnsentMessage] {
+        let cancelled = chats.values.flatMap { chat in
+            chat.messages.filter { chat.outstanding.contains($0.clientID) }
+        }
+        for message in cancelled { putBack(message) }
+        return cancelled
+    }
+
+    /// Returns the index of the message in its chat.
+    private mutating func release(_ message: UnsentMessage) -> Int? {
+        guard let messages = chats[message.chat]?.messages,
+            let index = messages.firstIndex(where: { $0.id == message.id })
+        else { return nil }
+        chats[message.chat]?.outstanding.remove(messages[index].clientID)
+        due.insert(message.chat)
+        return index
+    }
+}
