@@ -14,6 +14,7 @@ extension MembershipCommand {
             return nil
         }
         if format < .fourth, involvesRightToChats || deletesChat { return nil }
+        if format < .fourth, case .group(let group) = self, group.importTime != nil { return nil }
         guard format < .third else { return self }
         if case .privacy(let command) = self { return command.withoutRequest }
         if isOfThirdFormat { return nil }

@@ -160,6 +160,9 @@ public struct RefusedCommand: Sendable {
 
     // MARK: Fields and roles
 
+    private static let removalRule =
+        "in a group, the owner may remove anybody, and admins may remove members"
+
     /// The rule behind `invalidField`.
     public func rule(of field: String) -> String {
         if case .group(let group) = command, case .edit(let edit) = group.change,
@@ -174,8 +177,7 @@ public struct RefusedCommand: Sendable {
     /// learn.
     public var permission: String? {
         switch command {
-        case .removeMember:
-            return "in a group, the owner may remove anybody, and admins may remove members"
+        case .removeMember: return Self.removalRule
         case .group(let command):
             switch command.change {
             case .silence: return "admins may silence members, and the owner may change roles"
@@ -187,6 +189,8 @@ public struct RefusedCommand: Sendable {
                 return "admins of a group may do this, and in a direct chat data must come alone"
             case .edit, .createInvite, .revokeInvite, .unban:
                 return "only admins of a group may do this"
+            case .setMember where !command.isByKey: return nil
+            case .removeMember where !command.isByKey: return Self.removalRule
             case .setMember, .removeMember: return "the members of a direct chat never change"
             case .delete: return "the owner may delete a group, unless it belongs to an app"
             case .join: return nil

@@ -12,6 +12,7 @@ extension ByteWriter {
         write(change.chat)
         write(change.version)
         write(change.actor)
+        write(importTime: change.importTime)
         writeStored(change.action)
     }
 
@@ -40,7 +41,7 @@ extension ByteReader {
     mutating func readStoredChange() throws(DecodeFailure) -> MembershipChange {
         MembershipChange(
             chat: try read(), version: try read(), actor: try read(),
-            action: try readStoredAction())
+            importTime: try readImportTime(), action: try readStoredAction())
     }
 
     public mutating func readStoredAction() throws(DecodeFailure) -> MembershipChange.Action {

@@ -25,7 +25,7 @@ extension MessageCommand {
             switch change.action {
             case .devices, .delete: true
             case .repair(let image): image.isDeleted
-            default: false
+            default: change.importTime != nil
             }
         case .expiry(.forgetDeletedChats): true
         case .mark(let marks): marks.contains { $0.threads != .likeRead }

@@ -20,6 +20,9 @@ extension ChatState {
         }
         // A membership group that has lost the deletion in a recovery may decide further changes.
         guard !isDeleted else { return noteChange() }
+        // `entryTime` raises an import's time to that of the last entry.
+        var position = position
+        position.time = min(change.importTime ?? position.time, position.time)
         switch change.action {
         case .create(_, _, _, let members, let time, let isSealed, let data):
             guard change.version == 1 else { return .refused(.invalidField("action")) }

@@ -4,6 +4,9 @@ import ChatWire
 
 // Chats, their members and their settings.
 extension Schema {
+    public static let importTime: Schema = time.noting(
+        "The time of the entries that the call adds. It needs a server key with `import`.")
+
     public static let role: Schema = choice(ChatRole.self)
     public static let idempotencyKey: Schema = text(bytes: 1...64).noting(
         "A repeat with this key creates nothing.")

@@ -53,20 +53,31 @@ public struct MembershipChange: Hashable, Sendable {
     /// The user who made the change.
     public var actor: UserID
     public var action: Action
+    /// The time that an import wants for the entry, in place of log time. Since format 4.
+    public var importTime: WallTime?
 
-    public init(chat: ChatID, version: UInt64, actor: UserID, action: Action) {
+    public init(
+        chat: ChatID, version: UInt64, actor: UserID, importTime: WallTime? = nil, action: Action
+    ) {
         self.chat = chat
         self.version = version
         self.actor = actor
+        self.importTime = importTime
         self.action = action
     }
 }
 
 extension MembershipChange: ByteCodable {
-    public func encode(into writer: inout ByteWriter) { writer.write(chat, version, actor, action) }
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(chat, version, actor)
+        writer.write(importTime: importTime)
+        writer.write(action)
+    }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (chat, version, actor, action) = try reader.readFields()
+        (chat, version, actor) = try reader.readFields()
+        importTime = try reader.readImportTime()
+        action = try reader.read()
     }
 }
 

@@ -25,10 +25,22 @@ extension OperationRequest {
     var chatReader: ChatReader { ChatReader(user: user, isKey: managesChats(with: .read)) }
 
     /// The caller's change of a group. It is marked if the caller need not be a member.
-    func groupCommand(_ change: GroupCommand.Change, in chat: ChatID) -> GroupCommand {
+    func groupCommand(
+        _ change: GroupCommand.Change, in chat: ChatID, at importTime: WallTime? = nil
+    ) -> GroupCommand {
         var command = GroupCommand(change, in: chat, by: user)
         command.isByKey = managesChats(with: .members)
+        command.importTime = importTime
         return command
+    }
+
+    /// The parameter `time` of a call that changes a chat. The times in a chat never decrease, so
+    /// an entry of today would stop a later import from adding older messages.
+    func importTime() throws(ErrorReport) -> WallTime? {
+        guard let milliseconds = try query.number("time") else { return nil }
+        try require(.import)
+        try requireFourthFormat(field: "time")
+        return WallTime(milliseconds: Int64(milliseconds))
     }
 
     /// Whether the caller may see and use the app's ids of users and chats.

@@ -17,7 +17,7 @@ extension OperationTable {
 struct EditGroup: Operation {
     static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user, onBehalf: .needs(.members))
     static let contract = Contract(
-        "editGroup", body: .groupEditRequest,
+        "editGroup", query: ["time?": .importTime], body: .groupEditRequest,
         answers: [200: .object("GroupEditAnswer", ["seq": .number, "expire_s?": .expireSeconds])])
     private let command: GroupCommand
     private let expireSeconds: UInt32?
@@ -30,7 +30,7 @@ struct EditGroup: Operation {
         expireSeconds = edit.settings.expireSeconds
         if expireSeconds != nil { try request.requireThirdFormat(field: "expire_s") }
         try request.check(edit.settings.data, needing: .members)
-        command = request.groupCommand(.edit(edit), in: chat)
+        command = request.groupCommand(.edit(edit), in: chat, at: try request.importTime())
         claims = AttachmentClaims(edit.settings.avatar, for: .groupPicture(chat), by: request.user)
     }
 

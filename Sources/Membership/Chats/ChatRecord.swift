@@ -20,6 +20,7 @@ struct ChatRecord: Sendable {
     /// A change without its version, which follows from its place.
     struct PendingChange: Sendable {
         let actor: UserID
+        let importTime: WallTime?
         let action: MembershipChange.Action
     }
 
@@ -64,7 +65,7 @@ struct ChatRecord: Sendable {
         pending.first.map { next in
             MembershipChange(
                 chat: chat, version: UInt64(delivered.count + 1), actor: next.actor,
-                action: next.action)
+                importTime: next.importTime, action: next.action)
         }
     }
 
@@ -78,8 +79,10 @@ struct ChatRecord: Sendable {
     }
 
     /// Adds a change to the outbox. Returns its version.
-    mutating func decide(_ action: MembershipChange.Action, by actor: UserID) -> UInt64 {
-        pending.append(PendingChange(actor: actor, action: action))
+    mutating func decide(
+        _ action: MembershipChange.Action, by actor: UserID, importTime: WallTime?
+    ) -> UInt64 {
+        pending.append(PendingChange(actor: actor, importTime: importTime, action: action))
         return version
     }
 
@@ -207,6 +210,7 @@ extension ChatRecord {
         writer.write(delivered, UInt32(pending.count))
         for change in pending {
             writer.write(change.actor)
+            writer.write(importTime: change.importTime)
             writer.writeStored(change.action)
         }
     }
@@ -237,7 +241,9 @@ extension ChatRecord {
         let pendingCount = try reader.read(UInt32.self)
         for _ in 0..<pendingCount {
             pending.append(
-                PendingChange(actor: try reader.read(), action: try reader.readStoredAction()))
+                PendingChange(
+                    actor: try reader.read(), importTime: try reader.readImportTime(),
+                    action: try reader.readStoredAction()))
         }
         try reader.expect(version > 0, "versions of \(chat)")
         let versions = 1...version

@@ -19,7 +19,7 @@ extension MembershipMachine {
         into effects: inout [MembershipEffect]
     ) -> UInt64 {
         let isFirst = chats[index].pending.isEmpty
-        let version = chats[index].decide(action, by: actor)
+        let version = chats[index].decide(action, by: actor, importTime: importTime)
         outboxCount += 1
         if isDivided { consequences.append(.change(chats[index].chat, version: version)) }
         if isFirst {

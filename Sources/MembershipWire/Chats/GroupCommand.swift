@@ -14,7 +14,8 @@ public struct GroupCommand: Hashable, Sendable {
         case createInvite(Invite, key: Bytes)
         case revokeInvite(InviteSecret)
         case join(InviteSecret)
-        /// Like the `MembershipCommand`s of these names, which cannot be `isByKey`. Since format 4.
+        /// Like the `MembershipCommand`s of these names, which have neither `isByKey` nor
+        /// `importTime`. Since format 4.
         case setMember(UserID, role: ChatRole?)
         case removeMember(UserID)
         /// Deletes the chat, which for a key may also be a direct one. Since format 4.
@@ -26,6 +27,8 @@ public struct GroupCommand: Hashable, Sendable {
     public var change: Change
     /// Whether the actor is the bot of a key that manages all chats. Since format 4.
     public var isByKey = false
+    /// The time that an import wants for the entries which the command adds. Since format 4.
+    public var importTime: WallTime?
 
     public init(_ change: Change, in chat: ChatID, by actor: UserID) {
         self.actor = actor
@@ -38,6 +41,7 @@ extension GroupCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(actor, chat)
         writer.writeKeyMark(if: isByKey)
+        writer.write(importTime: importTime)
         switch change {
         case .edit(let edit): writer.write(tag: 0, edit)
         case .silence(let user, let time, let role): writer.write(tag: 1, user, time, role)
@@ -55,6 +59,7 @@ extension GroupCommand: ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (actor, chat) = try reader.readFields()
         isByKey = try reader.skipKeyMark()
+        importTime = try reader.readImportTime()
         switch try reader.read(UInt8.self) {
         case 0: change = .edit(try reader.read())
         case 1: change = try reader.readCase(Change.silence)
