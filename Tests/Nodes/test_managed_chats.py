@@ -43,6 +43,9 @@ class ManagedChats(unittest.TestCase):
         group = {"kind": "group", "members": [user["user"] for user in users]}
         return "/v1/chats/" + self.call(self.key, "POST /v1/chats", group, 201)["chat"], *users
 
+    def test_clients_learn_that_only_the_app_creates_chats(self):
+        self.assertEqual(self.call(None, "GET /v1/logins")["reach"], "shared_chat")
+
     def test_the_message_of_a_bot_that_is_no_member_counts_like_any_other(self):
         chat, anna = self.order("anna")
         push = {"provider": "apns", "token": "740f"}

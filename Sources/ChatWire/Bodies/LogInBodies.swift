@@ -56,6 +56,8 @@ public struct LogInsAnswer: Hashable, Sendable {
     public var hasEmailConfirmation = false
     /// The setting `accounts.strict`.
     public var isStrict = false
+    /// The setting `accounts.reach`: `everybody` or `shared_chat`. Nil from earlier releases.
+    public var reach: String?
 
     public init(isRegistrationOpen: Bool, hasPasswordReset: Bool, providers: [Provider]) {
         self.isRegistrationOpen = isRegistrationOpen
@@ -90,6 +92,7 @@ extension LogInsAnswer: JSONBody {
         json.member("password_reset", hasPasswordReset)
         json.member("email_confirmation", ifTrue: hasEmailConfirmation)
         json.member("strict", ifTrue: isStrict)
+        json.member("reach", ifAny: reach)
         json.key("providers")
         json.beginArray()
         for provider in providers {
@@ -111,6 +114,7 @@ extension LogInsAnswer: JSONBody {
         hasPasswordReset = try fields.flag("password_reset")
         hasEmailConfirmation = try fields.optionalFlag("email_confirmation") ?? false
         isStrict = try fields.optionalFlag("strict") ?? false
+        reach = try fields.optionalText("reach", bytes: 1...64)
         providers = try fields.list("providers") { (fields) throws(ErrorReport) in
             Provider(
                 name: try fields.text("name"), title: try fields.text("title"),

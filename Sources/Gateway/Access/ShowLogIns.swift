@@ -12,7 +12,8 @@ struct ShowLogIns: Operation {
                 "LogInsAnswer",
                 [
                     "registration": .flag, "password_reset": .flag, "email_confirmation?": .flag,
-                    "strict?": .flag, "providers": .list(.provider),
+                    "strict?": .flag, "reach?": .choice(AccountReach.self),
+                    "providers": .list(.provider),
                 ])
         ])
 
@@ -37,5 +38,6 @@ extension LogInsAnswer {
             isRegistrationOpen: settings.isRegistrationOpen,
             hasPasswordReset: notices.sendsResetCodes, providers: providers)
         (hasEmailConfirmation, isStrict) = (notices.sendsConfirmationCodes, settings.isStrict)
+        reach = settings.reach.rawValue
     }
 }
