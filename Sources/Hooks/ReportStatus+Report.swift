@@ -7,7 +7,7 @@ extension ReportStatus {
         self.init(
             report: report.id, time: report.time, from: report.from, user: report.user,
             reason: report.reason)
-        text = report.text
+        (text, closed) = (report.text, report.closed)
         guard let message = report.message else { return }
         do throws(JSONFailure) {
             entry = try JSONValue.parse(message.entry)

@@ -15,6 +15,7 @@ extension MembershipCommand {
         }
         if format < .fourth, involvesRightToChats || deletesChat { return nil }
         if format < .fourth, case .group(let group) = self, group.importTime != nil { return nil }
+        if format < .fourth, case .app(.closeReport) = self { return nil }
         guard format < .third else { return self }
         if case .privacy(let command) = self { return command.withoutRequest }
         if isOfThirdFormat { return nil }

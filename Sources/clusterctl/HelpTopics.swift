@@ -53,6 +53,7 @@ enum HelpTopics {
             "Moderate and erase",
             [
                 ("reports", ["--limit 20"]),
+                ("reports close", ["1"]),
                 ("audit", ["--actor operator"]),
                 ("user disable", ["mallory"]),
                 ("user enable", ["mallory"]),

@@ -1,4 +1,4 @@
-"""`clusterctl user list`, and which lists the tokens of the operator's page may read."""
+"""The lists of accounts and reports, and which the tokens of the operator's page may read."""
 
 import json
 import unittest
@@ -47,6 +47,26 @@ class AccountList(unittest.TestCase):
             self.assertEqual([row["user"] for row in answer["accounts"]], found)
         for query in ["limit=0", "limit=1001", "before=x", "user=%"]:
             self.assertEqual(cluster.ask(f"/admin/v1/accounts?{query}")[0], 400)
+
+    def test_a_report_is_closed_once_and_for_good_and_not_by_the_page(self):
+        cluster = self.cluster
+        anna, ben = cluster.register("anna"), cluster.register("ben")
+        for reason in ["spam", "abuse"]:
+            cluster.do(anna, "POST", "/v1/reports", {"user": ben["user"], "reason": reason})
+        token = cluster.order("page", "--reports")["url"].split("#token=")[1]
+        self.assertEqual(cluster.ask("/admin/v1/reports/1/close", token, {"any": 1})[0], 401)
+        self.assertEqual(cluster.order("reports", "close", "1"), {"report": "1", "was_open": True})
+        listed = cluster.order("reports")
+        self.assertEqual(["closed" in report for report in listed["reports"]], [False, True])
+        cluster.split(1)
+        self.assertFalse(cluster.order("reports", "close", "1")["was_open"])
+        self.assertEqual(cluster.order("reports"), listed)
+        self.assertRegex(cluster.run("clusterctl", "reports").stdout, r" open .*\n1 .* closed ")
+        for number, status, words in [("3", 1, "no such report"), ("x", 2, "a report's number")]:
+            result = cluster.run("clusterctl", "reports", "close", number)
+            self.assertEqual(result.returncode, status)
+            self.assertIn(words, result.stderr)
+        cluster.await_line("close report 1: done")
 
     def test_only_a_token_for_reports_reads_them(self):
         usual, wide = (

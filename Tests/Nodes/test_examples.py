@@ -116,6 +116,7 @@ class Examples(unittest.TestCase):
         anna, mallory, ben = (User(cluster, name) for name in ["anna", "mallory", "ben"])
         anna.post("Hello")
         mallory.post("Buy now")
+        anna.call("POST", "/v1/reports", {"user": mallory.id, "reason": "spam"})
         push = {"provider": "pager", "token": "4711"}
         anna.exchange(anna.http, "PUT", f"/v1/devices/{anna.device}/push", push).read()
         key = cluster.order("key", "create", "app", "--may", "users")["token"]

@@ -142,6 +142,7 @@ struct LogEventTests {
             .roster(.otherCluster(OtherClusters.Sighting(address: "a:1", id: id, ownID: .unknown))),
             .roster(.undecodable(.invalid(what: "x", offset: 0))),
             .audit(AuditedChange(.mailTest, .done)),
+            .audit(AuditedChange(.reportClosing(.init(3)), .done)),
             .audit(AuditedChange(.pushTest(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
             .audit(AuditedChange(.backup, .begun)), .audit(AuditedChange(.purge, .done)),
@@ -284,6 +285,7 @@ struct LogEventTests {
         audit.requested_node_change info actor peer action result
         audit.requested_purge info actor result
         audit.requested_push_test info actor user result
+        audit.requested_report_closing info actor result
         audit.requested_setting info actor setting value result
         audit.requested_split info actor group result
         audit.requested_token info actor result reason

@@ -13,6 +13,8 @@ public struct ReportStatus: AdminShape {
     public var text = ""
     /// The copy of the reported message, as clients get entries.
     public var entry: JSONValue?
+    /// When an operator closed it. Hooks do not get this.
+    public var closed: WallTime?
 
     public init(report: ReportID, time: WallTime, from: UserID, user: UserID, reason: String) {
         self.report = report
@@ -25,6 +27,7 @@ public struct ReportStatus: AdminShape {
     public func write(into json: inout JSONWriter) {
         json.beginObject()
         writeMembers(into: &json)
+        json.member("closed", ifAny: closed?.milliseconds)
         json.endObject()
     }
 
@@ -48,6 +51,29 @@ public struct ReportStatus: AdminShape {
             reason: try fields.text("reason"))
         text = try fields.textIfAny("text") ?? ""
         entry = fields.value("entry")
+        closed = fields.value("closed") == nil ? nil : try fields.time("closed")
+    }
+}
+
+/// The response to `POST /admin/v1/reports/{id}/close`.
+public struct ReportClosed: AdminShape {
+    public let report: ReportID
+    public let wasOpen: Bool
+
+    public init(_ report: ReportID, wasOpen: Bool) {
+        (self.report, self.wasOpen) = (report, wasOpen)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("report", named: report)
+        json.member("was_open", wasOpen)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "answer")
+        self.init(try fields.named("report"), wasOpen: try fields.flag("was_open"))
     }
 }
 

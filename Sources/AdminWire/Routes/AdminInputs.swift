@@ -55,6 +55,17 @@ extension ReplicaGroupID: AdminInput {
     }
 }
 
+extension ReportID: AdminInput {
+    public var parts: AdminParts { AdminParts(subject: digits) }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        guard let report = ReportID(digits: parts.subject) else {
+            throw .invalidField("report", expected: "decimal digits")
+        }
+        self = report
+    }
+}
+
 /// An id or a name. Digits alone are an id, and `=` marks a name that looks like one. A confirmed
 /// e-mail address serves as a name.
 public enum UserReference: AdminInput {

@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// All operations of the admin port. `ClusterNode/Admin` runs them.
 public enum AdminRoutes {
@@ -148,6 +149,9 @@ public enum AdminRoutes {
         .post, "/admin/v1/keys/revoke")
     public static let reports = AdminRoute<PageQuery, ReportList>(
         .get, "/admin/v1/reports", for: .pagesWithReports)
+    /// It may be repeated.
+    public static let closeReport = AdminRoute<ReportID, ReportClosed>(
+        .post, "/admin/v1/reports/*/close")
     public static let audit = AdminRoute<AuditQuery, AuditList>(.get, "/admin/v1/audit")
 }
 

@@ -76,6 +76,12 @@ enum AdminDirective: Sendable {
         self = .refuse(status, AdminError(code: code, message: message))
     }
 
+    /// Responds that the cluster's format is too old for what was asked.
+    static func requireUpgrade(to format: ClusterFormat, for subject: String) -> Self {
+        let message = "\(subject) needs format \(format.digits): run \"clusterctl upgrade finish\""
+        return .respond(.refusal(409, "old_format", message))
+    }
+
     var isAudited: Bool {
         if case .audit = self { true } else if case .refuse = self { true } else { false }
     }

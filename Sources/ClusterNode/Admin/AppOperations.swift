@@ -8,7 +8,8 @@ import MembershipWire
 extension AdminOperations {
     /// Server keys, reports and the audit log.
     static let apps: [any AdminOperation.Type] = [
-        ListKeys.self, CreateKey.self, RevokeKeys.self, ListReports.self, ListAudit.self,
+        ListKeys.self, CreateKey.self, RevokeKeys.self, ListReports.self, CloseReport.self,
+        ListAudit.self,
     ]
 }
 
@@ -41,8 +42,7 @@ struct CreateKey: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         guard node.tables.format >= .fourth || !input.rights.contains(.chats) else {
-            let message = "the right chats needs format 4: run \"clusterctl upgrade finish\""
-            return [.respond(.refusal(409, "old_format", message))]
+            return [.requireUpgrade(to: .fourth, for: "the right chats")]
         }
         return [.ask(.decide(command))]
     }
@@ -101,6 +101,30 @@ struct ListReports: AdminOperation {
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
         guard case .found(.app(.reports(let reports))) = response else { return nil }
         return [respond(ReportList(reports: reports.map { ReportStatus($0) }))]
+    }
+}
+
+struct CloseReport: AdminOperation {
+    static let route = AdminRoutes.closeReport
+    let input: ReportID
+
+    var change: AuditedChange.Request? { .reportClosing(input) }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.tables.format >= .fourth else {
+            return [.requireUpgrade(to: .fourth, for: "closing a report")]
+        }
+        return [.ask(.decide(.app(.closeReport(input))))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        switch response {
+        case .membership(.app(.reported(_, let wasOpen))):
+            [.audit, respond(ReportClosed(input, wasOpen: wasOpen))]
+        case .membership(.refused(.notFound)):
+            [.refuse(404, AdminError(code: "not_found", message: "no such report"))]
+        default: nil
+        }
     }
 }
 

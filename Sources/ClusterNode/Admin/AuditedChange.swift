@@ -1,5 +1,6 @@
 public import Base
 import AdminWire
+public import ChatTypes
 
 /// A change that an operator asked for with the admin token, and how it ended.
 public struct AuditedChange: Hashable, Sendable {
@@ -30,6 +31,7 @@ public struct AuditedChange: Hashable, Sendable {
         /// From a list of erasures.
         case deletion(ChatID, SequenceNumber)
         case chatDeletion(ChatID)
+        case reportClosing(ReportID)
         /// The format that the cluster should write.
         case upgrade(ClusterFormat)
         /// A limit of all groups, by its key.
@@ -114,6 +116,8 @@ extension AuditedChange: Loggable {
             case .deletion(let chat, let seq):
                 ("audit.requested_deletion", "delete \(chat):\(seq.digits)", [])
             case .chatDeletion(let chat): ("audit.requested_deletion", "delete chat \(chat)", [])
+            case .reportClosing(let report):
+                ("audit.requested_report_closing", "close report \(report.digits)", [])
             case .upgrade(let format):
                 (
                     "audit.requested_upgrade", "finish the upgrade to format \(format.digits)",

@@ -30,6 +30,7 @@ extension MembershipMachine {
             return apps.reports.add(
                 report, above: restores.reportsSkipped, at: applied.time,
                 in: isThirdFormat ? .third : .rules)
+        case .closeReport(let report): return apps.reports.close(report, at: applied.time)
         case .moveHook(let name, let report): return apps.reports.move(Bytes(name), through: report)
         case .audit(let batch):
             apps.audit.add(batch)

@@ -41,13 +41,22 @@ struct ReportLog: Sendable {
             return .refused(.limitReached)
         }
         var stored = report
-        (stored.id, stored.time) = (ReportID(last + 1), now)
+        (stored.id, stored.time, stored.closed) = (ReportID(last + 1), now, nil)
         reports.append(stored)
         bytes += stored.bytes
         while reports.count > AppBounds.reportsMaximum || bytes > AppBounds.reportsBytesMaximum {
             bytes -= reports.removeFirst().bytes
         }
         return .app(.reported(stored.id, isNew: true))
+    }
+
+    /// A closed report stays in the log, and still reaches hooks. A repeat keeps the first time.
+    mutating func close(_ report: ReportID, at now: WallTime) -> MembershipReply {
+        let index = reports.indices.lowerBound { reports[$0].id < report }
+        guard index < reports.count, reports[index].id == report else { return .refused(.notFound) }
+        let wasOpen = reports[index].closed == nil
+        if wasOpen { reports[index].closed = now }
+        return .app(.reported(report, isNew: wasOpen))
     }
 
     /// The reports stay, without their copies of the user's messages.

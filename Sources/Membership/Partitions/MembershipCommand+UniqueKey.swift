@@ -36,7 +36,7 @@ extension AppCommand {
         case .createGroup, .createDirect, .createChat:
             newChat?.external.map { UniqueKey(.externalChat, $0) }
         case .createKey(_, let hash, _): UniqueKey(.serverKey, hash)
-        case .editProfile, .revokeKeys, .report, .moveHook, .audit, .editData: nil
+        case .editProfile, .revokeKeys, .report, .moveHook, .audit, .editData, .closeReport: nil
         }
     }
 }

@@ -21,15 +21,18 @@ public enum AppCommand: Hashable, Sendable {
     /// A hook has accepted the reports up to this one.
     case moveHook(name: String, through: ReportID)
     case audit(AuditBatch)
-    /// Since format 4, like the next one.
+    /// Since format 4, like the cases below.
     case createChat(AppChat)
     /// Merges these fields into the user's `data`.
     case editData(UserID, AppData)
+    /// The reply is `reported`, and `isNew` says whether the report was open.
+    case closeReport(ReportID)
 
     /// Whether a late second execution would change nothing.
     public var isRepeatable: Bool {
         switch self {
-        case .createUser, .createGroup, .createDirect, .report, .moveHook, .audit: true
+        case .createUser, .createGroup, .createDirect, .report, .moveHook, .audit, .closeReport:
+            true
         case .createChat(let chat): chat.external != nil || chat.plain.isRepeatable
         case .logIn, .editProfile, .createKey, .revokeKeys, .editData: false
         }
@@ -67,6 +70,7 @@ extension AppCommand: ByteCodable {
         case .audit(let batch): writer.write(tag: 9, batch)
         case .createChat(let chat): writer.write(tag: 170, chat)
         case .editData(let user, let data): writer.write(tag: 171, user, data)
+        case .closeReport(let report): writer.write(tag: 210, report)
         }
     }
 
@@ -86,6 +90,7 @@ extension AppCommand: ByteCodable {
         case 9: self = .audit(try reader.read())
         case 170: self = .createChat(try reader.read())
         case 171: self = try reader.readCase(Self.editData)
+        case 210: self = .closeReport(try reader.read())
         case let tag: throw reader.unknown("command of apps", tag: tag)
         }
     }

@@ -13,6 +13,8 @@ public struct Report: Hashable, Sendable {
     public var reason: String
     public var text: String
     public var message: ReportedMessage?
+    /// When an operator closed the report. Since format 4.
+    public var closed: WallTime?
 
     public init(from: UserID, user: UserID, reason: String, text: String) {
         self.from = from
@@ -79,12 +81,16 @@ public struct ReportedMessage: Hashable, Sendable {
 extension Report: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(id, time, from, user)
-        writer.write(reason, text, message)
+        writer.write(reason, text)
+        writer.write(addition: closed)
+        writer.write(optional: message)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (id, time, from, user) = try reader.readFields()
-        (reason, text, message) = try reader.readFields()
+        (reason, text) = try reader.readFields()
+        closed = try reader.readAddition()
+        message = try reader.readOptional()
     }
 }
 

@@ -32,7 +32,7 @@ enum CommandTable {
         TokenVoidCommand.self, PushTestCommand.self, MailTestCommand.self,
         RingCommand.self, RingOwnerCommand.self, PlacementCommand.self,
         KeyCreateCommand.self, KeyListCommand.self, KeyRevokeCommand.self, ReportsCommand.self,
-        AuditCommand.self,
+        ReportsCloseCommand.self, AuditCommand.self,
         SettingsCommand.self, SetCommand.self,
         UpgradeCommand.self, UpgradeFinishCommand.self,
         ZnodeListCommand.self, ZnodeGetCommand.self, ZnodeStatCommand.self,

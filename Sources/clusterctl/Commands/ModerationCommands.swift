@@ -10,8 +10,8 @@ struct ReportsCommand: Command {
         isWatchable: true,
         details: """
             The table shows the beginning of texts. A page of long reports ends before its limit.
-            JSON: {reports: [{report, time, from, user, reason, text, entry}]}; entry is the copy of
-            a reported message.
+            JSON: {reports: [{report, time, from, user, reason, text, entry, closed}]}; entry is the
+            copy of a reported message, and closed is when an operator closed the report.
             """)
 
     private static let shownScalarsMaximum = 40
@@ -31,14 +31,17 @@ struct ReportsCommand: Command {
     }
 
     private static func table(_ list: ReportList) -> Table {
-        let titles = ["NUMBER", "TIME", "FROM", "USER", "REASON", "TEXT", "ENTRY", "MESSAGE"]
+        let titles = [
+            "NUMBER", "TIME", "STATE", "FROM", "USER", "REASON", "TEXT", "ENTRY", "MESSAGE",
+        ]
         var table = Table(columns: titles.map { Table.Column($0) })
         for report in list.reports {
             let place = report.entry.map { entry in
                 "c\(entry["chat"]?.string ?? ""):\(entry["seq"]?.integer ?? 0)"
             }
             table.append([
-                report.report.digits, report.time.iso8601, "\(report.from)", "\(report.user)",
+                report.report.digits, report.time.iso8601, report.closed == nil ? "open" : "closed",
+                "\(report.from)", "\(report.user)",
                 short(report.reason), short(report.text), place ?? Table.nothing,
                 short(report.entry?["text"]?.string ?? ""),
             ])
@@ -55,6 +58,32 @@ struct ReportsCommand: Command {
             return text.isEmpty ? Table.nothing : text
         }
         return (Bytes(text).prefix(unicodeScalars: shownScalarsMaximum).text ?? "") + "..."
+    }
+}
+
+/// `clusterctl reports close`
+struct ReportsCloseCommand: Command {
+    static let description = CommandDescription(
+        path: ["reports", "close"], summary: "Marks a report as dealt with.",
+        operands: [.init("ID", help: "the report's number")],
+        details: """
+            The report stays in the list, and no user is told. The command may be repeated. It
+            exits with 1 if the cluster has no such report. JSON: {report, was_open}.
+            """)
+
+    private let report: ReportID
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        report = try CommandArguments.id(arguments.operands[0], "a report's number")
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let result = try UserOperand.ask(AdminRoutes.closeReport(report), options)
+        let text = "report \(report.digits) \(result.wasOpen ? "is now" : "was already") closed\n"
+        console.write(options.printsJSON ? result.encoded().line : text)
+        return .good
     }
 }
 
