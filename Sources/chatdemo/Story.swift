@@ -10,10 +10,13 @@ enum Story {
         var name: String { rawValue.lowercased().split(separator: " ").joined(separator: ".") }
     }
 
-    /// A reply, a reaction or a pin refers to the last message before it.
+    /// A reply, a reaction or a pin refers to the last message before it that is not in a thread.
     enum Line {
         case message(Person, String)
         case reply(Person, String)
+        case threadReply(Person, String)
+        /// The picture of the lighthouse, with a caption.
+        case picture(Person, String)
         case reaction(Person, String)
         case pin(Person)
     }
@@ -24,6 +27,8 @@ enum Story {
         /// The first one creates the chat.
         var members: [Person]
         var ageHours: Int64
+        /// Nil if messages do not expire.
+        var expirySeconds: Int64?
         var lines: [Line]
     }
 
@@ -44,6 +49,13 @@ enum Story {
                 .reaction(.tomas, "👍"),
             ]),
         Chat(
+            title: "Surprise for Idris", members: [.yuki, .mara, .tomas], ageHours: 5,
+            expirySeconds: 7 * 86_400,
+            lines: [
+                .message(.yuki, "Messages here disappear after a week, so Idris won't find them."),
+                .message(.tomas, "I have found a brass bell for the boat."), .reaction(.mara, "🎉"),
+            ]),
+        Chat(
             title: "Lighthouse walk", members: Person.allCases, ageHours: 2,
             lines: [
                 .message(.mara, "Saturday looks dry. Who walks to the lighthouse with me?"),
@@ -51,7 +63,10 @@ enum Story {
                 .message(.idris, "How do we get to the island?"),
                 .reply(.mara, "The ferry leaves at *9:10* from the north pier."), .pin(.mara),
                 .message(.tomas, "I bring tea and far too many sandwiches."),
-                .reaction(.idris, "❤️"), .message(.yuki, "With luck we see the seals again 🦭"),
+                .reaction(.idris, "❤️"), .threadReply(.yuki, "Some without cheese, please."),
+                .threadReply(.tomas, "Egg and cress for you, then."),
+                .picture(.yuki, "I drew it last summer."), .reaction(.mara, "😍"),
+                .message(.yuki, "With luck we see the seals again 🦭"),
             ]),
     ]
 }

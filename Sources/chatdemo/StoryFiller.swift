@@ -7,11 +7,15 @@ struct StoryFiller {
     private static let minuteMilliseconds: Int64 = 60_000
 
     private let client: RookeryClient
+    private let options: ClientOptions
+    private let password: String
     private var users: [Story.Person: UserID] = [:]
 
     /// Creates the people.
-    init(_ client: RookeryClient, password: String) async throws(ChatClientFailure) {
-        self.client = client
+    init(
+        _ client: RookeryClient, _ options: ClientOptions, password: String
+    ) async throws(ChatClientFailure) {
+        (self.client, self.options, self.password) = (client, options, password)
         for person in Story.Person.allCases {
             users[person] = try await client.createUser(
                 external: "demo/\(person.name)", displayName: person.rawValue, name: person.name,
@@ -40,8 +44,19 @@ struct StoryFiller {
             onBehalfOf: users[chat.members[0]])
         let created = try ConversationAnswer(decoding: Bytes(answer))
         guard created.seq.rawValue == 1 else { return }
+        if let seconds = chat.expirySeconds {
+            do throws(ChatClientFailure) {
+                _ = try await client.call(
+                    "PATCH", "/v1/chats/\(created.chat.digits)?time=\(start)",
+                    json: #"{"expire_s":\#(seconds)}"#, onBehalfOf: users[chat.members[0]])
+            } catch {
+                // The cluster's upgrade is not finished. A run after that fills the chat.
+                guard error.code == .invalidField else { throw error }
+                return say("the expiring chat stays empty: \(error)")
+            }
+        }
         let result = try await client.importEntries(
-            entries(of: chat.lines, afterMilliseconds: start), into: created.chat)
+            try await entries(of: chat, afterMilliseconds: start), into: created.chat)
         for item in result.items { _ = try item.seq.get() }
     }
 
@@ -58,29 +73,64 @@ struct StoryFiller {
         users[person].map { .text($0.digits) } ?? .null
     }
 
-    private func entries(of lines: [Story.Line], afterMilliseconds start: Int64) -> [JSONValue] {
-        var lastMessage = JSONValue.null
-        // Entry 1 has created the chat.
-        return zip(Int64(2)..., lines).map { seq, line in
-            func entry(
-                _ kind: JSONValue, _ author: Story.Person, text: JSONValue = .null,
-                replyTo: JSONValue = .null, target: JSONValue = .null, emoji: JSONValue = .null
-            ) -> JSONValue {
-                if kind == "message" { lastMessage = .integer(seq) }
-                return [
-                    "kind": kind, "source": .text("\(seq)"), "from": id(author), "text": text,
-                    "time": .integer(start + 3 * seq * Self.minuteMilliseconds),
-                    "reply_to": replyTo, "target": target, "emoji": emoji,
-                ]
-            }
-            return switch line {
-            case .message(let author, let text): entry("message", author, text: .text(text))
-            case .reply(let author, let text):
-                entry("message", author, text: .text(text), replyTo: lastMessage)
-            case .reaction(let author, let emoji):
-                entry("react", author, target: lastMessage, emoji: .text(emoji))
-            case .pin(let author): entry("pin", author, target: lastMessage)
+    private func entries(
+        of chat: Story.Chat, afterMilliseconds start: Int64
+    ) async throws(ChatClientFailure) -> [JSONValue] {
+        var (entries, lastMessage) = ([JSONValue](), JSONValue.null)
+        // One entry has created the chat, and another one has set its expiry.
+        let first: Int64 = chat.expirySeconds == nil ? 2 : 3
+        for (seq, line) in zip(first..., chat.lines) {
+            var entry = try await fields(of: line, referringTo: lastMessage)
+            entry.set("source", to: .text("\(seq)"))
+            entry.set("time", to: .integer(start + 3 * seq * Self.minuteMilliseconds))
+            entries.append(.object(entry))
+            switch line {
+            case .message, .reply, .picture: lastMessage = .integer(seq)
+            case .threadReply, .reaction, .pin: break
             }
         }
+        return entries
+    }
+
+    private func fields(
+        of line: Story.Line, referringTo target: JSONValue
+    ) async throws(ChatClientFailure) -> JSONObject {
+        switch line {
+        case .message(let author, let text):
+            ["kind": "message", "from": id(author), "text": .text(text)]
+        case .reply(let author, let text):
+            ["kind": "message", "from": id(author), "text": .text(text), "reply_to": target]
+        case .threadReply(let author, let text):
+            ["kind": "message", "from": id(author), "text": .text(text), "thread": target]
+        case .picture(let author, let caption): try await picture(by: author, caption: caption)
+        case .reaction(let author, let emoji):
+            ["kind": "react", "from": id(author), "target": target, "emoji": .text(emoji)]
+        case .pin(let author): ["kind": "pin", "from": id(author), "target": target]
+        }
+    }
+
+    /// Uploads the picture as its author, because users can send only files that they may read.
+    private func picture(
+        by author: Story.Person, caption: String
+    ) async throws(ChatClientFailure) -> JSONObject {
+        var message: JSONObject = ["kind": "message", "from": id(author), "text": .text(caption)]
+        let (png, name, type) = (Lighthouse.png(), "lighthouse.png", "image/png")
+        let uploader = try await RookeryClient.logIn(author.name, password: password, options)
+        do throws(ChatClientFailure) {
+            let attachment = try await uploader.upload(png, name: name, type: type)
+            let file: JSONValue = [
+                "name": .text(name), "type": .text(type), "size": .integer(Int64(png.count)),
+                "width": .integer(Int64(Lighthouse.width)),
+                "height": .integer(Int64(Lighthouse.height)),
+            ]
+            message.set("attachments", to: .array([.text(attachment)]))
+            message.set("data", to: ["files": .array([file])])
+        } catch {
+            // The cluster's settings may forbid files of this type or size.
+            guard case .refused = error else { throw error }
+            say("the picture is left out: \(error)")
+        }
+        try await uploader.logOut()
+        return message
     }
 }

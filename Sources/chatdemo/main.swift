@@ -17,8 +17,9 @@ guard !urls.isEmpty, let key = getenv("KEY").map({ String(cString: $0) }),
 else { fail("usage: KEY=... PASSWORD=... chatdemo URL...") }
 
 do {
-    let client = try await RookeryClient.logIn(key: key, ClientOptions(urls: urls))
-    let filler = try await StoryFiller(client, password: password)
+    let options = ClientOptions(urls: urls)
+    let client = try await RookeryClient.logIn(key: key, options)
+    let filler = try await StoryFiller(client, options, password: password)
     for chat in Story.chats { try await filler.add(chat) }
     try await filler.greetEverybody()
     let positions = try await client.inboxHeads()

@@ -39,10 +39,13 @@ class Demo(unittest.TestCase, nodes.Account):
         path = f"/v1/chats/{chat['chat']}/messages"
         return self.call("POST", path, nodes.message("hello") | fields)["seq"]
 
+    def entries(self, chat):
+        return self.call("GET", f"/v1/chats/{chat['chat']}/messages")["entries"]
+
     def answered(self, chat, seq):
         """Waits for the answer to `seq`, and returns what each reply in the chat refers to."""
         for _ in attempts("the bot's answer"):
-            entries = self.call("GET", f"/v1/chats/{chat['chat']}/messages")["entries"]
+            entries = self.entries(chat)
             if entries[-1].get("reply_to") == seq:
                 break
         return [entry.get("reply_to") for entry in entries]
@@ -51,11 +54,15 @@ class Demo(unittest.TestCase, nodes.Account):
         self.cluster = self.enterContext(nodes.Cluster())
         self.addCleanup(self.script, "down")
         chats = self.start()
-        self.assertEqual([chat["unread"] for chat in chats], [1, 0, 0, 0])
+        self.assertEqual([chat["unread"] for chat in chats], [1, 0, 0, 0, 0])
         self.assertFalse(any(chat.get("request") for chat in chats))
         self.assertEqual(self.start(), chats)
 
         direct, group = chats[:2]
+        walk, secret = (self.entries(chat) for chat in chats[1:3])
+        self.assertEqual(sum("thread" in entry for entry in walk), 2)
+        self.assertEqual(sum(bool(entry.get("attachments")) for entry in walk), 1)
+        self.assertEqual(["expires" in entry for entry in secret if "text" in entry], [True] * 2)
         self.answered(direct, self.post(direct))
         not_for_the_bot = self.post(group)
         mention = self.post(group, mentions=[direct["last"]["from"]])
