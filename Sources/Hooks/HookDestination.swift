@@ -1,4 +1,5 @@
 import Base
+public import ClusterRequests
 public import PushWire
 public import Settings
 
@@ -11,6 +12,14 @@ public struct PushServiceState: Sendable {
     public var rejected: UInt64 = 0
     public var failed: UInt64 = 0
     public var problems: [String] = []
+}
+
+/// What operators see of one hook's queue of events on this node.
+public struct HookState: Sendable {
+    public let hook: HookSettings
+    public let queuedCount: Int
+    public let isParked: Bool
+    public let failure: HookFailure?
 }
 
 /// A hook or a push service: its queues, and what its answers mean.
@@ -47,6 +56,7 @@ public struct HookDestination: Sendable {
     private var hookTokens = RefusedHookTokens()
     /// One for each queue of a push service.
     private var serviceTokens: [RefusedServiceTokens] = []
+    private var lastFailure: HookFailure?
     private var lastSkipped: HookObservation?
     /// Of the last request with events.
     private var lastGroup = ReplicaGroupID(0)
@@ -110,6 +120,7 @@ public struct HookDestination: Sendable {
         switch answer {
         case .status(200..<300, _):
             end(sent, at: now, into: &seen)
+            lastFailure?.isFollowedBySuccess = true
             hookTokens.noteSuccess(for: sent.receivers.map(\.device), sent: sent.time, at: now)
             return []
         case .status(410, let pause) where sent.items.isEmpty:
@@ -126,6 +137,7 @@ public struct HookDestination: Sendable {
         case .none: failure.cause = .unanswered
         case .unreached: failure.cause = .unreached
         }
+        if failure.cause != .token { lastFailure = HookFailure(failure.reason, at: now) }
         let wasParked = queues[0].retries.isParked
         let isSkipped = queues[0].failed(sent.items, by: failure, sent: sent.time, at: now)
         if !wasParked, queues[0].retries.isParked {
@@ -186,6 +198,13 @@ public struct HookDestination: Sendable {
     }
 
     // MARK: For operators
+
+    var hookState: HookState? {
+        guard let hook else { return nil }
+        return HookState(
+            hook: hook, queuedCount: queues[0].pendingCount, isParked: queues[0].retries.isParked,
+            failure: lastFailure)
+    }
 
     var parked: String? {
         guard hook != nil, queues[0].retries.isParked else { return nil }

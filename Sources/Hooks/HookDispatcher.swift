@@ -79,6 +79,7 @@ public struct HookDispatcher: Sendable {
 
     // MARK: For operators
 
+    public var hookStates: [HookState] { destinations.compactMap(\.hookState) }
     public var parked: [String] { destinations.compactMap(\.parked) }
     public var problems: [String] { parked + destinations.compactMap(\.skipped) }
 

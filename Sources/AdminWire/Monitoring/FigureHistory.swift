@@ -29,6 +29,11 @@ public struct FigureHistory: AdminShape {
         json.member("time", time.milliseconds)
         json.member("step_seconds", UInt64(stepSeconds))
         json.member("missing", ids: missing)
+        // With the bounds of `send_buckets`, a reader can find the percentiles of several points.
+        json.key("send_bounds_seconds")
+        json.beginArray()
+        for bound in Metric.boundsMicroseconds { json.value(Double(bound) / 1e6) }
+        json.endArray()
         json.key("points")
         json.beginArray()
         for point in points {

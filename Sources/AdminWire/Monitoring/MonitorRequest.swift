@@ -29,11 +29,22 @@ public struct EventFilter: AdminInput {
     public var before = WallTime(milliseconds: .max)
     public var level = LogLevel.info
     public var limit = 100
+    /// True for only the routine events of Raft and replication, false for only the others. A start
+    /// logs many of the first kind. Warnings and errors are never routine.
+    public var wantsRaft: Bool?
 
     public init() {}
 
+    public func admits(_ line: LogLine, at time: WallTime) -> Bool {
+        guard line.level >= level, after < time, time < before else { return false }
+        guard let wantsRaft else { return true }
+        let isOfRaft = line.event.hasPrefix("raft.") || line.event.hasPrefix("replication.")
+        return wantsRaft == (isOfRaft && line.level < .warn)
+    }
+
     public var parts: AdminParts {
-        AdminParts(query: "after=\(after)&before=\(before)&level=\(level.name)&limit=\(limit)")
+        let query = "after=\(after)&before=\(before)&level=\(level.name)&limit=\(limit)"
+        return AdminParts(query: query + (wantsRaft.map { "&raft=\($0)" } ?? ""))
     }
 
     public init(parts: AdminParts) throws(AdminFailure) {
@@ -45,6 +56,9 @@ public struct EventFilter: AdminInput {
         after = try parts.time("after") ?? after
         before = try parts.time("before") ?? before
         limit = try parts.number("limit", in: Self.limitRange) ?? limit
+        guard let raft = parts.value(of: "raft"), !raft.isEmpty else { return }
+        wantsRaft = Bool(raft)
+        if wantsRaft == nil { throw .invalidField("raft", expected: "true or false") }
     }
 }
 

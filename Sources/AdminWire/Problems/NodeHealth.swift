@@ -18,6 +18,10 @@ public struct NodeHealth: AdminShape {
     public var secrets: [SecretPrints] = []
     /// The groups that should serve, as the node's tables say. Empty before format 3.
     public var planned: [PlannedGroup] = []
+    /// Those of the node's configuration file. Empty from version 0.4.
+    public var hooks: [HookStatus] = []
+    /// What the node's log, snapshots, runs and attachments take. Nil from version 0.4.
+    public var filesBytes: UInt64?
 
     public init() {}
 
@@ -34,6 +38,8 @@ public struct NodeHealth: AdminShape {
         }
         if !secrets.isEmpty { json.member("secrets", secrets) }
         if !planned.isEmpty { json.member("planned", planned) }
+        if !hooks.isEmpty { json.member("hooks", hooks) }
+        json.member("files_bytes", ifAny: filesBytes)
         json.endObject()
     }
 
@@ -48,5 +54,9 @@ public struct NodeHealth: AdminShape {
         groupsLackingHistory = try fields.idsIfAny("lacks_history")
         secrets = try fields.listIfAny("secrets")
         planned = try fields.listIfAny("planned")
+        hooks = try fields.listIfAny("hooks")
+        if fields.value("files_bytes") != nil {
+            filesBytes = try fields.number("files_bytes", UInt64.self)
+        }
     }
 }

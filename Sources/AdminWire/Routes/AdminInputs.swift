@@ -164,23 +164,56 @@ public struct PageQuery: AdminInput {
     }
 }
 
-/// A page of all accounts, or with `user=` as in a path, only that account.
+/// Which accounts to list.
 public enum AccountsQuery: AdminInput {
     case page(PageQuery)
+    /// `user=` as in a path.
     case only(UserReference)
+    /// The account with this id of the app.
+    case external(String)
+    /// Those with a name, or a word of a name, that begins with the text.
+    case search(String, PageQuery)
 
     public var parts: AdminParts {
         switch self {
         case .page(let page): page.parts
         case .only(let user): AdminParts(query: "user=\(user.parts.subject)")
+        case .external(let id): AdminParts(query: "external=\(PercentText.encode(id))")
+        case .search(let text, let page):
+            AdminParts(query: "search=\(PercentText.encode(text))&\(page.parts.query)")
         }
     }
 
     public init(parts: AdminParts) throws(AdminFailure) {
         if let text = parts.value(of: "user") {
             self = .only(try UserReference(parts: AdminParts(subject: text)))
+        } else if let id = try parts.text(of: "external") {
+            self = .external(id)
+        } else if let text = try parts.text(of: "search") {
+            self = .search(text, try PageQuery(parts: parts))
         } else {
             self = .page(try PageQuery(parts: parts))
+        }
+    }
+}
+
+/// A chat by its own id, or by the id of the app.
+public enum ChatQuery: AdminInput {
+    case id(ChatID)
+    case external(String)
+
+    public var parts: AdminParts {
+        switch self {
+        case .id(let chat): AdminParts(query: "chat=\(chat.digits)")
+        case .external(let id): AdminParts(query: "external=\(PercentText.encode(id))")
+        }
+    }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        if let id = try parts.text(of: "external") {
+            self = .external(id)
+        } else {
+            self = .id(try ChatID(parts: AdminParts(subject: parts.value(of: "chat") ?? "")))
         }
     }
 }
@@ -209,6 +242,18 @@ public struct AuditQuery: AdminInput {
 }
 
 extension AdminParts {
+    /// Longer than any name or external id.
+    private static let textBytesMaximum = 512
+
+    /// The decoded value; nil if the query lacks it.
+    fileprivate func text(of name: String) throws(AdminFailure) -> String? {
+        guard let encoded = value(of: name) else { return nil }
+        guard let text = PercentText.decode(encoded),
+            (1...Self.textBytesMaximum).contains(text.utf8.count)
+        else { throw .invalidField(name, expected: "1 to \(Self.textBytesMaximum) bytes of UTF-8") }
+        return text
+    }
+
     func value(of name: String) -> String? {
         query.split(separator: "&").first { $0.hasPrefix(name + "=") }
             .map { String($0.dropFirst(name.count + 1)) }

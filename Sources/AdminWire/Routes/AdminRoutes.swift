@@ -79,6 +79,9 @@ public enum AdminRoutes {
 
     // MARK: Storage
 
+    /// One chat or none. Any node answers, because it asks the chat's groups.
+    public static let chats = AdminRoute<ChatQuery, [ChatSummary]>(
+        .get, "/admin/v1/chats", for: .pages)
     /// A chat as this node's replica has it.
     public static let chat = AdminRoute<ChatID, ChatStatus>(.get, "/admin/v1/chats/*")
     /// Deletes a chat of any kind. It may be repeated.

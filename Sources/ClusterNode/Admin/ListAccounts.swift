@@ -10,11 +10,17 @@ struct ListAccounts: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         guard node.tables.format >= .third else {
-            let message = "the list of accounts needs format 3: run \"clusterctl upgrade finish\""
-            return [.respond(.refusal(409, "old_format", message))]
+            return [.requireUpgrade(to: .third, for: "the list of accounts")]
         }
         switch input {
         case .only(let user): return [.lookUp(user)]
+        case .external(let id): return [.ask(.lookUp(.app(.user(external: Bytes(id)))))]
+        case .search(let text, let page):
+            guard node.tables.format >= .fourth else {
+                return [.requireUpgrade(to: .fourth, for: "a search by the start of a name")]
+            }
+            let end = UserID(page.before)
+            return [.ask(.lookUp(.app(.matchingAccounts(text, before: end, limit: page.limit))))]
         // One more row tells whether another page follows.
         case .page(let page): return [ask(before: page.before, limit: page.limit + 1)]
         }
@@ -30,6 +36,8 @@ struct ListAccounts: AdminOperation {
             let rows = found.prefix(limit).map { AccountList.Row($0) }
             let next = found.count > limit ? rows.last?.user : nil
             return [respond(AccountList(accounts: rows, next: next))]
+        case .found(.app(.matchingAccounts(let found, let next))):
+            return [respond(AccountList(accounts: found.map { AccountList.Row($0) }, next: next))]
         default: return nil
         }
     }

@@ -12,7 +12,7 @@ extension AdminOperations {
     /// Chats, files and backups.
     static let storage: [any AdminOperation.Type] = [
         ShowChat.self, ShowStorage.self, BeginScrub.self, Purge.self, ServeBackup.self,
-        ListErasures.self, ApplyErasure.self, AcceptTime.self, DeleteChat.self,
+        ListErasures.self, ApplyErasure.self, AcceptTime.self, DeleteChat.self, FindChat.self,
     ]
 }
 

@@ -3,7 +3,6 @@ import Coordination
 import CoordinationService
 import HistoryStorage
 import LogStorage
-import Messages
 import NodeReplicas
 import Peering
 import Raft
@@ -47,9 +46,6 @@ extension CoordinationVitals {
         descriptorsMaximum = process.descriptorsMaximum
         dataDirectory = process.dataDirectory
         logBytes = log.fileBytes
-        dataBytes = replicas.groups.reduce(replicas.snapshotBytes) { sum, group in
-            let attachments = replicas.withMachine(of: group) { Int($0.attachmentBytes) } ?? 0
-            return history.runs(of: group).reduce(sum + attachments) { $0 + Int($1.bytes) }
-        }
+        dataBytes = replicas.storedBytes(with: history)
     }
 }

@@ -52,3 +52,13 @@ extension StorageStatus.Group {
         missingParts = UInt64(history.missingPartsCount(of: group))
     }
 }
+
+extension ReplicaSet {
+    /// The size of the snapshots, runs and attachments of all replicas.
+    func storedBytes(with history: HistoryStore) -> Int {
+        groups.reduce(snapshotBytes) { sum, group in
+            let attachments = sizes(of: group).attachmentBytes
+            return history.runs(of: group).reduce(sum + attachments) { $0 + Int($1.bytes) }
+        }
+    }
+}

@@ -5,7 +5,6 @@ import Gateway
 import HTTPWire
 import Hooks
 import Membership
-import MessageWire
 import NodeReplicas
 import Settings
 
@@ -18,10 +17,10 @@ struct MetricsPage {
     let commits: Histogram
     let elections: SortedMap<ReplicaGroupID, UInt64>
 
-    func answer(plan: NodePlan, replicas: ReplicaSet, hooks: HookDispatcher) -> AdminAnswer {
+    func answer(plan: NodePlan, replicas: ReplicaSet) -> AdminAnswer {
         var text = MetricsText()
         for metric in Metric.allCases {
-            text.write(metric, read(metric, plan: plan, replicas: replicas, hooks: hooks))
+            text.write(metric, read(metric, plan: plan, replicas: replicas))
         }
         var answer = AdminAnswer(status: 200, body: text.take())
         answer.headers = ["Content-Type": MetricsText.contentType]
@@ -29,14 +28,14 @@ struct MetricsPage {
     }
 
     private func read(
-        _ metric: Metric, plan: NodePlan, replicas: ReplicaSet, hooks: HookDispatcher
+        _ metric: Metric, plan: NodePlan, replicas: ReplicaSet
     ) -> MetricsText.Reading {
         let (counters, traffic, vitals) = (readings.counters, readings.traffic, readings.vitals)
         func byGroup(_ value: (GroupStatus) -> UInt64) -> MetricsText.Reading {
             .counts(groups.map { ($0.group.digits, value($0)) })
         }
         func waiting(_ destination: String) -> Int {
-            entriesWaiting(at: hooks.positions(of: destination), in: replicas)
+            readings.hooks.entriesWaiting(for: destination, in: replicas)
         }
         switch metric {
         case .problems:
@@ -104,21 +103,6 @@ struct MetricsPage {
 
     private func notesWaiting(in group: ReplicaGroupID, _ replicas: ReplicaSet) -> (String, Int) {
         (group.digits, replicas.withMembership(of: group) { $0.notesCount } ?? 0)
-    }
-
-    /// In the groups that this node leads, for the slowest reader of each.
-    private func entriesWaiting(
-        at positions: [(group: ReplicaGroupID, reader: Bytes)], in replicas: ReplicaSet
-    ) -> Int {
-        var counts = SortedMap<ReplicaGroupID, Int>()
-        for (group, reader) in positions {
-            let query = MessageQuery.backlog(reader: reader, after: ChatID(0), except: [])
-            guard case .backlog(let spans)? = replicas.answer(query, of: group)
-            else { continue }
-            let count = spans.reduce(0) { $0 + Int($1.through.rawValue) - Int($1.after.rawValue) }
-            counts[group] = max(count, counts[group] ?? 0)
-        }
-        return counts.values.reduce(0, +)
     }
 }
 

@@ -145,6 +145,10 @@ struct NodeMonitor: Sendable {
                 accepts: $0.accepted.map { HexDigits.encode($0) })
         }
         health.planned = readings.planned ?? []
+        health.hooks = readings.hooks.hookStates.map {
+            HookStatus($0, readings, replicas: replicas)
+        }
+        health.filesBytes = UInt64(readings.filesBytes)
         health.figures = recentFigures
         health.refusals = recentRefusals(in: readings.traffic).map(\.code)
         health.digested = digested.filter { $0.replica == replicas.replicaID(of: $0.group) }
@@ -153,12 +157,12 @@ struct NodeMonitor: Sendable {
 
     func metrics(
         _ readings: NodeReadings, groups: [GroupStatus], overview: Overview, plan: NodePlan,
-        replicas: ReplicaSet, hooks: HookDispatcher
+        replicas: ReplicaSet
     ) -> AdminAnswer {
         MetricsPage(
             readings: readings, groups: groups, overview: overview, commits: commits.durations,
             elections: elections
-        ).answer(plan: plan, replicas: replicas, hooks: hooks)
+        ).answer(plan: plan, replicas: replicas)
     }
 
     /// This node's partial answer in a gathering; nil if that is its `StatusReport`.
@@ -188,7 +192,7 @@ struct NodeMonitor: Sendable {
         var found: [String] = []
         for (time, line) in lines.reversed() {
             guard found.count < filter.limit else { break }
-            if line.level >= filter.level, filter.after < time, time < filter.before {
+            if filter.admits(line, at: time) {
                 found.append(line.json(from: node, at: time))
             }
         }

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ClusterRequests
 import Gateway
 import HistoryStorage
 import Hooks
@@ -23,8 +24,8 @@ struct NodeReadings: Sendable {
     let hasStoppedReplica: Bool
     /// What operators should know although the node works, as sentences.
     let notices: [String]
-    /// Those of the notices that are about parked hooks.
-    let parkedHooks: [String]
+    let hooks: HookDispatcher
+    let noticeFailures: SortedMap<String, HookFailure>
     let pushServices: [PushServiceState]
     let mailProblem: String?
     let checks: CheckStatistics
@@ -38,6 +39,8 @@ struct NodeReadings: Sendable {
     let segmentsCount: Int
     /// Nil until the shell has measured it.
     let space: DiskSpace?
+    /// What the log, snapshots, runs and attachments take.
+    let filesBytes: Int
     let spaceLevel: SpaceLevel
     let vitals: NodeVitals
     /// When the cluster's last backup was completed; nil if none was.
@@ -63,7 +66,8 @@ struct NodeReadings: Sendable {
         (state, isFenced, vitals) = (node.state, node.isFenced, node.vitals)
         (rollbackPhase, hasStoppedReplica) = (node.rollback.phase, node.replicas.hasStopped)
         notices = node.tables.problems(with: node.plan.settings) + node.hooks.problems
-        parkedHooks = node.hooks.parked
+        hooks = node.hooks
+        noticeFailures = node.gateway.read { $0.noticeFailures }
         pushServices = node.hooks.services(at: moment.monotonic)
         mailProblem = node.gateway.read { $0.mailProblem(at: moment.monotonic) }
         checks = node.gateway.read { $0.checkStatistics }
@@ -73,6 +77,7 @@ struct NodeReadings: Sendable {
         clockOffsetMilliseconds = node.peers.agreedOffset(at: moment)
         (incarnation, segmentsCount) = (node.storage.incarnation, node.storage.segmentsCount)
         (space, spaceLevel) = (node.storage.space, node.storage.level)
+        filesBytes = node.storage.log.fileBytes + node.replicas.storedBytes(with: node.history)
         (scarceInodes, stalls) = (node.storage.scarceInodes, node.storage.watch.stalls)
         (lastBackup, shortfalls) = (node.tables.lastBackup, node.history.shortfalls)
         began = node.isCurrent ? node.tables.began : nil

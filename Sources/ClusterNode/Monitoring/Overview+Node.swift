@@ -21,6 +21,6 @@ extension Gathering {
             node.replicas, plan: node.plan, tables: node.tables, at: moment.monotonic)
         return node.monitor.metrics(
             NodeReadings(of: node, at: moment), groups: groups, overview: overview, plan: node.plan,
-            replicas: node.replicas, hooks: node.hooks)
+            replicas: node.replicas)
     }
 }

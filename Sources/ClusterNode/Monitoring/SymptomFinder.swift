@@ -87,7 +87,7 @@ struct SymptomFinder {
     }
 
     private var serviceSymptoms: [Symptom] {
-        var seen = readings.parkedHooks.map { Symptom(.hookParked, detail: $0) }
+        var seen = readings.hooks.parked.map { Symptom(.hookParked, detail: $0) }
         if readings.notices.count > seen.count { seen.append(own(.nodeNotice)) }
         seen += readings.pushServices.flatMap(\.problems).map { own(.pushFailing, $0) }
         if let cause = readings.mailProblem { seen.append(own(.mailFailing, cause)) }

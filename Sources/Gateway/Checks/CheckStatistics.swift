@@ -1,4 +1,5 @@
 public import Base
+public import ClusterRequests
 
 /// How the app's check works on this node, for metrics and for the problem `check_failing`.
 public struct CheckStatistics: Sendable {
@@ -17,7 +18,7 @@ public struct CheckStatistics: Sendable {
     public internal(set) var durations = Histogram()
     /// Only used for look-ups.
     private var totals: [Outcome: UInt64] = [:]
-    private var failure: (cause: String, time: Instant, isFollowedByAnswer: Bool)?
+    public private(set) var failure: HookFailure?
 
     /// How many checks have had each outcome.
     public var counts: [(String, UInt64)] {
@@ -26,18 +27,18 @@ public struct CheckStatistics: Sendable {
 
     public func problem(at now: Instant) -> String? {
         guard let failure else { return nil }
-        let memory = failure.isFollowedByAnswer ? Self.memoryAfterAnswer : Self.memory
-        return now < failure.time + memory ? "the check of messages fails: \(failure.cause)" : nil
+        let memory = failure.isFollowedBySuccess ? Self.memoryAfterAnswer : Self.memory
+        return now < failure.time + memory ? "the check of messages fails: \(failure.reason)" : nil
     }
 
     mutating func noteAnswer(_ outcome: Outcome) {
         totals[outcome, default: 0] += 1
-        failure?.isFollowedByAnswer = true
+        failure?.isFollowedBySuccess = true
     }
 
     mutating func noteFailure(_ cause: String, at now: Instant) {
         totals[.failed, default: 0] += 1
-        failure = (cause, now, false)
+        failure = HookFailure(cause, at: now)
     }
 
     mutating func noteOverload() { totals[.overloaded, default: 0] += 1 }

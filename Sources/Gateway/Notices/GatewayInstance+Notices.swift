@@ -120,6 +120,9 @@ extension GatewayInstance {
     /// Why the mail server has not taken this node's last mail.
     public func mailProblem(at now: Instant) -> String? { notices.mailHealth.problem(at: now) }
 
+    /// The last code or notice that each hook has not taken from this node.
+    public var noticeFailures: SortedMap<String, HookFailure> { notices.hookFailures }
+
     /// Nil if this node sends no mail.
     public mutating func testMail(to recipient: EmailAddress, at time: WallTime) -> Mail? {
         notices.testMail(to: recipient, at: time)

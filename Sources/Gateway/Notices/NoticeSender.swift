@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import ChatWire
+import ClusterRequests
 import Settings
 
 /// Brings codes and notices to the hooks and to the mail server, within their rates.
@@ -17,6 +18,8 @@ struct NoticeSender: Sendable {
     private var mail: MailSettings?
     private var serial = 0
     var mailHealth = MailHealth()
+    /// By the name of the hook.
+    private(set) var hookFailures = SortedMap<String, HookFailure>()
     /// Whether reset codes reach users, by a hook or by mail.
     private(set) var sendsResetCodes = false
     /// The same for codes that confirm an address.
@@ -85,6 +88,10 @@ struct NoticeSender: Sendable {
             }
         queue.end(notice, with: failure, at: now)
         if case .mail = notice.work { mailHealth.note(failure, at: now) }
+        if case .post(_, let hook) = notice.work {
+            hookFailures[hook.name]?.isFollowedBySuccess = true
+            if let failure { hookFailures[hook.name] = HookFailure(failure.reason, at: now) }
+        }
         guard let failure else { return takeDue(at: now) }
         let outcome = failure.isFinal ? "refused it" : "failed, trying again"
         let reason = "\(Self.target(notice.work)) \(outcome): \(failure.reason)"

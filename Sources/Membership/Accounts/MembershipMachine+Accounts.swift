@@ -42,22 +42,3 @@ extension MembershipMachine {
         return .deviceOpened(new)
     }
 }
-
-extension MembershipMachine {
-    /// Ids ascend with the places of accounts, so a page costs a binary search and its own rows.
-    func accounts(before end: UserID, limit: Int) -> [ListedAccount] {
-        let places = 0..<(0..<users.count).lowerBound { user(at: $0) < end }
-        return places.suffix(min(limit, ListedAccount.countMaximum)).reversed().map { place in
-            let state = users[place]
-            var account = ListedAccount(user: user(at: place))
-            account.isDeleted = state.isDeleted
-            guard !state.isDeleted else { return account }
-            (account.name, account.displayName) = (state.name, state.displayName)
-            account.devicesCount = UInt32(state.devices.all.count)
-            account.chatsCount = UInt32(state.chats.count)
-            account.isBot = apps.profile(of: account.user).isBot
-            account.isDisabled = state.isDisabled
-            return account
-        }
-    }
-}

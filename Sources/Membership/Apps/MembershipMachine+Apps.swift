@@ -47,7 +47,9 @@ extension MembershipMachine {
         case .key(let hash, let user): return key(with: hash, for: user)
         case .keys: return .app(.keys(validKeys.map(\.key)))
         case .accounts(let end, let limit):
-            return .app(.accounts(accounts(before: end, limit: Int(limit))))
+            return .app(AccountListing(of: self, before: end, limit: limit).page)
+        case .matchingAccounts(let text, let end, let limit):
+            return .app(AccountListing(of: self, before: end, limit: limit).page(matching: text))
         case .reports(let end, let limit):
             return .app(.reports(apps.reports.page(before: end, limit: Int(limit))))
         case .backlog(let hook): return .app(.reports(apps.reports.backlog(of: Bytes(hook))))

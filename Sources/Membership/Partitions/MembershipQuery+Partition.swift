@@ -33,7 +33,7 @@ extension MembershipQuery {
             .partitions((users + chats).map { PartitionID.inAccounts(key: $0) })
         case .app(.externalIDs(let users, let chats)):
             .partitions(users.map(PartitionID.inAccounts) + chats.map(PartitionID.inAccounts))
-        case .app(.keys), .app(.accounts): .all
+        case .app(.keys), .app(.accounts), .app(.matchingAccounts): .all
         case .profiles(let users): .users(Array(users.prefix(MembershipBounds.profilesMaximum)))
         case .people(let users): .users(Array(users.prefix(MembershipBounds.peopleMaximum)))
         case .visible(let users, _): .users(Array(users.prefix(LastSeen.usersMaximum)))
@@ -123,6 +123,11 @@ extension MembershipQuery {
             let count = min(Int(limit), ListedAccount.countMaximum)
             return .app(.accounts(Array(all.sorted { $0.user > $1.user }.prefix(count))))
         }
+        if case .app(.matchingAccounts(let all, let next)) = whole,
+            case .app(.matchingAccounts(_, _, let limit)) = self
+        {
+            return .app(AccountListing.merge(all, next: next, limit: limit))
+        }
         guard case .users(let wanted) = reach else { return whole }
         func ordered<Item>(_ items: [Item], by user: (Item) -> UserID) -> [Item] {
             let found = Dictionary(items.map { (user($0), $0) }) { first, _ in first }
@@ -164,6 +169,8 @@ extension MembershipAnswer {
         case (.app(.accounts(let one)), .app(.accounts(let other))): .app(.accounts(one + other))
         case (.app(.externalIDs(let users, let chats)), .app(.externalIDs(let more, let others))):
             .app(.externalIDs(users: users + more, chats: chats + others))
+        case (.app(.matchingAccounts(let one, let end)), .app(.matchingAccounts(let two, let cut))):
+            .app(.matchingAccounts(one + two, next: [end, cut].compactMap { $0 }.max()))
         case (.app(.keys(let one)), .app(.keys(let other))):
             .app(.keys((one + other).sorted { ($0.created, $0.id) < ($1.created, $1.id) }))
         default: nil

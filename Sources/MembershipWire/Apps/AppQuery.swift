@@ -16,10 +16,13 @@ public enum AppQuery: Hashable, Sendable {
     case backlog(hook: String)
     /// The newest first. Without an actor, those of all.
     case audit(of: AuditActor?, before: UInt64, limit: UInt16)
-    /// The users and chats that have these external ids. Since format 4, like the next one.
+    /// The users and chats that have these external ids. Since format 4, like the cases below.
     case owners(users: [Bytes], chats: [Bytes])
     /// The external ids of these users and chats. A chat that has lost its id still shows it.
     case externalIDs(users: [UserID], chats: [ChatID])
+    /// Like `accounts`, but only those whose name or display name has words that begin with the
+    /// words of the text. It reads a bounded number of accounts.
+    case matchingAccounts(String, before: UserID, limit: UInt16)
 }
 
 /// The answers to an `AppQuery` that no other query has.
@@ -31,6 +34,8 @@ public enum AppAnswer: Hashable, Sendable {
     case audit([AuditEntry])
     /// Answers `owners` and `externalIDs`. It leaves out what was not found, and has no order.
     case externalIDs(users: [ExternalID<UserID>], chats: [ExternalID<ChatID>])
+    /// `next` is the `before` that continues the search; nil if all accounts were read.
+    case matchingAccounts([ListedAccount], next: UserID?)
 }
 
 extension AppQuery: ByteCodable {
@@ -45,6 +50,8 @@ extension AppQuery: ByteCodable {
         case .audit(let actor, let end, let limit): writer.write(tag: 5, actor, end, limit)
         case .owners(let users, let chats): writer.write(tag: 170, users, chats)
         case .externalIDs(let users, let chats): writer.write(tag: 171, users, chats)
+        case .matchingAccounts(let text, let end, let limit):
+            writer.write(tag: 210, text, end, limit)
         }
     }
 
@@ -59,6 +66,7 @@ extension AppQuery: ByteCodable {
         case 5: self = try reader.readCase(Self.audit)
         case 170: self = try reader.readCase(Self.owners)
         case 171: self = try reader.readCase(Self.externalIDs)
+        case 210: self = try reader.readCase(Self.matchingAccounts)
         case let tag: throw reader.unknown("query of apps", tag: tag)
         }
     }
@@ -73,6 +81,7 @@ extension AppAnswer: ByteCodable {
         case .reports(let reports): writer.write(tag: 2, reports)
         case .audit(let entries): writer.write(tag: 3, entries)
         case .externalIDs(let users, let chats): writer.write(tag: 170, users, chats)
+        case .matchingAccounts(let accounts, let next): writer.write(tag: 210, accounts, next)
         }
     }
 
@@ -84,6 +93,7 @@ extension AppAnswer: ByteCodable {
         case 2: self = .reports(try reader.readList())
         case 3: self = .audit(try reader.readList())
         case 170: self = try reader.readCase(Self.externalIDs)
+        case 210: self = try reader.readCase(Self.matchingAccounts)
         case let tag: throw reader.unknown("answer to apps", tag: tag)
         }
     }

@@ -9,7 +9,8 @@ struct PageCommand: Command {
         options: [.init("--reports", help: "also show reports, which quote private messages")],
         details: """
             It is that of the first node that answers, with a token that can only read, on any
-            node, for 8 hours. The page shows the names of all accounts. JSON: {url, expires}.
+            node, for 8 hours. The page shows the names of all accounts and the titles of chats.
+            JSON: {url, expires}.
             """)
 
     private let scope: PageToken.Scope

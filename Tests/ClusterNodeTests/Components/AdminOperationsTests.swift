@@ -12,7 +12,7 @@ import Testing
         #expect(patterns(for: .anybody) == ["/healthz", "/readyz"])
         #expect(
             patterns(for: .pages)
-                == ["problems", "overview", "history", "events", "accounts", "keys"].map {
+                == ["problems", "overview", "history", "events", "chats", "accounts", "keys"].map {
                     "/admin/v1/\($0)"
                 })
         #expect(patterns(for: .pagesWithReports) == ["/admin/v1/reports"])
@@ -41,6 +41,11 @@ import Testing
             ("POST", "/admin/v1/groups/1/change", 400, "not valid JSON"),
             ("POST", "/admin/v1/groups/x/change", 400, #""group" must be decimal digits"#),
             ("GET", "/admin/v1/chats/x", 400, #""chat" must be decimal digits"#),
+            ("GET", "/admin/v1/chats", 400, #""chat" must be decimal digits"#),
+            ("GET", "/admin/v1/chats?external=%ff", 400, #""external" must be 1 to 512 bytes"#),
+            ("GET", "/admin/v1/accounts?search=", 400, #""search" must be 1 to 512 bytes"#),
+            ("GET", "/admin/v1/events?raft=1", 400, #""raft" must be true or false"#),
+            ("POST", "/admin/v1/reports/x/close", 400, #""report" must be decimal digits"#),
             ("GET", "/admin/v1/users/%f", 400, #""user" must be an id or a name"#),
             ("GET", "/admin/v1/users", 400, #""name" must be in the query"#),
             ("GET", "/admin/v1/znodes?show=stat", 400, #""path" must be in the query"#),

@@ -1,0 +1,45 @@
+public import Base
+public import ChatTypes
+
+/// A chat on the operator's page. It has no messages, and does not say who talks with whom.
+public struct ChatSummary: AdminShape {
+    public let chat: ChatID
+    public let kind: ChatKind
+    /// The message group that stores it.
+    public let group: ReplicaGroupID
+    public var title = ""
+    public var head = SequenceNumber.zero
+    public var membersCount: UInt64 = 0
+    public var owner: UserID?
+    /// The app's id for the chat. Always nil before format 4.
+    public var external: String?
+
+    public init(chat: ChatID, kind: ChatKind, group: ReplicaGroupID) {
+        (self.chat, self.kind, self.group) = (chat, kind, group)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("chat", named: chat)
+        json.member("kind", kind.jsonName)
+        json.member("group", numbered: group)
+        json.member("title", title)
+        json.member("head", numbered: head)
+        json.member("members_count", membersCount)
+        json.member("owner", ifAny: owner?.digits)
+        json.member("external", ifAny: external)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "chat")
+        self.init(
+            chat: try fields.named("chat"), kind: try fields.choice("kind"),
+            group: try fields.numbered("group"))
+        title = try fields.text("title")
+        head = try fields.numbered("head")
+        membersCount = try fields.number("members_count")
+        owner = try fields.namedIfAny("owner")
+        external = try fields.textIfAny("external")
+    }
+}

@@ -1,0 +1,53 @@
+import AdminWire
+import Base
+import ChatTypes
+import ClusterRequests
+import MembershipWire
+import MessageWire
+import Placement
+
+/// Finds a chat by either id. The membership groups know the other id, and the chat's message group
+/// knows the rest.
+struct FindChat: AdminOperation {
+    static let route = AdminRoutes.chats
+    private let input: ChatQuery
+    private var external: String?
+
+    init(input: ChatQuery) { self.input = input }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        switch (input, node.tables.format >= .fourth) {
+        case (.id(let chat), true): [.ask(ExternalIDs.lookUp(chats: [chat]))]
+        case (.id(let chat), false): [describe(chat)]
+        case (.external(let id), true):
+            [.ask(.lookUp(.app(.owners(users: [], chats: [Bytes(id)]))))]
+        case (.external, false): [.requireUpgrade(to: .fourth, for: "a search by external id")]
+        }
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        switch response {
+        case .found(.app(.externalIDs(_, let found))):
+            external = found.first?.text.text
+            if case .id(let chat) = input { return [describe(chat)] }
+            return [found.first.map { describe($0.owner) } ?? noChat]
+        case .page(.description(let found)):
+            let group = node.tables.partitions.group(of: found.chat)
+            var summary = ChatSummary(chat: found.chat, kind: found.kind, group: group)
+            (summary.title, summary.head, summary.external) = (found.title, found.head, external)
+            summary.membersCount = UInt64(found.members.count)
+            summary.owner = found.members.first { $0.role == .owner }?.user
+            return [respond([summary])]
+        case .page(.refused(.notFound)): return [noChat]
+        default: return nil
+        }
+    }
+
+    private var noChat: AdminDirective { respond([ChatSummary]()) }
+
+    private func describe(_ chat: ChatID) -> AdminDirective {
+        .ask(.query(.describe(chat: chat), chat: chat))
+    }
+}

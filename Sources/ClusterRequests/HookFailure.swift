@@ -1,0 +1,10 @@
+public import Base
+
+/// The last request to a hook that has failed, as a node remembers it for operators.
+public struct HookFailure: Sendable {
+    public let reason: String
+    public let time: Instant
+    public var isFollowedBySuccess = false
+
+    public init(_ reason: String, at time: Instant) { (self.reason, self.time) = (reason, time) }
+}

@@ -1,0 +1,61 @@
+internal import Base
+internal import MembershipWire
+
+/// Reads a page of the operator's list of accounts, the highest id first.
+struct AccountListing {
+    /// The work of one search, in the steps of `NameMatcher`. Other requests wait meanwhile.
+    private static let stepsMaximum = 16_384
+
+    private let machine: MembershipMachine
+    private let places: Range<Int>
+    private let limit: Int
+
+    /// Ids ascend with the places of accounts, so a binary search finds the start of the page.
+    init(of machine: MembershipMachine, before end: UserID, limit: UInt16) {
+        self.machine = machine
+        places = 0..<(0..<machine.users.count).lowerBound { machine.user(at: $0) < end }
+        self.limit = min(Int(limit), ListedAccount.countMaximum)
+    }
+
+    var page: AppAnswer { .accounts(places.suffix(limit).reversed().map(account)) }
+
+    /// Unlike the directory of users, it also finds accounts that are disabled or hidden.
+    func page(matching text: String) -> AppAnswer {
+        var (matcher, steps) = (NameWords(text), 0)
+        var found: [ListedAccount] = []
+        for place in places.reversed() {
+            let state = machine.users[place]
+            let isMatch =
+                matcher.matches(name: state.name, displayName: state.displayName, steps: &steps)
+                && !state.isDeleted
+            if isMatch && found.count == limit || steps > Self.stepsMaximum {
+                return .matchingAccounts(found, next: UserID(machine.user(at: place).rawValue + 1))
+            }
+            if isMatch { found.append(account(at: place)) }
+        }
+        return .matchingAccounts(found, next: nil)
+    }
+
+    /// Makes one page of the matches of several groups.
+    ///
+    /// - Parameter next: the highest that any group has named. That group has not read the ids
+    ///   below it, so matches of other groups below it belong to a later page.
+    static func merge(_ matches: [ListedAccount], next: UserID?, limit: UInt16) -> AppAnswer {
+        let certain = matches.filter { $0.user >= next ?? UserID(0) }.sorted { $0.user > $1.user }
+        let page = Array(certain.prefix(min(Int(limit), ListedAccount.countMaximum)))
+        return .matchingAccounts(page, next: page.count < certain.count ? page.last?.user : next)
+    }
+
+    private func account(at place: Int) -> ListedAccount {
+        let state = machine.users[place]
+        var account = ListedAccount(user: machine.user(at: place))
+        account.isDeleted = state.isDeleted
+        guard !state.isDeleted else { return account }
+        (account.name, account.displayName) = (state.name, state.displayName)
+        account.devicesCount = UInt32(state.devices.all.count)
+        account.chatsCount = UInt32(state.chats.count)
+        account.isBot = machine.apps.isBot(account.user)
+        account.isDisabled = state.isDisabled
+        return account
+    }
+}
