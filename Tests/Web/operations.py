@@ -12,8 +12,9 @@ import signal
 import subprocess
 import unittest
 
+from axe_playwright_python.sync_playwright import Axe
 from browser.check import NETWORK_MESSAGES, PHONE, shared_browser
-from browser.settings import OUTPUT, ROOT
+from browser.settings import OUTPUT, ROOT, RUNS_AXE
 from playwright.sync_api import expect
 
 # The package `browser` has put Tests/Nodes on the path.
@@ -90,6 +91,10 @@ class OperatorCheck(unittest.TestCase):
         page = page or self.page
         page.screenshot(path=OUTPUT / f"pictures/ops-{name}.png", full_page=True)
         self.assertEqual(page.evaluate("document.body.scrollWidth"), page.viewport_size["width"])
+        if RUNS_AXE:
+            rules = Axe().run(page).response["violations"]
+            serious = [rule for rule in rules if rule["impact"] in ("serious", "critical")]
+            self.assertEqual([(rule["id"], rule["nodes"][0]["html"]) for rule in serious], [])
 
     def refreshes(self, what):
         """A loop at the pace of the page."""

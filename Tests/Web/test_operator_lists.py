@@ -39,7 +39,7 @@ class OperatorLists(operations.OperatorCheck):
             expect(card.locator("tbody tr")).to_have_count(15)
         self.assertNotIn(secret, page.content())
 
-        reports.get_by_role("link", name="#1", exact=True).first.click()
+        reports.get_by_role("link", name="anna", exact=True).first.click()
         expect(accounts.locator("td:nth-child(2)")).to_have_text(["anna"])
         field = page.get_by_label("Find an account")
         field.fill("103")

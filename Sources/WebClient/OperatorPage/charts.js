@@ -1,5 +1,6 @@
 // The four charts: the present figure, its history, and when the first problem began.
 import { clock, element, latency, nodeNames, number, plural, small } from "./formats.js";
+import { withWiderSteps } from "./latencies.js";
 
 const POINTS_MINIMUM = 20;
 
@@ -16,6 +17,7 @@ export function charts({ survey, problems }, history) {
     },
     {
       title: "From send to answer", solid: "send_p50_seconds", dashed: "send_p99_seconds",
+      history: withWiderSteps(history),
       format: latency, unit: now.messages ? "median" : "no messages",
       note: `dashed: 99%${now.messages ? `, now ${latency(now.send_p99_seconds)}` : ""}`,
     },
@@ -27,7 +29,7 @@ export function charts({ survey, problems }, history) {
       title: "Refused or failed", solid: "refused", unit: "a second",
       note: [...codes].join(", ") || "none in the last 10 seconds",
     },
-  ].map((chart) => card(chart, now, history, problems));
+  ].map((chart) => card(chart, now, chart.history ?? history, problems));
   if (history.missing.length) {
     cards.push(small(`The charts lack the share of ${nodeNames(history.missing)}.`));
   }

@@ -1,7 +1,10 @@
 // The operator's page: reads from the admin port while it is visible, and changes nothing.
 import { charts } from "./charts.js";
+import { raftSummary, readEvents } from "./events.js";
 import { clock, patch, plural } from "./formats.js";
+import { hookTable } from "./hooks.js";
 import { AccountLists } from "./lists.js";
+import { otherNodes } from "./other-nodes.js";
 import * as panels from "./panels.js";
 
 const REFRESH_MILLISECONDS = 2000;
@@ -35,7 +38,8 @@ async function read(target) {
   if (response.status === 401) throw new NeedsToken();
   if (!response.ok) {
     const isJSON = response.headers.get("Content-Type")?.includes("json");
-    throw new Error((isJSON && (await response.json()).message) || `status ${response.status}`);
+    const { code, message } = isJSON ? await response.json() : {};
+    throw Object.assign(new Error(message || `status ${response.status}`), { code });
   }
   return response.json();
 }
@@ -48,7 +52,7 @@ async function readAll() {
   const [overview, history, events] = await Promise.all([
     read("overview"),
     isFresh ? shown.history : read(`history?span=${span}`),
-    read(`events?level=${find("#level").value}`),
+    readEvents(read, find("#level").value),
   ]);
   return { overview, history, events, span };
 }
@@ -79,9 +83,11 @@ function showState(tone, text, source) {
 function showFailure(error) {
   const [what, means] = error instanceof NeedsToken
     ? ["This page needs a new token", "Open the address that this command prints."]
-    : ["This page cannot reach its node",
-      `It keeps trying (${error.message}). Every other node serves the same page.`];
+    : ["This page cannot reach its node", `It keeps trying (${error.message}).`];
   const card = panels.problemCard({ severity: "warning", what, means, command: "clusterctl page" });
+  if (shown && !(error instanceof NeedsToken)) {
+    card.firstChild.append(...otherNodes(shown.overview));
+  }
   patch(find("#failure"), [card]);
   showState("warning", "not connected", shown ? `as of ${clock(shown.overview.survey.time)}` : "");
 }
@@ -117,7 +123,16 @@ function show({ overview, history, events }) {
   patch(find("#ring .shares"), panels.ringShares(ring));
   patch(find("#ring table"), panels.ringRows(ring, nodes));
   patch(find("#nodes table"), panels.nodeTable(nodes));
-  patch(find("#events table"), panels.eventRows(events));
+  patch(find("#hooks table"), hookTable(nodes));
+  showEvents(events);
+}
+
+function showEvents({ others, raft }) {
+  patch(find("#events > .scroller table"), panels.eventRows(others));
+  find("#raft").hidden = !raft.length;
+  if (!raft.length) return;
+  patch(find("#raft summary"), [new Text(raftSummary(raft))]);
+  patch(find("#raft table"), panels.eventRows(raft));
 }
 
 find("#more").addEventListener("click", () => {

@@ -136,6 +136,7 @@ const NODE_COLUMNS = {
   sync: (figures) => latency(figures.syncs ? figures.sync_seconds / figures.syncs : null),
   CPU: (figures) => percent(figures.cpu_seconds),
   memory: (figures) => bytes(figures.memory_bytes),
+  "own files": (figures, node) => (node.files_bytes ? bytes(node.files_bytes) : "–"),
   "file system used": (figures) => bytes(figures.disk_used_bytes),
   "file system free": (figures) => bytes(figures.disk_free_bytes),
 };
@@ -150,7 +151,7 @@ export function nodeTable(nodes) {
   ];
 }
 
-export function eventRows({ events }) {
+export function eventRows(events) {
   const line = (tone, ...cells) =>
     element("tr", tone, ...cells.map((cell) => element("td", "", cell)));
   if (!events.length) return [line("", "No such events since the nodes started.")];
