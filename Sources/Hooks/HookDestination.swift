@@ -17,7 +17,7 @@ public struct PushServiceState: Sendable {
 /// What operators see of one hook's queue of events on this node.
 public struct HookState: Sendable {
     public let hook: HookSettings
-    public let queuedCount: Int
+    public let isFailing: Bool
     public let isParked: Bool
     public let failure: HookFailure?
 }
@@ -201,8 +201,11 @@ public struct HookDestination: Sendable {
 
     var hookState: HookState? {
         guard let hook else { return nil }
+        // A node that has lost its groups has no events left with which it could succeed.
+        let isFailing =
+            lastFailure?.isFollowedBySuccess == false && queues[0].retries.failingSince != nil
         return HookState(
-            hook: hook, queuedCount: queues[0].pendingCount, isParked: queues[0].retries.isParked,
+            hook: hook, isFailing: isFailing, isParked: queues[0].retries.isParked,
             failure: lastFailure)
     }
 

@@ -49,7 +49,7 @@ public struct HookDispatcher: Sendable {
 
     private var destinations: [HookDestination]
     private var groups: [ReplicaGroupID] = []
-    private var reportsGroup: ReplicaGroupID?
+    public private(set) var reportsGroup: ReplicaGroupID?
     private var running: [Running] = []
     private var friendRequests = RecentFriendRequests()
     private var presence = PresenceProbe()

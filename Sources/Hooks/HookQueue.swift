@@ -65,9 +65,6 @@ package struct HookQueue: Sendable {
     /// The dispatcher takes them.
     package var settled: [Settled] = []
 
-    /// The events that wait. Those of a request in flight count as one.
-    var pendingCount: Int { itemsCount + requestsCount }
-
     package init(_ retries: HookRetries) { self.retries = retries }
 
     package func hasRoom(at now: Instant) -> Bool {

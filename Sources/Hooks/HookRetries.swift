@@ -114,7 +114,8 @@ package struct HookRetries: Sendable {
     /// Only used for look-ups.
     private var holds: [Subject: Hold] = [:]
     private var sweptAt = Instant(nanoseconds: 0)
-    private var failingSince: Instant?
+    /// Nil after a success, and after the node has lost a group.
+    private(set) var failingSince: Instant?
     private var failedAt = Instant(nanoseconds: 0)
     /// Why a request has failed then.
     private(set) var lastFailure = ""

@@ -34,7 +34,7 @@ class OperatorPanels(operations.OperatorCheck):
         url = f"http://127.0.0.1:{cls.hook.server_port}/a-secret-path"
         hooks = [
             {"name": "app", "url": url, "events": ["message"]},
-            {"name": "mailer", "url": url, "events": ["password_reset"]},
+            {"name": "mailer", "url": url, "events": ["password_reset", "report"]},
         ]
         # So many groups log more events of Raft than the list has rows.
         cls.cluster = cls.enterClassContext(operations.Cluster(shards=32, hooks=hooks))
@@ -54,16 +54,16 @@ class OperatorPanels(operations.OperatorCheck):
         mallory.exchange(mallory.http, "PATCH", "/v1/users/me", {"display_name": MARKUP}).read()
         mallory.call("PUT", f"/v1/chats/{mallory.chat}/members/{ida.id}", {"role": "member"})
         subject = {"chat": mallory.chat, "seq": mallory.post("Cheap watches")["seq"]}
-        ida.call("POST", "/v1/reports", {"user": mallory.id, "reason": "abuse"})
+        older = ida.call("POST", "/v1/reports", {"user": mallory.id, "reason": "abuse"})["report"]
         ida.call("POST", "/v1/reports", subject | {"reason": "spam", "text": "Every day"})
         self.page.goto(self.cluster.control("page", "--reports")["url"])
-        rows = self.page.locator("#reports tbody tr")
+        rows = self.page.locator("#reports tbody tr", has_text="mallory")
         expect(rows.first).to_contain_text(f"idamallory{MARKUP}")
         for command in rows.first.locator("code").all_inner_texts():
             self.cluster.run(*shlex.split(command)).check_returncode()
         self.page.reload()
         expect(rows.first).to_contain_text(re.compile("mallory disabled.*closed"))
-        expect(rows.locator("code")).to_have_text(["clusterctl reports close 1"])
+        expect(rows.locator("code")).to_have_text([f"clusterctl reports close {older}"])
         rows.get_by_role("link", name=f"chat {mallory.chat}").click()
         expect(self.page.locator("#chats tbody")).to_contain_text("mallory")
         expect(self.page.locator("#chats")).not_to_contain_text("watches")
@@ -77,8 +77,8 @@ class OperatorPanels(operations.OperatorCheck):
         card, field = self.page.locator("#accounts"), self.page.get_by_label("Find an account")
         field.fill("crm/3 +&")
         expect(card.locator("td:nth-child(3)")).to_have_text(["Åsa Bertram 3"])
-        field.fill("asa 12")
-        expect(card.locator("td:nth-child(3)")).to_have_text(["Åsa Bertram 12"])
+        field.fill("asa 0")
+        expect(card.locator("td:nth-child(3)")).to_have_text(["Åsa Bertram 0"])
         field.fill("bert")
         expect(card.locator("td:nth-child(2)").first).to_have_text("bert")
         card.get_by_role("button", name="Next").click()
@@ -107,7 +107,9 @@ class OperatorPanels(operations.OperatorCheck):
         self.cluster.ask("/v1/passwords", "", {"name": "nils"}, "client")
         # The entry that has created the chat may still count.
         expect(app).to_contain_text(re.compile("failing[34]message.*503.* on n1"))
-        expect(mailer).to_contain_text(re.compile("failing.*503"))
+        expect(mailer).to_contain_text(re.compile("failing0.*503"))
+        User(self.cluster, "olga").call("POST", "/v1/reports", {"user": nils.id, "reason": "noise"})
+        expect(mailer).to_contain_text("failing1")
         self.hook.status = 204
         self.picture("hooks")
         expect(app).to_contain_text(re.compile("fine0message.*503"))

@@ -13,7 +13,7 @@ public struct HookStatus: AdminShape {
     public let name: String
     public let events: [String]
     public var state = State.fine
-    /// Entries and events that the hook has yet to pass, in the groups that the node leads.
+    /// Entries and reports that the hook has yet to pass, in the groups that the node leads.
     public var waitingCount: UInt64 = 0
     /// Since the node started. Both are nil if no request has failed.
     public var lastError: String?

@@ -18,9 +18,9 @@ public struct NodeHealth: AdminShape {
     public var secrets: [SecretPrints] = []
     /// The groups that should serve, as the node's tables say. Empty before format 3.
     public var planned: [PlannedGroup] = []
-    /// Those of the node's configuration file. Empty from version 0.4.
+    /// Those of the node's configuration file. Empty from earlier releases.
     public var hooks: [HookStatus] = []
-    /// What the node's log, snapshots, runs and attachments take. Nil from version 0.4.
+    /// What the node's log, snapshots, runs and attachments take. Nil from earlier releases.
     public var filesBytes: UInt64?
 
     public init() {}

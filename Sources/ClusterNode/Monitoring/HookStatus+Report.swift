@@ -3,6 +3,8 @@ import Base
 import ClusterRequests
 import Gateway
 import Hooks
+import Membership
+import MembershipWire
 import MessageWire
 import NodeReplicas
 import Settings
@@ -12,16 +14,14 @@ extension HookStatus {
     /// counts as failing if the last request on any of them has failed.
     init(_ queue: HookState, _ readings: NodeReadings, replicas: ReplicaSet) {
         self.init(name: queue.hook.name, events: queue.hook.events)
-        // Queued messages are among the entries, but reports and friend requests are not.
-        let entriesCount = readings.hooks.entriesWaiting(for: name, in: replicas)
-        waitingCount = UInt64(max(entriesCount, queue.queuedCount))
+        waitingCount = UInt64(readings.hooks.entriesWaiting(for: name, in: replicas))
+        if events.contains(HookSettings.report) {
+            waitingCount += UInt64(readings.hooks.reportsWaiting(for: name, in: replicas))
+        }
         let ofCheck = queue.hook.check == nil ? nil : readings.checks.failure
-        let failures = [queue.failure, readings.noticeFailures[name], ofCheck].compactMap { $0 }
-        // A node that has lost its groups has no events left with which it could succeed.
-        let current = [
-            queue.queuedCount > 0 ? queue.failure : nil, readings.noticeFailures[name], ofCheck,
-        ]
-        if current.contains(where: { $0?.isFollowedBySuccess == false }) { state = .failing }
+        var failures: [HookFailure] = [readings.noticeFailures[name], ofCheck].compactMap { $0 }
+        if queue.isFailing || !failures.allSatisfy(\.isFollowedBySuccess) { state = .failing }
+        if let failure = queue.failure { failures.append(failure) }
         if queue.isParked { state = .parked }
         guard let last = failures.max(by: { $0.time < $1.time }) else { return }
         let ageMilliseconds = (readings.moment.monotonic - last.time).nanoseconds / 1_000_000
@@ -32,6 +32,15 @@ extension HookStatus {
 }
 
 extension HookDispatcher {
+    /// Counts one page at most, and only on the leader of the group that has the reports.
+    fileprivate func reportsWaiting(for hook: String, in replicas: ReplicaSet) -> Int {
+        guard let group = reportsGroup, replicas.isLeader(of: group) else { return 0 }
+        let query = MembershipQuery.app(.backlog(hook: hook))
+        let answer: MembershipAnswer? = replicas.withMembership(of: group) { $0.answer(query) }
+        guard case .app(.reports(let reports))? = answer else { return 0 }
+        return reports.count
+    }
+
     /// For a hook or a push service: in the groups that this node leads, for the slowest reader of
     /// each.
     func entriesWaiting(for destination: String, in replicas: ReplicaSet) -> Int {
