@@ -1,0 +1,56 @@
+import AdminWire
+import Base
+import ClusterRequests
+import Gateway
+import Hooks
+import Membership
+import MembershipWire
+import MessageWire
+import NodeReplicas
+import Settings
+
+extension HookStatus {
+    /// Events, notices about accounts and checks of messages reach a hook on separate paths. It
+    /// counts as failing if the last request on any of them has failed.
+    init(_ queue: HookState, _ readings: NodeReadings, replicas: ReplicaSet) {
+        self.init(name: queue.hook.name, events: queue.hook.events)
+        waitingCount = UInt64(readings.hooks.entriesWaiting(for: name, in: replicas))
+        if events.contains(HookSettings.report) {
+            waitingCount += UInt64(readings.hooks.reportsWaiting(for: name, in: replicas))
+        }
+        let ofCheck = queue.hook.check == nil ? nil : readings.checks.failure
+        var failures: [HookFailure] = [readings.noticeFailures[name], ofCheck].compactMap { $0 }
+        if queue.isFailing || !failures.allSatisfy(\.isFollowedBySuccess) { state = .failing }
+        if let failure = queue.failure { failures.append(failure) }
+        if queue.isParked { state = .parked }
+        guard let last = failures.max(by: { $0.time < $1.time }) else { return }
+        let ageMilliseconds = (readings.moment.monotonic - last.time).nanoseconds / 1_000_000
+        lastError = last.reason
+        lastErrorTime = WallTime(
+            milliseconds: max(0, readings.moment.wall.milliseconds - ageMilliseconds))
+    }
+}
+
+extension HookDispatcher {
+    /// Counts one page at most, and only on the leader of the group that has the reports.
+    fileprivate func reportsWaiting(for hook: String, in replicas: ReplicaSet) -> Int {
+        guard let group = reportsGroup, replicas.isLeader(of: group) else { return 0 }
+        let query = MembershipQuery.app(.backlog(hook: hook))
+        let answer: MembershipAnswer? = replicas.withMembership(of: group) { $0.answer(query) }
+        guard case .app(.reports(let reports))? = answer else { return 0 }
+        return reports.count
+    }
+
+    /// For a hook or a push service: in the groups that this node leads, for the slowest reader of
+    /// each.
+    func entriesWaiting(for destination: String, in replicas: ReplicaSet) -> Int {
+        var counts = SortedMap<ReplicaGroupID, Int>()
+        for (group, reader) in positions(of: destination) {
+            let query = MessageQuery.backlog(reader: reader, after: ChatID(0), except: [])
+            guard case .backlog(let spans)? = replicas.answer(query, of: group) else { continue }
+            let count = spans.reduce(0) { $0 + Int($1.through.rawValue) - Int($1.after.rawValue) }
+            counts[group] = max(count, counts[group] ?? 0)
+        }
+        return counts.values.reduce(0, +)
+    }
+}
