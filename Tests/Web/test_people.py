@@ -53,7 +53,7 @@ class People(Check):
         tab.field.press_sequentially("@all and @Oye")
         expect(tab.page.get_by_role("option")).to_contain_text("Mara Oyelaran")
         tab.type("\nlook\n")
-        tab.expect_newest(f"@all and @{self.mara.name} look")
+        tab.expect_newest("@all and @Mara Oyelaran look")
         tab.expect_all_sent()
         chat = tab.page.url.split("/")[-1]
         [message] = self.mara.messages(chat)
@@ -85,8 +85,10 @@ class People(Check):
         self.mara.group("Newer", self.anna)
         tab, other = self.log_in(self.anna, self.chat), self.log_in(self.anna, self.chat)
         tab.button("About this chat").click()
-        for label, mark in [("Mute", "muted"), ("Pin to the top", "pinned")]:
-            tab.input(label).check()
+        tab.button("Mute").click()
+        tab.button("Until I unmute it").click()
+        tab.input("Pin to the top").check()
+        for mark in ("muted", "pinned"):
             expect(other.row(self.chat).get_by_label(mark)).to_be_visible()
         expect(other.rows.locator(".name")).to_have_text(["Mara Oyelaran", "Newer"])
         tab.input("Archive").check()

@@ -1,7 +1,9 @@
 import { Bubble } from "./bubble.js";
 import { positionIn, threadCounts } from "./counts.js";
 import { arrange, element, fillIfChanged, setAttributes, walkByKey } from "./elements.js";
+import { focusedElement } from "./elements.js";
 import { describeReply, foldEntries, replyLine, shownKind } from "./folding.js";
+import { withScreens } from "./loader.js";
 import { describeChange } from "./names.js";
 import { t } from "./texts.js";
 import { dayName, isSameDay } from "./times.js";
@@ -59,6 +61,11 @@ export class EntryRows {
     return next ? next - 1 : this.#lastSeq;
   }
 
+  copySelection(event) {
+    const rows = this.#rows.filter((row) => row.bubble);
+    withScreens((screens) => screens.copyMessages(event, this.#context, rows));
+  }
+
   focusLast() {
     this.#bubbles.at(-1)?.node.focus();
   }
@@ -95,9 +102,9 @@ export class EntryRows {
     // A reply that counts as unread may be gone, so the end of a thread stands for the chat's head.
     const head = now.unread > 0 && !timeline.hasNewer && timeline.head;
     this.#lastSeq = head || (timeline.entries.at(-1)?.seq ?? 0);
-    const hadFocus = this.node.contains(document.activeElement);
+    const hadFocus = this.node.contains(focusedElement());
     arrange(this.node, rows.map((row) => row.node));
-    if (hadFocus && document.activeElement === document.body) {
+    if (hadFocus && focusedElement() === document.body) {
       this.node.closest(".scroller").focus({ preventScroll: true });
     }
     this.#placeTabStop();
@@ -123,7 +130,8 @@ export class EntryRows {
   #items() {
     const { client, timeline } = this.#context;
     const hasWords = (entry) => entry.kind === "message" || describeChange(client, entry);
-    const asEntry = (unsent) => {
+    const asEntry = (snapshot) => {
+      const unsent = client.outbox.live(snapshot);
       return { ...unsent.content, kind: "message", from: client.user, time: unsent.time, unsent };
     };
     const unsent = timeline.isFollowing || !timeline.hasNewer ? timeline.unsent : [];
@@ -142,7 +150,7 @@ export class EntryRows {
 
   #placeTabStop() {
     const bubbles = this.#bubbles;
-    const message = document.activeElement.closest(".message");
+    const message = focusedElement().closest(".message");
     const focused = bubbles.find((bubble) => bubble.node === message);
     for (const bubble of bubbles) bubble.setTabStop(bubble === (focused ?? bubbles.at(-1)));
   }

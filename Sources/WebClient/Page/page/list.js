@@ -1,15 +1,18 @@
 import { looksUnread } from "./counts.js";
 import { arrange, beforeNextFrame, element, fillIfChanged, listen } from "./elements.js";
 import { indexAfterKey, setAttributes, skeleton } from "./elements.js";
+import { withScreens } from "./loader.js";
+import { menuListeners } from "./presses.js";
 import { drawPreview } from "./preview.js";
 import { goTo, linkTo } from "./routes.js";
+import { onViewEvent } from "./surface.js";
 import { t } from "./texts.js";
 
 const isAccepted = (row) => !row.request && !row.declined;
 
 export const FILTERS = {
   All: (row) => isAccepted(row) && !row.archived,
-  Unread: (row) => FILTERS.All(row) && looksUnread(row),
+  Unread: (row, client) => FILTERS.All(row) && looksUnread(client, row),
   Groups: (row) => FILTERS.All(row) && row.kind === "group",
   Archived: (row) => isAccepted(row) && row.archived,
   Requests: (row) => row.request,
@@ -21,27 +24,44 @@ const ROWS_BEYOND_VIEW = 4;
 /** The chat list. Only the rows near the view are in the document, and they are one tab stop. */
 export class ChatList {
   filter = "All";
+  /** @type {((files: File[]) => void) | undefined} Gets dropped files, once their chat is open. */
+  onFiles;
   #client;
   #selected;
   #items = new Map();
   #list = element("ul", { onkeydown: (event) => this.#walk(event) });
   #notice = element("div");
-  #rowHeight = ROW_HEIGHT_REM * parseFloat(getComputedStyle(document.documentElement).fontSize);
+  #rowHeight;
+  #subscriptions;
 
-  constructor(client) {
+  /** The rows grow with the font of `root`, the root of the list's surface. */
+  constructor(client, root) {
+    this.#rowHeight = ROW_HEIGHT_REM * parseFloat(getComputedStyle(root).fontSize);
     this.#client = client;
     const redraw = beforeNextFrame(() => this.#draw());
     this.node = element("div.chats", { onscroll: redraw }, this.#list, this.#notice);
+    for (const name of ["dragenter", "dragover", "dragleave", "drop"]) {
+      this.node.addEventListener(name, (event) => this.#handleDrag(event));
+    }
     this.node.style.setProperty("--row-height", `${this.#rowHeight}px`);
-    listen(client, ["chats", "people", "presence", "typing", "receipts"], redraw);
-    addEventListener("reminders", redraw);
-    // The row of the open chat shows no draft.
-    client.on("draft", (chat) => chat !== this.#selected && redraw());
-    // The next frame belongs to the bubble, and the row follows one frame later.
-    client.on("outbox", beforeNextFrame(redraw));
-    new ResizeObserver(redraw).observe(this.node);
+    const observer = new ResizeObserver(redraw);
+    observer.observe(this.node);
     // Times become dates, and mutes end.
-    setInterval(redraw, 60_000);
+    const timer = setInterval(redraw, 60_000);
+    this.#subscriptions = [
+      listen(client, ["chats", "people", "presence", "typing", "receipts"], redraw),
+      onViewEvent("reminders", redraw),
+      // The row of the open chat shows no draft.
+      client.on("draft", (chat) => chat !== this.#selected && redraw()),
+      // The next frame belongs to the bubble, and the row follows one frame later.
+      client.on("outbox", beforeNextFrame(redraw)),
+      () => observer.disconnect(),
+      () => clearInterval(timer),
+    ];
+  }
+
+  close() {
+    for (const stop of this.#subscriptions) stop();
   }
 
   setFilter(filter) {
@@ -71,7 +91,8 @@ export class ChatList {
   get #rows() {
     // Reading a chat does not take it out of the unread ones while it is open.
     const stays = (row) => this.filter === "Unread" && row.chat === this.#selected;
-    const isShown = (row) => FILTERS[this.filter](row) || (stays(row) && isAccepted(row));
+    const isShown = (row) =>
+      FILTERS[this.filter](row, this.#client) || (stays(row) && isAccepted(row));
     return this.#client.chats.list().filter(isShown);
   }
 
@@ -91,20 +112,40 @@ export class ChatList {
     if (target) this.focus(target.chat);
   }
 
+  #newItem(chat) {
+    const open = (at) => withScreens((screens) => screens.openRowMenu(this.#client, chat, at));
+    return element("li", menuListeners(open), element("a", linkTo(chat)));
+  }
+
+  /** The browser must not get a file that misses the rows, since it would leave the page. */
+  #handleDrag(event) {
+    const { type, target, dataTransfer } = event;
+    if (!this.onFiles || !dataTransfer.types.includes("Files")) return;
+    event.preventDefault();
+    const [chat, item] = [...this.#items].find(([, node]) => node.contains(target)) ?? [];
+    dataTransfer.dropEffect = item ? "copy" : "none";
+    item?.classList.toggle("receiving", type === "dragover");
+    if (!item || type !== "drop") return;
+    goTo(chat);
+    this.onFiles([...dataTransfer.files]);
+  }
+
   #draw() {
     const rows = this.#rows;
     // The first frame has only the rows in view, and forces no layout to read the position.
     const isFirstFrame = this.#items.size === 0;
     const beyond = isFirstFrame ? 0 : ROWS_BEYOND_VIEW;
     const scrollTop = isFirstFrame ? 0 : this.node.scrollTop;
-    const count = Math.ceil(innerHeight / this.#rowHeight) + 2 * beyond;
+    // An element in another page can be taller than the window.
+    const height = Math.max(innerHeight, isFirstFrame ? 0 : this.node.clientHeight);
+    const count = Math.ceil(height / this.#rowHeight) + 2 * beyond;
     const above = Math.floor(scrollTop / this.#rowHeight) - beyond;
     const first = Math.max(0, Math.min(above, rows.length - count));
     const shown = rows.slice(first, first + count);
     const tabStop = shown.find((row) => row.chat === this.#selected) ?? shown[0];
     const items = new Map();
     for (const [index, row] of shown.entries()) {
-      const item = this.#items.get(row.chat) ?? element("li", element("a", linkTo(row.chat)));
+      const item = this.#items.get(row.chat) ?? this.#newItem(row.chat);
       const isOpen = row.chat === this.#selected;
       setAttributes(item, { "aria-posinset": first + index + 1, "aria-setsize": rows.length });
       setAttributes(item.firstChild, {
@@ -119,6 +160,9 @@ export class ChatList {
     this.#list.style.paddingTop = `${first * this.#rowHeight}px`;
     arrange(this.#list, [...items.values()]);
     this.#drawNotice(rows.length === 0);
+    if (isFirstFrame && shown.length > 0 && shown.length < rows.length) {
+      requestAnimationFrame(() => this.#draw());
+    }
   }
 
   #drawNotice(isEmpty) {
