@@ -11,6 +11,12 @@ extension RookeryClient {
         // Messages may have expired while no client ran.
         saveCache()
         guard !token.isEmpty else { return scheduleRefresh(after: .zero) }
+        do {
+            try await checkFolderAfterLogIn()
+        } catch {
+            end(error)
+            throw error
+        }
         scheduleRefresh(after: Self.refreshInterval)
         step { $0.start(at: $1, into: &$2) }
         let timeout = Task {

@@ -164,6 +164,52 @@ struct FolderTests {
         }
     }
 
+    @Test func `a restore removes what the cluster has lost, but no unsent message`() async throws {
+        try await FolderScene.run { scene in
+            let (ben, chat, cluster) = (scene.ben, scene.chat, scene.cluster)
+            try await ben.send("Lasting", to: chat)
+            try await cluster.control("backup", cluster.folder + "/backup")
+            try await ben.send("Lost message", to: chat)
+            _ = try await ben.createGroup("Lost group", members: [scene.anna.user])
+            _ = await scene.storedTexts()
+            try await scene.anna.updateFolder()
+            try await scene.restart(isOffline: true)
+            try await scene.anna.enqueue(OutgoingMessage("Waiting"), to: chat)
+            try #require(try scene.device.stores("Lost message"))
+            try #require(try scene.device.stores("Lost group"))
+
+            cluster.kill(1)
+            try FileManager.default.removeItem(atPath: cluster.folder + "/n1")
+            try await cluster.control("restore", cluster.folder + "/backup")
+            try await cluster.start()
+            try await scene.restart(isOffline: false)
+            #expect(try await scene.arrivedTexts() == ["Lasting", "Waiting"])
+            try await scene.anna.updateFolder()
+            #expect(try !scene.device.stores("Lost "))
+        }
+    }
+
+    @Test func `another cluster with the same ids gets no unsent message`() async throws {
+        try await FolderScene.run { scene in
+            let (chat, user, folder) = (scene.chat, scene.anna.user, scene.device.folder)
+            try await scene.anna.updateFolder()
+            try await scene.restart(isOffline: true)
+            try await scene.anna.enqueue(OutgoingMessage("Private"), to: chat)
+            await scene.anna.close()
+            try await ProxiedCluster.run { other in
+                let eva = try await other.user("eva")
+                let choir = try await eva.createGroup("Choir", members: [])
+                try #require(eva.user == user && choir == chat)
+                let device = TestDevice(urls: other.options.urls, folder: folder)
+                let client = other.keep(try await device.register("eva"))
+                #expect(try !device.stores("Walk"))
+                try await client.send("Hello", to: choir)
+                #expect(try await eva.history(of: choir).map(\.text) == ["Hello"])
+                #expect(await client.unsent().map(\.refusal?.code) == [.versionConflict])
+            }
+        }
+    }
+
     @Test func `users share no file, and the end of a log-in erases them`() async throws {
         try await FolderScene.run { scene in
             let (chat, device, cluster) = (scene.chat, scene.device, scene.cluster)

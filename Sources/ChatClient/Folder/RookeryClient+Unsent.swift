@@ -60,6 +60,11 @@ extension RookeryClient {
         return message
     }
 
+    /// Keeps all unsent messages back until the app calls `retry`.
+    func refuseUnsent(with report: ErrorReport) {
+        for message in unsent() where message.refusal == nil { fail(message, report) }
+    }
+
     func sendBatches() {
         guard folder != nil, instance.isConnected else { return }
         let batches = outbox.takeBatches(at: clusterTime)

@@ -20,6 +20,19 @@ extension RookeryClient {
         }
     }
 
+    /// A new log-in may find the files of another cluster, where the same ids meant other people.
+    /// Clients get no id of the cluster, but it answers the cursor of another one with `reset`.
+    func checkFolderAfterLogIn() async throws(ChatClientFailure) {
+        guard let cursor = cache.list.cursor else { return }
+        let page = try await changedChats(since: cursor)
+        guard page.isReset else { return }
+        let reason = "the message is from an earlier log-in, and may be meant for another cluster"
+        refuseUnsent(with: ErrorReport(.versionConflict, reason))
+        cache.beginFetch()
+        cache.receive(page)
+        saveCache()
+    }
+
     func scheduleUpdate() {
         isUpdateDue = true
         guard updateLoop == nil, instance.isConnected else { return }

@@ -3,7 +3,7 @@ public struct UnsentMessage: Hashable, Identifiable, Sendable {
     /// The first `clientID`. Its `time` says when the message was written.
     public let id: ClientMessageID
     public let chat: ChatID
-    /// Why the cluster has refused it. It then waits for `retry` or `discard`.
+    /// Why it was refused. It then waits for `retry` or `discard`.
     public internal(set) var refusal: ErrorReport?
     /// Orders the messages, also if the clock has gone back.
     let number: UInt64
