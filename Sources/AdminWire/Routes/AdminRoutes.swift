@@ -1,4 +1,5 @@
 public import Base
+public import ChatTypes
 
 /// All operations of the admin port. `ClusterNode/Admin` runs them.
 public enum AdminRoutes {
@@ -78,6 +79,9 @@ public enum AdminRoutes {
 
     // MARK: Storage
 
+    /// One chat or none. Any node answers, because it asks the chat's groups.
+    public static let chats = AdminRoute<ChatQuery, [ChatSummary]>(
+        .get, "/admin/v1/chats", for: .pages)
     /// A chat as this node's replica has it.
     public static let chat = AdminRoute<ChatID, ChatStatus>(.get, "/admin/v1/chats/*")
     /// Deletes a chat of any kind. It may be repeated.
@@ -148,6 +152,9 @@ public enum AdminRoutes {
         .post, "/admin/v1/keys/revoke")
     public static let reports = AdminRoute<PageQuery, ReportList>(
         .get, "/admin/v1/reports", for: .pagesWithReports)
+    /// It may be repeated.
+    public static let closeReport = AdminRoute<ReportID, ReportClosed>(
+        .post, "/admin/v1/reports/*/close")
     public static let audit = AdminRoute<AuditQuery, AuditList>(.get, "/admin/v1/audit")
 }
 

@@ -1,4 +1,4 @@
-import { messageActions } from "./actions.js";
+import { messageActions, showProfile } from "./actions.js";
 import { avatar, nameLine, userLook } from "./avatars.js";
 import { countBadges, threadCounts } from "./counts.js";
 import { element, fill, fillIfChanged, setAttributes, setClasses } from "./elements.js";
@@ -8,17 +8,19 @@ import { deliveryIcon, icon, iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
 import { describeMissingText, filesOf, fullName, messageExcerpt } from "./names.js";
 import { isPicture, isolated, nameList } from "./names.js";
+import { menuListeners } from "./presses.js";
 import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
 import { linkTo } from "./routes.js";
 import { t } from "./texts.js";
 import { clockTime, dateAndTime, exactTime } from "./times.js";
 import { uploadRefusals } from "./uploads.js";
-import { formatText, plainText } from "./words.js";
+import { formatText, mentionedNames, plainText } from "./words.js";
 
 const FOLDED_LENGTH = 2000;
 const SEND_REFUSALS = { not_allowed: t("You cannot write in this chat.") };
 const MENU_KEY = "M";
+const BUBBLE_CONTROLS = "a, .text button, .files :is(button, input), .reaction, .replies";
 
 function isUploading(unsent) {
   return Boolean(unsent?.uploads && !unsent.client_id);
@@ -26,7 +28,7 @@ function isUploading(unsent) {
 
 /** The sender and the start of a message, above a reply to it. */
 export function quotation(client, entry) {
-  const text = element("span.line", { dir: "auto" }, messageExcerpt(entry));
+  const text = element("span.line", { dir: "auto" }, messageExcerpt(client, entry));
   return [element("b.line", fullName(client, entry.from)), text];
 }
 
@@ -66,6 +68,11 @@ export class Bubble {
       onkeydown: (event) => this.#handleKey(event),
       onpointerenter: () => this.#drawTools(),
       onfocusin: () => this.#drawTools(),
+      onclick: ({ target }) => {
+        const person = target.closest("[data-user], .sender, .avatar");
+        if (this.node.contains(person)) showProfile(context, person.dataset.user ?? item.from);
+      },
+      ...menuListeners((point) => this.#run(MENU_KEY, point)),
     };
     const picture = this.#isInGroup && !item.isOwn && this.#picture;
     this.node = element("article.message", listeners, picture, this.#body);
@@ -76,8 +83,9 @@ export class Bubble {
     const { isOwn, unsent, deleted, edited, changed, reactions } = (this.#item = item);
     const name = isOwn ? t("You") : fullName(this.#context.client, item.from);
     const isBot = !isOwn && this.#context.client.people.get(item.from)?.bot;
-    setClasses(this.node, { own: isOwn, first: isFirst, last: isLast, failed: unsent?.error });
-    fillIfChanged(this.#text, [edited, deleted, changed], () => this.#textNodes());
+    setClasses(this.node, { own: isOwn, first: isFirst, failed: unsent?.error });
+    const mentioned = mentionedNames(this.#context.client, item);
+    fillIfChanged(this.#text, [edited, deleted, changed, mentioned], () => this.#textNodes());
     if (item.attachments || this.#files) this.#drawFiles(item);
     if (item.data?.forwarded || this.#forwarded) this.#drawForwarded();
     this.#drawStamp(isBot ? t("{name} (bot)", { name }) : name);
@@ -100,7 +108,7 @@ export class Bubble {
   setTabStop(isTabStop) {
     if (isTabStop === this.#isTabStop) return;
     this.#isTabStop = isTabStop;
-    const controls = this.node.querySelectorAll("a, .text button, .file, .reaction, .replies");
+    const controls = this.node.querySelectorAll(BUBBLE_CONTROLS);
     for (const node of [this.node, ...controls]) node.tabIndex = isTabStop ? 0 : -1;
   }
 
@@ -113,7 +121,8 @@ export class Bubble {
   /** The actions, and last the menu of them all. */
   get #actions() {
     const actions = messageActions(this.#context, this.#item);
-    const run = () => withScreens((screens) => screens.openMessageMenu(actions));
+    const run = (point) =>
+      withScreens((screens) => screens.openMessageMenu(this.#context, this.#item, point));
     const menu = { key: MENU_KEY, icon: "more", label: t("More actions"), run, isTool: true };
     return actions.length > 0 ? [...actions, menu] : [];
   }
@@ -124,21 +133,22 @@ export class Bubble {
     if (this.#run(event.key === "Backspace" ? "Delete" : event.key)) event.preventDefault();
   }
 
-  #run(key) {
+  /** A menu opens at `point`, or else at the bubble. */
+  #run(key, point) {
     const action = this.#actions.find((other) => other.key.toLowerCase() === key.toLowerCase());
     if (!action) return false;
     // A dialog returns the focus to where it was, and the tools are hidden by then.
     this.node.focus({ preventScroll: true });
-    action.run();
+    action.run(point ?? this.#body.getBoundingClientRect());
     return true;
   }
 
   #drawTools() {
-    this.#tools ??= this.#body.appendChild(element("span.tools", { "aria-live": "off" }));
+    this.#tools ??= this.node.appendChild(element("span.tools", { "aria-live": "off" }));
     const tools = this.#actions.filter(({ isTool }) => isTool);
     const tool = ({ key, icon: name, label }) => {
       const shortcut = key === "+" ? "Plus" : key;
-      const onclick = () => this.#run(key);
+      const onclick = ({ currentTarget }) => this.#run(key, currentTarget.getBoundingClientRect());
       return iconButton(name, label, { onclick, tabindex: -1, "aria-keyshortcuts": shortcut });
     };
     fillIfChanged(this.#tools, tools, () => tools.map(tool));
@@ -146,14 +156,14 @@ export class Bubble {
 
   #drawStamp(name) {
     const { client, timeline } = this.#context;
-    const { isOwn, unsent, deleted, edited, changed, seq, text, time, expires } = this.#item;
+    const { isOwn, unsent, deleted, edited, changed, seq, time, expires } = this.#item;
     const delivery = isOwn && !unsent?.error && !deleted && this.#delivery;
     const isPinned = !deleted && client.properties.get(timeline.chat).pins.includes(seq);
     const state = [name, time, delivery, deleted, edited, changed, isPinned, expires];
-    fillIfChanged(this.#stamp, state, () => {
+    fillIfChanged(this.#stamp, [state, mentionedNames(client, this.#item)], () => {
       const clock = clockTime(time);
       const moment = edited && !deleted ? t("edited {time}", { time: clock }) : clock;
-      const words = describeMissingText(this.#item) ?? plainText(text.slice(0, 500));
+      const words = describeMissingText(this.#item) ?? plainText(client, this.#item, 500);
       this.node.ariaLabel = `${name}, ${moment}: ${words}`;
       const pin = isPinned && icon("pinned", t("pinned"));
       const end = expires && t("disappears on {time}", { time: dateAndTime(expires) });
@@ -179,7 +189,7 @@ export class Bubble {
     // The cluster has not said yet when an unsent message expires.
     const mayExpire = unsent && client.chats.get(timeline.chat)?.expire_s > 0;
     const expires = mayExpire ? Infinity : message.expires;
-    const album = { client, files, unsent, isKept, expires };
+    const album = { client, files, unsent, isKept, expires, message };
     fillIfChanged(this.#files, state, () => {
       this.#isTabStop = null;
       return fileViews((this.#album = album));
@@ -234,19 +244,19 @@ export class Bubble {
       const { edited, seq } = this.#item;
       const whole = (this.#item.more && (await this.#context.timeline.entry(seq))) || this.#item;
       if (this.#item.edited !== edited || this.#item.deleted) return;
-      fill(this.#text, formatText(whole.text ?? ""));
+      fill(this.#text, formatText(this.#context.client, whole));
       if (this.#files) this.#drawFiles(whole);
       this.node.focus({ preventScroll: true });
     };
     const rest = isFolded && ["… ", actionButton(t("Show all"), unfold, "link")];
-    return [formatText(text.slice(0, FOLDED_LENGTH)), rest];
+    return [formatText(this.#context.client, this.#item, FOLDED_LENGTH), rest];
   }
 
   #drawQuote(quoted) {
     const { client } = this.#context;
     setAttributes(this.#quote, { hidden: Boolean(this.#item.deleted) });
     const state = quoted && [fullName(client, quoted.from), quoted.edited, quoted.deleted];
-    fillIfChanged(this.#quote, state, () => {
+    fillIfChanged(this.#quote, [state, quoted && mentionedNames(client, quoted)], () => {
       if (quoted) return quotation(client, quoted);
       return [element("b.line", t("Reply")), element("span.line", t("to an earlier message"))];
     });

@@ -1,6 +1,7 @@
 import { avatar, chatLook, nameLine } from "./avatars.js";
 import { Composer, composerActions } from "./composer.js";
 import { beforeNextFrame, element, fillIfChanged, isTouchScreen, listen } from "./elements.js";
+import { focusedElement } from "./elements.js";
 import { loading } from "./forms.js";
 import { icon, iconButton } from "./icons.js";
 import { loadScreens, withScreens } from "./loader.js";
@@ -45,6 +46,7 @@ export class ChatView {
     if (!client.chats.get(chat).sealed) {
       this.#log = new MessageLog(client, chat, seq, {
         ...composerActions(() => this.#composer),
+        members: this.#members,
         openThread: (first, at) => this.openThread(first, at),
       });
       this.#composer = new Composer(client, chat, this.#members, this.#log);
@@ -58,13 +60,14 @@ export class ChatView {
     };
     const onclick = () => withScreens(toggleDetails);
     const opener = iconButton("more", label, { "aria-expanded": "false", onclick });
+    this.#heading.onclick = onclick;
     this.#threads = new ThreadsButton(client, chat);
     const header = element(
       "header",
       iconButton("back", t("Back to chats"), { class: "icon back", onclick: backToList }),
       this.#heading,
       this.#threads.node,
-      this.#log &&
+      this.#log && search &&
         iconButton("search", t("Search in this chat"), { onclick: () => search.begin(chat) }),
       opener,
     );
@@ -77,12 +80,16 @@ export class ChatView {
     // No signal tells of a change that an app has made, or that came while this page was offline.
     client.people.outdate(client.chats.get(chat).users);
     const unmark = (screens) => screens.setMarkedUnread(client, chat, false);
-    if (isMarkedUnread(chat)) withScreens(unmark);
+    if (isMarkedUnread(client, chat)) withScreens(unmark);
   }
 
   /** On a touch screen the keyboard would cover the messages. */
   focus() {
     (isTouchScreen() || !this.#composer ? this.#heading : this.#composer).focus();
+  }
+
+  attach(files) {
+    this.#composer?.attach(files);
   }
 
   /** Shows the message at `seq`, or the newest one. */
@@ -102,7 +109,7 @@ export class ChatView {
   escape() {
     if (this.#details?.isOpen) this.#details.toggle();
     else if (this.#thread) this.#leaveThread();
-    else if (!this.#composer || this.#composer.node.contains(document.activeElement)) goTo();
+    else if (!this.#composer || this.#composer.node.contains(focusedElement())) goTo();
     else this.#composer.focus();
   }
 
@@ -116,7 +123,7 @@ export class ChatView {
 
   #showThread({ ThreadView }, first, seq) {
     if (!this.#heading.isConnected) return;
-    this.#threadOpener = document.activeElement;
+    this.#threadOpener = focusedElement();
     if (this.#details?.isOpen) this.#details.toggle();
     this.#closeThread();
     const around = { members: this.#members, leave: () => this.#leaveThread() };
@@ -134,7 +141,7 @@ export class ChatView {
   #leaveThread() {
     this.#closeThread();
     this.#threadOpener.focus({ preventScroll: true });
-    if (document.activeElement === document.body) this.focus();
+    if (focusedElement() === document.body) this.focus();
   }
 
   #draw() {
@@ -162,7 +169,7 @@ export class ChatView {
 
   #drawRequest(row) {
     const { request, requested_by: sender, declined } = row;
-    const hadFocus = this.#request.contains(document.activeElement);
+    const hadFocus = this.#request.contains(focusedElement());
     const controls = async () => (await loadScreens()).requestControls(this.#client, row);
     const state = [request, declined, sender && this.#client.people.name(sender)];
     fillIfChanged(this.#request, state, () => (request || declined) && loading(controls));

@@ -1,5 +1,7 @@
 // The page's language. The code has the English texts, and `languages/` translates them.
 import { preference } from "./preferences.js";
+import { fullAddress } from "./routes.js";
+import { isEmbedded } from "./surface.js";
 
 /** @typedef {string | Partial<Record<Intl.LDMLPluralRule, string>>} Translation */
 
@@ -9,17 +11,18 @@ const TABLE_WAIT_MILLISECONDS = 5000;
 
 /** @param {string} tag Such as "de-AT". */
 function languageOf(tag) {
-  return tag.split("-")[0];
+  return tag.split("-")[0].toLowerCase();
 }
 
 /** @returns {Promise<[string, Record<string, Translation>]>} */
 async function loadLanguage() {
-  const wishes = [preference("language") ?? "", ...navigator.languages].map(languageOf);
+  const chosen = isEmbedded ? document.documentElement.lang : preference("language");
+  const wishes = [chosen ?? "", ...navigator.languages].map(languageOf);
   const wanted = wishes.find((wish) => Object.hasOwn(LANGUAGES, wish)) ?? "en";
   if (wanted === "en") return ["en", {}];
   try {
     const signal = AbortSignal.timeout(TABLE_WAIT_MILLISECONDS);
-    const response = await fetch(`languages/${wanted}.json`, { signal });
+    const response = await fetch(fullAddress(`languages/${wanted}.json`), { signal });
     return [wanted, { ...(await response.json()).texts }];
   } catch (error) {
     console.info("The translation did not load, so the page is in English.", error);
@@ -29,11 +32,23 @@ async function loadLanguage() {
 
 // All other modules wait for this, so their constants may be texts too.
 export const [pageLanguage, translations] = await loadLanguage();
+export const pageDirection = pageLanguage === "ar" ? "rtl" : "ltr";
 
-/** For all formats of `Intl`: the page's language, with the user's region if there is one. */
-export const pageLocale =
-  navigator.languages.find((tag) => /^\w+-[A-Z]{2}$/.test(tag) && languageOf(tag) === pageLanguage)
-  ?? pageLanguage;
+/** The page's language, with the clock and the order of dates of the user's region. */
+function findLocale() {
+  const tags = navigator.languages.filter((tag) => /^[a-z]{2,3}(-\w+)*$/.test(tag));
+  const regional = tags.find((tag) => tag.startsWith(`${pageLanguage}-`)) ?? pageLanguage;
+  if (!tags[0] || languageOf(tags[0]) === pageLanguage) return regional;
+  // Browsers have no data for most pairs of a language and a foreign region.
+  const own = new Intl.DateTimeFormat(tags[0], { day: "numeric", month: "long", hour: "numeric" });
+  const order = own.formatToParts().map(({ type }) => type);
+  const english = order.indexOf("day") < order.indexOf("month") ? "en-GB" : "en-US";
+  const { hourCycle } = own.resolvedOptions();
+  return `${new Intl.Locale(pageLanguage === "en" ? english : regional, { hourCycle })}`;
+}
+
+/** For all formats of `Intl`. */
+export const pageLocale = findLocale();
 
 /** @type {Intl.PluralRules | undefined} */
 let pluralRules;
