@@ -61,8 +61,8 @@ struct ChatSearch {
         guard let found = try find(chat, named: named) else { return destination }
         (destination.id, destination.storedKeys) = (found.stored.id, found.match.storedKeys)
         destination.shiftedCount = found.match.shiftedCount
-        destination.renamed = found.match.renamed.filter {
-            found.stored.roles[$1] != nil || chat.former.contains($0)
+        for (external, user) in found.match.renamed where try cluster.hasAccount(user) {
+            destination.renamed[external] = user
         }
         return destination
     }

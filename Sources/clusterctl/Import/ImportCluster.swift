@@ -85,6 +85,12 @@ final class ImportCluster {
         try profile(of: external)["user"]?.string
     }
 
+    /// False for the author of a stored message whose account has been deleted since.
+    func hasAccount(_ user: String) throws(ControlFailure) -> Bool {
+        let profiles = try attempt(.get, "/v1/users?ids=\(user)").get()["users"]?.array ?? []
+        return profiles.contains { $0["deleted"]?.bool != true }
+    }
+
     /// The accounts of the chat's present and former members, by external id.
     func users(of chat: OldChat) throws(ControlFailure) -> [String: String] {
         var users: [String: String] = [:]

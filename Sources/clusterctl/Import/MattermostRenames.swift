@@ -42,8 +42,12 @@ struct MattermostRenames {
             orphans[place] = entries
             learnNames(from: entries, try posts(of: chat))
         }
+        var existing: [String: String] = [:]
+        for (external, user) in renamed where try cluster.hasAccount(user) {
+            existing[external] = user
+        }
         for (place, entries) in orphans {
-            destinations[place].renamed = renamed
+            destinations[place].renamed = existing
             destinations[place].storedKeys = keys(of: entries, try posts(of: history.chats[place]))
         }
     }
