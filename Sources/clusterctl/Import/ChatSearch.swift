@@ -139,9 +139,9 @@ struct ChatSearch {
         let sharesEnough = match.sharedCount >= MessageMatch.sharedMinimum
         let sidesCount = match.agreeingSidesCount
         guard fits(chat, stored, match) else {
-            // A new chat would bring back the texts that were erased with the partner's account.
-            let isKnown = sidesCount == 2 && match.hasErased && !match.hasStranger
-            return chat.isDirect && isKnown ? .same : .different
+            // If the partner's account was deleted here, a new chat would bring all texts back.
+            let hasPartner = hasTwoAuthors || match.hasErased && !match.hasStranger
+            return chat.isDirect && hasPartner && sidesCount == 2 ? .same : .different
         }
         if hasTwoAuthors, sharesEnough, sidesCount == 2 { return .same }
         let hasSameName = try hasSameName(chat, stored)

@@ -169,7 +169,10 @@ struct MessageMatch {
         // In the last minute, and where a message had to take a later time, the order decides.
         for (number, message) in messages.enumerated().dropFirst() where pairs[number] == nil {
             guard let previous = pairs[number - 1] else { continue }
-            let gap = stored.indices[(previous + 1)...].prefix(Self.gapMaximum)
+            // The equal lines of a burst may be paired in any order.
+            let gap = stored.indices[(previous + 1)...]
+                .drop { isTaken[$0] && stored[$0].textHash == stored[previous].textHash }
+                .prefix(Self.gapMaximum)
             let place = gap.prefix { !isTaken[$0] }.first {
                 let (other, delay) = (stored[$0], stored[$0].time - message.time)
                 return other.from == users[message.from]
