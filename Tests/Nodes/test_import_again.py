@@ -157,6 +157,15 @@ class SecondImport(unittest.TestCase):
             ]
             self.assertEqual(stored, [0, 0, count, 0])
 
+    def test_the_report_names_a_newcomer_who_has_blocked_the_owner(self):
+        team = exports.Team(54)
+        self.tried.bring(exports.slack(team))
+        team.join()
+        owner, *_, newcomer = (self.tried.user(f"slack:U{by}") for by in team.members)
+        self.tried.call(f"/v1/blocks/{owner}", newcomer, "PUT")
+        report = self.tried.bring(exports.slack(team))
+        self.assertEqual(notes(report, f"{team.names[team.members[-1]]} as member of walk-54"), 1)
+
     def test_an_older_export_undoes_nothing(self):
         team = exports.Team(51)
         older = exports.mattermost(team)

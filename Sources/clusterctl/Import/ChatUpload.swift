@@ -17,7 +17,9 @@ struct ChatUpload {
     /// Returns nil if the chat is left out.
     func run() throws(ControlFailure) -> ChatReport? {
         guard let (found, isNew) = try open() else {
-            let reason = "the members of \(chat.title ?? chat.external) are gone or disabled here"
+            let reason =
+                "the members of \(upload.history.name(of: chat)) are gone or disabled here,"
+                + " or do not accept chats with each other"
             upload.tally.leaveOut(.chats, reason)
             for number in 0..<chat.entriesCount {
                 upload.tally.leaveOut(try upload.entry(number, of: chat), reason)
@@ -45,7 +47,7 @@ struct ChatUpload {
 
     func users(_ externals: [String]) -> [String] { externals.compactMap(user) }
 
-    private func name(ofUser id: String) -> String {
+    func name(ofUser id: String) -> String {
         let external = (chat.members + chat.former).first { user($0) == id }
         return external.map(upload.history.name(ofPerson:)) ?? "u\(id)"
     }

@@ -113,7 +113,11 @@ struct GroupUpdate {
 
     private mutating func give(_ role: String, to user: String) throws(ControlFailure) {
         let owner = stored.owner
-        guard try change(.put, "/members/\(user)", ["role": .text(role)], as: owner) else { return }
+        guard try change(.put, "/members/\(user)", ["role": .text(role)], as: owner) else {
+            return upload.tally.note(
+                "roles were not given: \(source.name(ofUser: user)) as \(role) of"
+                    + " \(upload.history.name(of: chat))")
+        }
         if role == "owner", let owner { stored.roles[owner] = "admin" }
         stored.roles[user] = role
     }

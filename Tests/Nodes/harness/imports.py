@@ -23,7 +23,7 @@ class Cluster(nodes.Cluster):
 
     def start(self):
         super().start()
-        self.key = self.order("key", "create", "t", "--may", "read,write,members")["token"]
+        self.key = self.order("key", "create", "t", "--may", "read,write,members,users")["token"]
         return self
 
     def call(self, path, user=None, method="GET", body=None):
@@ -32,7 +32,7 @@ class Cluster(nodes.Cluster):
         with contextlib.closing(client):
             client.request(method, path, body and json.dumps(body), headers)
             response = client.getresponse()
-            answer = json.load(response)
+            answer = json.loads(response.read() or "null")
         assert response.status < 300, (path, answer)
         return answer
 
