@@ -6,12 +6,22 @@ public struct OldChat: Sendable {
         let offset: Int
     }
 
+    /// Where a thread belongs that its export has as a chat of its own.
+    public struct Parent: Hashable, Sendable {
+        /// The external id of its channel, which comes earlier in the history.
+        let external: String
+        /// The source of its first message.
+        let thread: String
+    }
+
     public var external: String
     public let origin: Origin
     public var title: String?
     public var about: String?
     public var isDirect = false
     public var isArchived = false
+    /// See `OldHistory.joinThreads`.
+    public var parent: Parent?
     /// When it began, in milliseconds since 1970.
     public var time: Int64?
     /// The owner first.
@@ -20,12 +30,17 @@ public struct OldChat: Sendable {
     /// Those who have left it, or have written without being members.
     public var former: [String] = []
     /// For services that list no members: those who wrote and have not left are taken for them.
-    var countsAuthorsAsMembers = false
+    public internal(set) var countsAuthorsAsMembers = false
     /// In the order of their first entries.
     var authors = OrderedIDs()
     var places: [Place] = []
 
     public var entriesCount: Int { places.count }
+
+    /// This also holds after a conversion to lines.
+    public func isOf(_ service: ExportService) -> Bool {
+        external.hasPrefix("\(service.rawValue):")
+    }
 
     /// Decides who is a member, and who owns it. An owner must be able to log in.
     mutating func settleMembers(isActive: (String) -> Bool) {

@@ -1,0 +1,205 @@
+import ChatExports
+
+/// Pairs the messages of a WhatsApp export with those that a stored chat has from earlier imports.
+///
+/// A message's id is a digest of its line. The line changes with an edit, with the name under which
+/// the phone knows the author, and with whether the export has files. So what the ids leave over is
+/// paired by time, author and text. Each stored message is paired once at most.
+struct MessageMatch {
+    struct Message {
+        let key: UInt64
+        var time: Int64
+        /// Whether `time` was moved into the time zone of an earlier import.
+        var isShifted = false
+        /// An external id.
+        let from: String
+        let textHash: UInt64
+        let isFile: Bool
+
+        init(_ entry: OldEntry) {
+            (key, time, from) = (OldEntry.key(of: entry.source), entry.time, entry.from)
+            textHash = StoredChat.hash(of: entry.text)
+            isFile = !entry.files.isEmpty || WhatsAppMarks.standsForFile(entry.text)
+        }
+    }
+
+    /// What two messages must have in common, besides their time.
+    struct Likeness: Hashable {
+        var from: String?
+        var text: UInt64?
+    }
+
+    /// Two people may well give the same short answer in one minute, but hardly three times.
+    static let sharedMinimum = 3
+    /// How many deleted messages may lie between two that are paired by their order.
+    private static let gapMaximum = 16
+
+    /// The messages with the same time and text on both sides, and their authors.
+    private(set) var sharedCount = 0
+    private(set) var sharedAuthors: Set<String> = []
+    /// The accounts of authors whom an earlier export has named differently, by external id.
+    private(set) var renamed: [String: String] = [:]
+    private let messages: [Message]
+    private let stored: [StoredChat.Entry]
+    /// See `MessageTimes.periods`.
+    private let periods: [ClosedRange<Int64>]
+    /// For each of `messages`, a place in `stored`.
+    private var pairs: [Int?]
+    private var isTaken: [Bool]
+    /// The accounts of the export's people.
+    private let known: Set<String>
+
+    /// - Parameter users: the accounts of the export's people, by external id.
+    init(_ messages: [Message], _ chat: StoredChat, users: [String: String]) {
+        stored = chat.imported.filter { $0.kind == .message }
+        periods = MessageTimes.periods(of: stored)
+        self.messages = MessageTimes.aligning(messages, with: stored, users: users)
+        known = Set(users.values)
+        pairs = Array(repeating: nil, count: messages.count)
+        isTaken = Array(repeating: false, count: stored.count)
+        // In another time zone, an id may be that of an equal line from another hour.
+        pairByID { !$0.isShifted }
+        pair(
+            exported: { $0.isFile ? nil : Likeness(from: users[$0.from], text: $0.textHash) },
+            stored: { Likeness(from: $0.from, text: $0.textHash) })
+        sharedAuthors = Set(zip(messages, pairs).filter { $1 != nil }.map(\.0.from))
+        pairRenamed()
+        pairChanged(users: users.merging(renamed) { $1 })
+    }
+
+    /// The keys under which the chat has messages whose id has changed, by their key in the export.
+    var storedKeys: [UInt64: UInt64] {
+        var keys: [UInt64: UInt64] = [:]
+        for case (let message, let place?) in zip(messages, pairs)
+        where stored[place].key != message.key {
+            keys[message.key] = stored[place].key
+        }
+        return keys
+    }
+
+    /// The messages that the chat has in another time zone.
+    var shiftedCount: Int {
+        let changed = storedKeys
+        return messages.count { $0.isShifted && changed[$0.key] != nil }
+    }
+
+    /// The stored messages that the export lacks, although it reaches back to them.
+    var missingCount: Int {
+        zip(stored, isTaken).count { !$1 && $0.time >= messages.first?.time ?? 0 }
+    }
+
+    /// Whether each side goes on with messages that the other lacks.
+    var diverges: Bool { missingCount > 0 && pairs.contains(nil) }
+
+    /// Whether somebody whom the export does not know has written one of the missing messages.
+    var hasStranger: Bool {
+        zip(stored, isTaken).contains {
+            !$1 && $0.time >= messages.first?.time ?? 0 && !known.contains($0.from)
+        }
+    }
+
+    /// Whether the export has messages that were erased here with their author's account.
+    var hasErased: Bool {
+        zip(stored, isTaken).contains { $1 && $0.textHash == nil && !known.contains($0.from) }
+    }
+
+    /// On how many of the two sides most messages are shared, in the period that both cover.
+    var agreeingSidesCount: Int {
+        let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
+        let end = min(messages.last?.time ?? 0, stored.last?.time ?? 0)
+        let surplus = zip(messages, pairs).count { $1 == nil && $0.time >= start && $0.time < end }
+        let missing = zip(stored, isTaken).count { !$1 && $0.time > start && $0.time <= end }
+        return [surplus, missing].count { $0 < sharedCount }
+    }
+
+    private mutating func pairByID(where isWanted: (Message) -> Bool) {
+        var places: [UInt64: Int] = [:]
+        for place in stored.indices where !isTaken[place] { places[stored[place].key] = place }
+        for (number, message) in messages.enumerated() where pairs[number] == nil {
+            guard isWanted(message), let place = places[message.key] else { continue }
+            (pairs[number], isTaken[place]) = (place, true)
+        }
+    }
+
+    private mutating func pairRenamed() {
+        let (known, end) = (known, stored.last?.time ?? 0)
+        pair(
+            exported: { $0.isFile ? nil : Likeness(text: $0.textHash) },
+            stored: { known.contains($0.from) ? nil : Likeness(text: $0.textHash) })
+        sharedCount = pairs.count { $0 != nil }
+        var (accounts, texts) = ([String: Set<String>](), [String: Set<UInt64>]())
+        for (message, place) in zip(messages, pairs) where place != nil {
+            texts[message.from, default: []].insert(message.textHash)
+        }
+        sharedAuthors.formUnion(texts.filter { $1.count >= Self.sharedMinimum }.keys)
+        if sharedAuthors.count >= 2 {
+            // Somebody with only files or edited messages has no text to be recognized by.
+            pair(
+                exported: { texts[$0.from] == nil && $0.time < end ? Likeness() : nil },
+                stored: { known.contains($0.from) ? nil : Likeness() })
+        }
+        var changed: Set<String> = []
+        for case (let message, let place?) in zip(messages, pairs) {
+            accounts[message.from, default: []].insert(stored[place].from)
+            let other = stored[place]
+            if other.key != message.key, other.textHash != nil, !known.contains(other.from) {
+                changed.insert(message.from)
+            }
+        }
+        for author in changed where accounts[author]?.count == 1 {
+            renamed[author] = accounts[author]?.first
+        }
+    }
+
+    private mutating func pairChanged(users: [String: String]) {
+        pair(
+            exported: { $0.isFile ? Likeness(from: users[$0.from]) : nil },
+            stored: { $0.isFile ? Likeness(from: $0.from) : nil })
+        pairByID { $0.isShifted }
+        // An earlier export had all messages before its last minute, so these are edits.
+        let lastMinute = MessageTimes.startOfMinute(stored.last?.time ?? 0)
+        pair(
+            exported: { Likeness(from: users[$0.from]) },
+            stored: { $0.time < lastMinute ? Likeness(from: $0.from) : nil })
+        // Of an erased account's messages only the times are left. They must not come back.
+        let known = known
+        pair(
+            exported: { _ in Likeness() },
+            stored: { $0.textHash == nil && !known.contains($0.from) ? Likeness() : nil })
+        // In the last minute, and where a message had to take a later time, the order decides.
+        for (number, message) in messages.enumerated().dropFirst() where pairs[number] == nil {
+            guard let previous = pairs[number - 1] else { continue }
+            // The equal lines of a burst may be paired in any order.
+            let gap = stored.indices[(previous + 1)...]
+                .drop { isTaken[$0] && stored[$0].textHash == stored[previous].textHash }
+                .prefix(Self.gapMaximum)
+            let place = gap.prefix { !isTaken[$0] }.first {
+                let (other, delay) = (stored[$0], stored[$0].time - message.time)
+                return other.from == users[message.from]
+                    && (abs(delay) <= MessageTimes.jitter || other.hasPreviousTime && delay > 0)
+            }
+            if let place { (pairs[number], isTaken[place]) = (place, true) }
+        }
+    }
+
+    /// Pairs the remaining messages that are alike and have about the same time, in their order.
+    private mutating func pair(
+        exported exportedValue: (Message) -> Likeness?,
+        stored storedValue: (StoredChat.Entry) -> Likeness?
+    ) {
+        var places: [Likeness: [Int]] = [:]
+        for place in stored.indices.reversed() where !isTaken[place] {
+            if let value = storedValue(stored[place]) { places[value, default: []].append(place) }
+        }
+        for (number, message) in messages.enumerated() {
+            while pairs[number] == nil, let value = exportedValue(message),
+                let place = places[value]?.last, periods[place].lowerBound <= message.time
+            {
+                places[value]?.removeLast()
+                if periods[place].contains(message.time) {
+                    (pairs[number], isTaken[place]) = (place, true)
+                }
+            }
+        }
+    }
+}
