@@ -9,7 +9,8 @@ import { t } from "../page/texts.js";
  * @typedef {{chat?: string, seq?: number, from: string, time: number, expires?: number,
  *     attachments?: string[], unsent?: {chat: string}}} FileMessage
  * @typedef {{client: import("../client.js").RookeryClient, files: DescribedFile[],
- *     unsent?: {uploads?: {isDone?: boolean}[]}, expires?: number, message: FileMessage}} Album
+ *     unsent?: {uploads?: {id?: string, isDone?: boolean}[]}, expires?: number,
+ *     message: FileMessage}} Album
  * @typedef {{album: Album, index: number}} FilePlace
  */
 
@@ -22,14 +23,20 @@ import { t } from "../page/texts.js";
  */
 export async function loadFile({ album, index }, { wantsThumbnail, ...options }) {
   const { client, files, unsent, expires } = album;
-  if (unsent?.uploads && !unsent.uploads[index].isDone) {
-    const { blob, thumbnail_offset: offset } = await client.outbox.file(unsent, index);
+  const isUploading = () => unsent?.uploads && !unsent.uploads[index].isDone;
+  const local = isUploading() && (await client.outbox.file(unsent, index).catch((error) => {
+    // If the upload has ended meanwhile, the cluster has the file.
+    if (isUploading()) throw error;
+  }));
+  if (local) {
+    const { blob, thumbnail_offset: offset } = local;
     // No server has checked this type, and a browser would run the scripts of some.
     const isMedia = /^(image|audio|video)\/\w+$/.test(blob.type);
     const type = isMedia ? blob.type : "application/octet-stream";
     return wantsThumbnail ? blob.slice(offset, blob.size, type) : blob.slice(0, offset, type);
   }
-  const { id, thumbnail_offset: offset } = files[index];
+  const id = unsent?.uploads?.[index].id ?? files[index].id;
+  const offset = files[index].thumbnail_offset;
   if (wantsThumbnail) return client.attachments.download(id, { ...options, expires, offset });
   const blob = await client.attachments.download(id, { ...options, expires });
   return blob.slice(0, offset || blob.size, blob.type);
