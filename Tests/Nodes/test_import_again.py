@@ -157,14 +157,24 @@ class SecondImport(unittest.TestCase):
             ]
             self.assertEqual(stored, [0, 0, count, 0])
 
-    def test_the_report_names_a_newcomer_who_has_blocked_the_owner(self):
+    def test_the_dry_run_and_the_report_show_what_a_block_prevents(self):
         team = exports.Team(54)
         self.tried.bring(exports.slack(team))
         team.join()
         owner, *_, newcomer = (self.tried.user(f"slack:U{by}") for by in team.members)
         self.tried.call(f"/v1/blocks/{owner}", newcomer, "PUT")
-        report = self.tried.bring(exports.slack(team))
-        self.assertEqual(notes(report, f"{team.names[team.members[-1]]} as member of walk-54"), 1)
+        files, name = exports.slack(team), team.names[team.members[-1]]
+        pair = [f"U{team.creator}", f"U{team.members[-1]}"]
+        files["dms.json"] = [{"id": "D54", "members": pair}]
+        files["groups.json"] = [{"id": "G54", "name": "pair", "creator": pair[0], "members": pair}]
+        for folder in ["D54", "pair"]:
+            message = {"ts": f"{team.time}.000000", "user": pair[0], "text": "hi"}
+            files[f"{folder}/2024-03-19.json"] = [message]
+        report = self.bring_as_planned(self.tried, files)
+        self.assertEqual(notes(report, f"are not added: {name} to walk-54"), 1)
+        self.assertEqual(report["counts"]["chats"]["left_out"], 1)
+        self.assertIn("has blocked", str(report["left_out"]))
+        self.assertEqual([one["owner"] for one in report["chat_list"] if one["new"]], [name])
 
     def test_an_older_export_undoes_nothing(self):
         team = exports.Team(51)

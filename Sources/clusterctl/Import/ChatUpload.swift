@@ -19,7 +19,7 @@ struct ChatUpload {
         guard let (found, isNew) = try open() else {
             let reason =
                 "the members of \(upload.history.name(of: chat)) are gone or disabled here,"
-                + " or do not accept chats with each other"
+                + " or one has blocked another"
             upload.tally.leaveOut(.chats, reason)
             for number in 0..<chat.entriesCount {
                 upload.tally.leaveOut(try upload.entry(number, of: chat), reason)
@@ -55,10 +55,16 @@ struct ChatUpload {
     private func open() throws(ControlFailure) -> Opened? {
         if let id = destination.id { return try read(id).map { ($0, false) } }
         if let target = upload.target { return try create(in: target) }
+        let members = users(chat.members)
+        let blocked = try upload.blockedUsers(of: members)
+        // A block by either side prevents a direct chat. Nobody may have blocked a group's creator.
+        guard let creator = members.first(where: { !blocked.contains($0) }),
+            !chat.isDirect || blocked.isDisjoint(with: members)
+        else { return nil }
         var planned = StoredChat(id: "", reader: nil)
         planned.settings = ["kind": kind, "title": .text((chat.title ?? "").asShownName)]
-        for (place, member) in users(chat.members).enumerated() {
-            planned.roles[member] = place == 0 && !chat.isDirect ? "owner" : "member"
+        for member in members {
+            planned.roles[member] = member == creator && !chat.isDirect ? "owner" : "member"
         }
         return (planned, true)
     }
@@ -79,7 +85,7 @@ struct ChatUpload {
         return stored
     }
 
-    /// Tries each member, since the first may be disabled here.
+    /// Tries each member, since the first may be disabled or blocked here.
     private func create(in target: ImportCluster) throws(ControlFailure) -> Opened? {
         let members = users(chat.members)
         for member in members {

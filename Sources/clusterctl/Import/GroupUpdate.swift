@@ -40,6 +40,11 @@ struct GroupUpdate {
         for user in source.users(chat.members) where stored.roles[user] == nil {
             if kept.members.contains(user) {
                 upload.tally.note("people are in a chat there, but have left it here and stay out")
+            } else if let owner = stored.owner, try upload.blockedUsers(of: [user]).contains(owner)
+            {
+                upload.tally.note(
+                    "people have blocked a chat's owner, and are not added:"
+                        + " \(source.name(ofUser: user)) to \(upload.history.name(of: chat))")
             } else {
                 try give("member", to: user)
             }

@@ -17,6 +17,8 @@ final class HistoryUpload {
     var tally: Tally
     /// Rookery's ids, by external id. A dry run makes up those of new people.
     var users: [String: String] = [:]
+    /// Those of `users` who had their accounts before this run.
+    var knownUsers: Set<String> = []
     /// The export's names of those whose accounts have another, by external id.
     var otherNames: [String: String] = [:]
 
@@ -62,6 +64,16 @@ final class HistoryUpload {
                 + " \((messages.stored + messages.present).groupedDigits) of"
                 + " \(messages.read.groupedDigits) messages")
         return try history.readEntry(number, of: chat)
+    }
+
+    /// Everybody whom one of `blockers` has blocked. New accounts cost no call.
+    func blockedUsers(of blockers: [String]) throws(ControlFailure) -> Set<String> {
+        guard let cluster else { return [] }
+        var blocked: Set<String> = []
+        for user in blockers where knownUsers.contains(user) {
+            blocked.formUnion(try cluster.blockedUsers(of: user))
+        }
+        return blocked
     }
 
     /// All are found first, so that a doubt stops the import before it changes anything.

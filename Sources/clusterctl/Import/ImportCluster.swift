@@ -25,6 +25,7 @@ final class ImportCluster {
     /// By external id; null for a person without an account.
     private var profiles: [String: JSONValue] = [:]
     private var chatLists: [String: [(id: String, partner: String?)]] = [:]
+    private var blockLists: [String: Set<String>] = [:]
 
     init(
         _ options: GlobalOptions, for purpose: Purpose, _ format: ClusterFormat,
@@ -128,6 +129,14 @@ final class ImportCluster {
         }
         chatLists[user] = list
         return list
+    }
+
+    func blockedUsers(of user: String) throws(ControlFailure) -> Set<String> {
+        if let known = blockLists[user] { return known }
+        let list = try attempt(.get, "/v1/blocks", as: user).get()["blocks"]?.array ?? []
+        let blocked: Set<String> = Set(list.compactMap { $0.string })
+        blockLists[user] = blocked
+        return blocked
     }
 
     /// Two people have one direct chat, whatever its external id is.

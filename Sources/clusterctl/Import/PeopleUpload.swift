@@ -23,6 +23,7 @@ struct PeopleUpload {
             do throws(ControlFailure) {
                 if let known = try account(of: person) {
                     upload.users[person.external] = known
+                    upload.knownUsers.insert(known)
                     upload.tally[.people].present += 1
                 } else {
                     var user: String? = "new:\(created.count)"
