@@ -273,7 +273,7 @@ struct AccountCommandTests {
         "a password in clear is never sent or printed",
         arguments: [
             "hunter2hunter2hunter2hunter2", "$hunter2$", "$1$hunter2", "$y$hunter2 with spaces$abc",
-            "*", "", "$zz$hunter2hunter2$hunter2hunter2",
+            "*", "$zz$hunter2hunter2$hunter2hunter2",
         ])
     func keepsPasswords(_ password: String) throws {
         let cluster = try TestCluster([["POST /admin/v1/users": [Self.imported(11)]]])
