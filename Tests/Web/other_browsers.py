@@ -53,7 +53,7 @@ CENTRE = """(node) => {
 }"""
 
 
-class OtherBrowser(unittest.TestCase):
+class DrivenCheck(unittest.TestCase):
     """All checks share Anna's log-in. Each has a new chat with another Mara."""
 
     @classmethod
@@ -128,6 +128,8 @@ class OtherBrowser(unittest.TestCase):
         wait_for(lambda: bool(field.get_property("value")))
         return re.sub(r"(?m), .*\d:\d\d.*$", ", TIME", field.get_property("value"))
 
+
+class Page(DrivenCheck):
     def test_a_group_needs_only_a_title(self):
         self.click("New chat")
         self.click("New group")
@@ -274,6 +276,10 @@ class OtherBrowser(unittest.TestCase):
         self.find(".heading h2").click()
         self.expect(".details .member b", "textContent", ["Mara Oyelaran", "Anna Lindholm"])
 
+
+class Element(DrivenCheck):
+    """It has its own browser, because WebKit's driver loses clicks after the page's checks."""
+
     def test_the_element_works_in_a_page_of_another_origin(self):
         def inside(selector, count=1):
             wait_for(lambda: len(self.evaluate(IN_ELEMENT, selector)), count)
@@ -292,7 +298,6 @@ class OtherBrowser(unittest.TestCase):
         self.browser.navigate(self.cluster.site.origin)
         inside(".content:has(.entry)")
         [field] = inside("textarea")
-        # After the earlier checks, WebKit's driver types without Shift.
         field.send_keys("any news", ENTER)
         wait_for(lambda: self.mara.texts(chat), ["any news"])
         self.mara.send(chat, "<b>On its way</b>")
