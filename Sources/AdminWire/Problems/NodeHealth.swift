@@ -18,7 +18,7 @@ public struct NodeHealth: AdminShape {
     public var secrets: [SecretPrints] = []
     /// The groups that should serve, as the node's tables say. Empty before format 3.
     public var planned: [PlannedGroup] = []
-    /// Those of the node's configuration file. Empty from earlier releases.
+    /// The hooks in the node's configuration file. Empty from earlier releases.
     public var hooks: [HookStatus] = []
     /// What the node's log, snapshots, runs and attachments take. Nil from earlier releases.
     public var filesBytes: UInt64?

@@ -171,7 +171,7 @@ public enum AccountsQuery: AdminInput {
     case only(UserReference)
     /// The account with this id of the app.
     case external(String)
-    /// Those with a name, or a word of a name, that begins with the text.
+    /// The accounts with a name, or a word of a name, that begins with the text.
     case search(String, PageQuery)
 
     public var parts: AdminParts {

@@ -12,7 +12,7 @@ struct ChatCache {
     var unsavedChats: Set<ChatID> = []
     /// The chats that the app has read, and that wait for a whole page.
     private(set) var opened: [ChatID] = []
-    /// Those that got one in this run. Once is needed, since no entry tells of a changed retention.
+    /// The chats fetched in this run. Each needs that once: no entry tells of a new retention.
     private var filled: Set<ChatID> = []
     /// The chats that have no row yet, although a push has added the user.
     private var added: Set<ChatID> = []

@@ -18,7 +18,7 @@ struct DiscordReader {
     private let path: String
     private var json: JSONStream
     private var chat: OldChat
-    /// Of a thread.
+    /// The name of a thread's channel.
     private var channelName: String?
 
     static func read(_ paths: [String], into history: OldHistory) throws(ExportFailure) {

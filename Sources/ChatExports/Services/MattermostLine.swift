@@ -7,7 +7,7 @@ struct MattermostLine {
     private static let parsedBytesMaximum = 2 * JSONValue.valuesMaximum
     private static let postKeys = ["post", "direct_post"]
 
-    /// Of a long line, it lacks the replies.
+    /// The parsed line. It lacks the replies if the line is long.
     let value: JSONValue
     private let origin: Origin
     private let file: DiskFile?

@@ -17,9 +17,9 @@ struct SlackReader {
     private var days: [String: [String]] = [:]
     /// Files that tools such as slackdump have added, by Slack's id.
     private var uploads: [String: String] = [:]
-    /// Who has pinned a message of the present chat, by its `ts`, until that message is read.
+    /// The user who pinned each message of the present chat, by `ts`, until that message is read.
     private var pins: [String: String?] = [:]
-    /// Those whose last notice in the present chat says that they have left.
+    /// The users whose last notice in the present chat says that they have left.
     private var gone: Set<String> = []
 
     static func read(into history: OldHistory) throws(ExportFailure) {

@@ -15,7 +15,7 @@ struct TelegramDepartures {
     mutating func add(name: String) { added[name] = next() }
     mutating func remove(name: String) { removed[name] = next() }
 
-    /// Those of `ids` who are gone. All of them have this name. A person who may have been removed
+    /// The people in `ids` who are gone. All have this name. A person who may have been removed
     /// counts as gone, because a member can read the whole chat.
     func gone(of ids: [String], named name: String) -> (ids: [String], isCertain: Bool) {
         let (addition, removal) = (added[name, default: 0], removed[name, default: 0])

@@ -38,7 +38,7 @@ struct ChatSearch {
     private let choice: Choice?
     /// By id.
     private var storedChats: [String: StoredChat] = [:]
-    /// Of the chat that is looked for.
+    /// The messages of the chat that is looked for.
     private var messages: [MessageMatch.Message] = []
     private var users: [String: String] = [:]
 

@@ -17,7 +17,7 @@ final class HistoryUpload {
     var tally: Tally
     /// Rookery's ids, by external id. A dry run makes up those of new people.
     var users: [String: String] = [:]
-    /// Those of `users` who had their accounts before this run.
+    /// The ids in `users` that had their accounts before this run.
     var knownUsers: Set<String> = []
     /// The export's names of those whose accounts have another, by external id.
     var otherNames: [String: String] = [:]
