@@ -1,18 +1,26 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// Every module with its layer, its kind and the modules that it uses. The manifest refuses to
+// Every module with its subject, its kind and the modules that it uses. The manifest refuses to
 // evaluate if one of them breaks a rule below. The build runs with
 // `--explicit-target-dependency-import-check error`, so undeclared imports fail as well.
 // Sources/README.md describes the modules.
 
-/// A module may use modules of lower layers only, unless its layer is ordered.
-enum Layer: Int {
-    case base, mechanisms, senders, descriptions, stateMachines, services, components, node
-    case programs
-
-    /// Whether its modules may also use those of the same layer that are declared earlier.
-    var isOrdered: Bool { self == .base || self == .components }
+/// The folder of a module below `Sources`, and that of its tests below `Tests/Swift`.
+enum Subject: String, CaseIterable {
+    case core = "Core"
+    case consensus = "Consensus"
+    case controlPlane = "ControlPlane"
+    case api = "API"
+    case chat = "Chat"
+    case edge = "Edge"
+    case clients = "Clients"
+    /// It has only the module of the same name, so it needs no folder around that.
+    case manual = "Manual"
+    case node = "Node"
+    case tools = "Tools"
+    /// Its modules are in `ChaosTests`.
+    case faultSuites = "FaultSuites"
 }
 
 /// How a release build compiles a module. Less optimization shortens a newcomer's first build.
@@ -29,161 +37,172 @@ enum Kind {
     case pure
     /// Talks to the operating system.
     case io
-    /// Finds faults. Such modules lie in `ChaosTests`.
+    /// Finds faults.
     case test
 }
 
 struct Module {
     let name: String
-    let layer: Layer
+    let subject: Subject
     let kind: Kind
     let uses: [String]
+    var isProgram = false
     /// The client library needs it. Such a module is built without the `fast` flags.
     var servesClients = false
     var optimization = Optimization.speed
     var hasTests = true
-    /// Its pages, scripts and style sheets are compiled in, see Sources/EmbedFiles.
+    /// Its pages, scripts and style sheets are compiled in, see Sources/Core/EmbedFiles.
     var embedsFiles = false
-    /// The checked-out commit is compiled in, see Sources/EmbedCommit.
+    /// The checked-out commit is compiled in, see Sources/Core/EmbedCommit.
     var embedsCommit = false
     /// Modules that only the tests need, such as the other end of a protocol.
     var testUses: [String] = []
     /// Folders beside the tests that they read by themselves.
     var testFiles: [String] = []
 
+    var folder: String { subject == .manual ? name : "\(subject.rawValue)/\(name)" }
+    var path: String { subject == .faultSuites ? "ChaosTests/\(name)" : "Sources/\(folder)" }
+    var testsPath: String { "Tests/Swift/\(folder)Tests" }
+
     var plugins: [String] {
         (embedsFiles ? ["EmbedFiles"] : []) + (embedsCommit ? ["EmbedCommit"] : [])
     }
 }
 
+/// In the order of `Subject`. A module may use only modules that are listed before it.
 let modules: [Module] = [
-    // Base: what the standard library lacks, ids and times, settings.
     Module(
-        name: "CSystem", layer: .base, kind: .pure, uses: [], servesClients: true,
+        name: "CSystem", subject: .core, kind: .pure, uses: [], servesClients: true,
         hasTests: false),
-    Module(name: "Base", layer: .base, kind: .pure, uses: ["CSystem"], servesClients: true),
-    Module(name: "Settings", layer: .base, kind: .pure, uses: ["Base"]),
+    Module(name: "Base", subject: .core, kind: .pure, uses: ["CSystem"], servesClients: true),
+    Module(name: "Settings", subject: .core, kind: .pure, uses: ["Base"]),
+    Module(name: "Credentials", subject: .core, kind: .pure, uses: ["Base"]),
     Module(
-        name: "ChatTypes", layer: .base, kind: .pure, uses: ["Base"], servesClients: true,
-        hasTests: false),
-    // Mechanisms: one algorithm or protocol each.
+        name: "HTTPWire", subject: .core, kind: .pure, uses: ["Base"], servesClients: true),
     Module(
-        name: "Raft", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"],
+        name: "SystemIO", subject: .core, kind: .io, uses: ["CSystem", "Base"],
+        servesClients: true),
+
+    Module(
+        name: "Raft", subject: .consensus, kind: .pure, uses: ["Base", "Settings"],
         testFiles: ["Scenarios"]),
-    Module(name: "LogStorage", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"]),
-    Module(name: "Placement", layer: .mechanisms, kind: .pure, uses: ["Base", "Settings"]),
-    Module(name: "Credentials", layer: .mechanisms, kind: .pure, uses: ["Base"]),
+    Module(name: "LogStorage", subject: .consensus, kind: .pure, uses: ["Base", "Settings"]),
     Module(
-        name: "HTTPWire", layer: .mechanisms, kind: .pure, uses: ["Base"], servesClients: true),
+        name: "Replication", subject: .consensus, kind: .pure,
+        uses: ["Raft", "LogStorage", "Base", "Settings"]),
     Module(
-        name: "ChatWire", layer: .mechanisms, kind: .pure, uses: ["ChatTypes", "Base"],
-        servesClients: true),
+        name: "HistoryStorage", subject: .consensus, kind: .pure,
+        uses: ["LogStorage", "Base", "Settings"]),
     Module(
-        name: "AdminWire", layer: .mechanisms, kind: .pure,
-        uses: ["ChatTypes", "Base", "Settings"], optimization: .size),
+        name: "Peering", subject: .consensus, kind: .pure,
+        uses: ["Credentials", "Base", "Settings"]),
+
+    Module(name: "ZooKeeperWire", subject: .controlPlane, kind: .pure, uses: ["Base"]),
+    Module(name: "Placement", subject: .controlPlane, kind: .pure, uses: ["Base", "Settings"]),
     Module(
-        name: "PushWire", layer: .mechanisms, kind: .pure, uses: ["ChatTypes", "Base", "Settings"]),
-    Module(name: "ZooKeeperWire", layer: .mechanisms, kind: .pure, uses: ["Base"]),
-    Module(
-        name: "MembershipWire", layer: .mechanisms, kind: .pure,
-        uses: ["ChatTypes", "Settings", "Base"], hasTests: false),
-    Module(
-        name: "MessageWire", layer: .mechanisms, kind: .pure,
-        uses: ["ChatTypes", "Base"], hasTests: false),
-    Module(
-        name: "SystemIO", layer: .mechanisms, kind: .io, uses: ["CSystem", "Base"],
-        servesClients: true),
-    Module(
-        name: "WebClient", layer: .mechanisms, kind: .pure, uses: ["Base"], optimization: .size,
-        embedsFiles: true),
-    Module(
-        name: "Manual", layer: .mechanisms, kind: .pure, uses: ["Base"], optimization: .size,
-        embedsFiles: true),
-    // Senders: mechanisms put together to reach the servers, or read the files, of others.
-    Module(
-        name: "PushSender", layer: .senders, kind: .io,
-        uses: ["PushWire", "HTTPWire", "SystemIO", "ChatTypes", "Base", "Settings"]),
-    Module(
-        name: "ChatExports", layer: .senders, kind: .io, uses: ["SystemIO", "ChatTypes", "Base"],
-        optimization: .size),
-    // Descriptions: a protocol as data, for the tools of others or for the parts of a node.
-    Module(
-        name: "ChatSchema", layer: .descriptions, kind: .pure,
-        uses: ["ChatWire", "ChatTypes", "Base"], optimization: .none, hasTests: false),
-    Module(
-        name: "ClusterRequests", layer: .descriptions, kind: .pure,
-        uses: ["MessageWire", "MembershipWire", "ChatWire", "ChatTypes", "Base"], hasTests: false),
-    // State machines: what replica groups agree on.
-    Module(
-        name: "Coordination", layer: .stateMachines, kind: .pure,
+        name: "Coordination", subject: .controlPlane, kind: .pure,
         uses: ["ZooKeeperWire", "Base", "Settings"]),
     Module(
-        name: "Membership", layer: .stateMachines, kind: .pure,
+        name: "CoordinationService", subject: .controlPlane, kind: .pure,
+        uses: ["Coordination", "ZooKeeperWire", "Credentials", "Base", "Settings"]),
+    Module(
+        name: "Controller", subject: .controlPlane, kind: .pure,
+        uses: ["Placement", "ZooKeeperWire", "Base", "Settings"], optimization: .size),
+    Module(
+        name: "NodeRoster", subject: .controlPlane, kind: .pure,
+        uses: ["Peering", "Placement", "Settings", "Base"], optimization: .size, hasTests: false),
+
+    Module(
+        name: "ChatTypes", subject: .api, kind: .pure, uses: ["Base"], servesClients: true,
+        hasTests: false),
+    Module(
+        name: "ChatWire", subject: .api, kind: .pure, uses: ["ChatTypes", "Base"],
+        servesClients: true),
+    Module(
+        name: "ChatSchema", subject: .api, kind: .pure,
+        uses: ["ChatWire", "ChatTypes", "Base"], optimization: .none, hasTests: false),
+    Module(
+        name: "AdminWire", subject: .api, kind: .pure,
+        uses: ["ChatTypes", "Base", "Settings"], optimization: .size),
+
+    Module(
+        name: "MembershipWire", subject: .chat, kind: .pure,
+        uses: ["ChatTypes", "Settings", "Base"], hasTests: false),
+    Module(
+        name: "MessageWire", subject: .chat, kind: .pure,
+        uses: ["ChatTypes", "Base"], hasTests: false),
+    Module(
+        name: "ClusterRequests", subject: .chat, kind: .pure,
+        uses: ["MessageWire", "MembershipWire", "ChatWire", "ChatTypes", "Base"], hasTests: false),
+    Module(
+        name: "Membership", subject: .chat, kind: .pure,
         uses: ["MembershipWire", "Credentials", "ChatTypes", "Base", "Settings"],
         testUses: ["CrossGroup"]),
     Module(
-        name: "Messages", layer: .stateMachines, kind: .pure,
+        name: "Messages", subject: .chat, kind: .pure,
         uses: ["MessageWire", "Placement", "ChatTypes", "Base", "Settings"]),
-    // Services: the parts of a node, and of a client.
+
     Module(
-        name: "Replication", layer: .services, kind: .pure,
-        uses: ["Raft", "LogStorage", "Base", "Settings"]),
+        name: "PushWire", subject: .edge, kind: .pure, uses: ["ChatTypes", "Base", "Settings"]),
     Module(
-        name: "HistoryStorage", layer: .services, kind: .pure,
-        uses: ["LogStorage", "Base", "Settings"]),
+        name: "PushSender", subject: .edge, kind: .io,
+        uses: ["PushWire", "HTTPWire", "SystemIO", "ChatTypes", "Base", "Settings"]),
     Module(
-        name: "Peering", layer: .services, kind: .pure, uses: ["Credentials", "Base", "Settings"]),
-    Module(
-        name: "Gateway", layer: .services, kind: .pure,
-        uses: [
-            "ClusterRequests", "MessageWire", "MembershipWire", "ChatWire", "HTTPWire",
-            "Credentials", "Placement", "PushWire", "ChatSchema", "ChatTypes", "Base", "Settings",
-        ], testUses: ["Membership", "Messages"]),
-    Module(
-        name: "Hooks", layer: .services, kind: .pure,
+        name: "Hooks", subject: .edge, kind: .pure,
         uses: [
             "ClusterRequests", "MessageWire", "MembershipWire", "PushWire", "AdminWire",
             "Placement", "ChatTypes", "Settings", "Base",
         ]),
     Module(
-        name: "CoordinationService", layer: .services, kind: .pure,
-        uses: ["Coordination", "ZooKeeperWire", "Credentials", "Base", "Settings"]),
+        name: "Gateway", subject: .edge, kind: .pure,
+        uses: [
+            "ClusterRequests", "MessageWire", "MembershipWire", "ChatWire", "HTTPWire",
+            "Credentials", "Placement", "PushWire", "ChatSchema", "ChatTypes", "Base", "Settings",
+        ], testUses: ["Membership", "Messages"]),
+
     Module(
-        name: "Controller", layer: .services, kind: .pure,
-        uses: ["Placement", "ZooKeeperWire", "Base", "Settings"], optimization: .size),
-    Module(
-        name: "ClientCore", layer: .services, kind: .pure, uses: ["ChatWire", "HTTPWire", "Base"],
+        name: "ClientCore", subject: .clients, kind: .pure, uses: ["ChatWire", "HTTPWire", "Base"],
         servesClients: true, testUses: ["ChatTypes"]),
     Module(
-        name: "Configuration", layer: .services, kind: .io,
-        uses: ["PushSender", "Placement", "SystemIO", "ChatTypes", "Base", "Settings"],
-        optimization: .none),
-    // Components: parts of a node that build on its services.
+        name: "ChatClient", subject: .clients, kind: .io,
+        uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
+        servesClients: true, testUses: ["Gateway", "Credentials"]),
     Module(
-        name: "NodeReplicas", layer: .components, kind: .pure,
+        name: "WebClient", subject: .clients, kind: .pure, uses: ["Base"], optimization: .size,
+        embedsFiles: true),
+    Module(
+        name: "terminalchat", subject: .clients, kind: .io, uses: ["ChatClient"], isProgram: true,
+        hasTests: false),
+    Module(
+        name: "chatdemo", subject: .clients, kind: .io, uses: ["ChatClient"], isProgram: true,
+        optimization: .size,
+        hasTests: false),
+
+    Module(
+        name: "Manual", subject: .manual, kind: .pure, uses: ["Base"], optimization: .size,
+        embedsFiles: true),
+
+    Module(
+        name: "NodeReplicas", subject: .node, kind: .pure,
         uses: [
             "Replication", "Messages", "Membership", "Coordination", "MessageWire", "Placement",
             "LogStorage", "Raft", "ChatTypes", "Settings", "Base",
         ]),
     Module(
-        name: "CrossGroup", layer: .components, kind: .pure,
+        name: "CrossGroup", subject: .node, kind: .pure,
         uses: [
             "NodeReplicas", "Replication", "Messages", "Membership", "Coordination",
             "ClusterRequests", "MessageWire", "MembershipWire", "Placement", "Raft", "ChatTypes",
             "Settings", "Base",
         ]),
     Module(
-        name: "EntryDelivery", layer: .components, kind: .pure,
+        name: "EntryDelivery", subject: .node, kind: .pure,
         uses: [
             "NodeReplicas", "Peering", "Replication", "Messages", "Membership", "ClusterRequests",
             "MessageWire", "Placement", "Settings", "Base",
         ]),
     Module(
-        name: "NodeRoster", layer: .components, kind: .pure,
-        uses: ["Peering", "Placement", "Settings", "Base"], optimization: .size, hasTests: false),
-    // Node: the services and components together.
-    Module(
-        name: "ClusterNode", layer: .node, kind: .pure,
+        name: "ClusterNode", subject: .node, kind: .pure,
         uses: [
             "NodeRoster", "EntryDelivery", "CrossGroup", "NodeReplicas", "Hooks", "Gateway",
             "Replication",
@@ -194,54 +213,52 @@ let modules: [Module] = [
         ],
         testUses: ["ChatWire"], testFiles: ["Formats"]),
     Module(
-        name: "Backup", layer: .node, kind: .pure,
+        name: "Configuration", subject: .node, kind: .io,
+        uses: ["PushSender", "Placement", "SystemIO", "ChatTypes", "Base", "Settings"],
+        optimization: .none),
+    Module(
+        name: "BuildInfo", subject: .node, kind: .pure, uses: [], hasTests: false,
+        embedsCommit: true),
+    Module(
+        name: "chatnode", subject: .node, kind: .io,
+        uses: [
+            "ClusterNode", "Configuration", "Hooks", "Gateway", "HTTPWire", "HistoryStorage",
+            "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
+            "CSystem", "ChatSchema", "ChatWire", "Peering", "Base", "Settings",
+        ], isProgram: true,
+        testUses: ["NodeRoster", "Raft", "Controller", "CoordinationService", "ZooKeeperWire"]),
+
+    Module(
+        name: "Backup", subject: .tools, kind: .pure,
         uses: [
             "Replication", "HistoryStorage", "Coordination", "Messages", "Membership", "Placement",
             "Controller", "ZooKeeperWire", "Raft", "LogStorage", "Base", "Settings",
         ], testUses: ["CrossGroup", "MessageWire", "MembershipWire", "ChatTypes"]),
     Module(
-        name: "ChatClient", layer: .node, kind: .io,
-        uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
-        servesClients: true, testUses: ["Gateway", "Credentials"]),
+        name: "ChatExports", subject: .tools, kind: .io, uses: ["SystemIO", "ChatTypes", "Base"],
+        optimization: .size),
     Module(
-        name: "FaultTesting", layer: .node, kind: .test,
-        uses: [
-            "Configuration", "ClientCore", "AdminWire", "ChatWire", "HTTPWire", "Placement",
-            "ChatTypes", "Base",
-        ]),
-    // In this layer so that only programs can use it: it changes with each commit.
-    Module(
-        name: "BuildInfo", layer: .node, kind: .pure, uses: [], hasTests: false,
-        embedsCommit: true),
-    // Programs.
-    Module(
-        name: "terminalchat", layer: .programs, kind: .io, uses: ["ChatClient"], hasTests: false),
-    Module(
-        name: "chatdemo", layer: .programs, kind: .io, uses: ["ChatClient"], optimization: .size,
-        hasTests: false),
-    Module(
-        name: "chatnode", layer: .programs, kind: .io,
-        uses: [
-            "ClusterNode", "Configuration", "Hooks", "Gateway", "HTTPWire", "HistoryStorage",
-            "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
-            "CSystem", "ChatSchema", "ChatWire", "Peering", "Base", "Settings",
-        ],
-        testUses: ["NodeRoster", "Raft", "Controller", "CoordinationService", "ZooKeeperWire"]),
-    Module(
-        name: "clusterctl", layer: .programs, kind: .io,
+        name: "clusterctl", subject: .tools, kind: .io,
         uses: [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
             "Settings", "Placement", "Credentials", "ChatExports",
-        ], optimization: .size),
+        ], isProgram: true, optimization: .size),
     Module(
-        name: "chatbench", layer: .programs, kind: .io,
+        name: "chatbench", subject: .tools, kind: .io,
         uses: [
             "Configuration", "ClientCore", "ChatWire", "HTTPWire", "AdminWire", "ZooKeeperWire",
             "LogStorage", "Placement", "SystemIO", "Base",
+        ], isProgram: true),
+
+    Module(
+        name: "FaultTesting", subject: .faultSuites, kind: .test,
+        uses: [
+            "Configuration", "ClientCore", "AdminWire", "ChatWire", "HTTPWire", "Placement",
+            "ChatTypes", "Base",
         ]),
     Module(
-        name: "simulate", layer: .programs, kind: .test,
+        name: "simulate", subject: .faultSuites, kind: .test,
         uses: [
             "FaultTesting", "ClusterNode", "NodeRoster", "Backup", "Hooks", "Gateway",
             "Replication",
@@ -249,13 +266,13 @@ let modules: [Module] = [
             "Coordination", "MessageWire", "AdminWire", "ChatWire", "HTTPWire", "ZooKeeperWire",
             "Placement", "Raft", "LogStorage", "PushWire", "Credentials", "ChatTypes", "Base",
             "Settings",
-        ]),
+        ], isProgram: true),
     Module(
-        name: "chaos", layer: .programs, kind: .test,
+        name: "chaos", subject: .faultSuites, kind: .test,
         uses: [
             "FaultTesting", "Configuration", "ClientCore", "AdminWire", "ChatWire",
             "HTTPWire", "ZooKeeperWire", "Placement", "SystemIO", "ChatTypes", "Base", "Settings",
-        ], optimization: .size),
+        ], isProgram: true, optimization: .size),
 ]
 
 func module(_ name: String, for user: String) -> (offset: Int, module: Module) {
@@ -265,20 +282,43 @@ func module(_ name: String, for user: String) -> (offset: Int, module: Module) {
     return (found.offset, found.element)
 }
 
+/// What Raft groups replicate.
+let stateMachines: Set<String> = ["Coordination", "Membership", "Messages"]
+
+/// The rule that `user` would break by using the earlier module `used`, if there is one.
+@MainActor func brokenRule(user: Module, used: Module) -> String? {
+    if used.isProgram { return "no module uses a program" }
+    if user.kind == .pure, used.kind != .pure { return "pure modules use only pure modules" }
+    if user.servesClients, !used.servesClients {
+        return "the client library uses only modules that serve clients"
+    }
+    if used.subject == .consensus, [.api, .chat, .edge, .clients].contains(user.subject) {
+        return "\(user.subject.rawValue) uses nothing of Consensus"
+    }
+    if stateMachines.contains(used.name) {
+        if stateMachines.contains(user.name) { return "no state machine uses another" }
+        if user.subject == .edge { return "Edge uses no state machine" }
+    }
+    if used.embedsCommit, !user.isProgram {
+        return "it changes with each commit, so only programs use it"
+    }
+    return nil
+}
+
+let modulesBySubject: [Module] = Subject.allCases.flatMap { subject in
+    modules.filter { $0.subject == subject }
+}
 for (offset, user) in modules.enumerated() {
+    guard modulesBySubject[offset].name == user.name else {
+        fatalError("list \(modulesBySubject[offset].name) before \(user.name), by their subjects")
+    }
     for name in user.uses {
         let used = module(name, for: user.name)
-        let isLower =
-            used.module.layer.rawValue < user.layer.rawValue
-            || (user.layer.isOrdered && used.module.layer == user.layer && used.offset < offset)
-        guard isLower else {
-            fatalError("\(user.name) may not use \(name): its layer is not lower")
+        guard used.offset < offset else {
+            fatalError("\(user.name) may not use \(name): a module uses only earlier modules")
         }
-        guard user.kind != .pure || used.module.kind == .pure else {
-            fatalError("\(user.name) is pure and may not use \(name)")
-        }
-        guard !user.servesClients || used.module.servesClients else {
-            fatalError("\(user.name) serves clients and may not use \(name)")
+        if let rule = brokenRule(user: user, used: used.module) {
+            fatalError("\(user.name) may not use \(name): \(rule)")
         }
     }
 }
@@ -298,7 +338,7 @@ func dependencies(_ names: [String]) -> [Target.Dependency] {
 }
 
 /// `ROOKERY_MODULE` lists modules, separated by commas. Then the package has only these, what they
-/// need, and their tests. `Tidy` stands for the rules in `Tests/TidyTests`.
+/// need, and their tests. `Tidy` stands for the rules in `Tests/Swift/TidyTests`.
 let only: [String]? = Context.environment["ROOKERY_MODULE"]?.split(separator: ",").map(String.init)
 let built: [Module] = {
     guard let only else { return modules }
@@ -358,16 +398,16 @@ func target(_ module: Module) -> Target {
         }
     let settings = common + flags
     if module.name == "CSystem" {
-        return .target(name: module.name, linkerSettings: [.linkedLibrary("crypt")])
+        return .target(
+            name: module.name, path: module.path, linkerSettings: [.linkedLibrary("crypt")])
     }
-    let path = "\(module.kind == .test ? "ChaosTests" : "Sources")/\(module.name)"
     let plugins = module.plugins.map { Target.PluginUsage.plugin(name: $0) }
-    return module.layer == .programs
+    return module.isProgram
         ? .executableTarget(
-            name: module.name, dependencies: uses, path: path, swiftSettings: settings,
+            name: module.name, dependencies: uses, path: module.path, swiftSettings: settings,
             plugins: plugins)
         : .target(
-            name: module.name, dependencies: uses, path: path, swiftSettings: settings,
+            name: module.name, dependencies: uses, path: module.path, swiftSettings: settings,
             plugins: plugins)
 }
 
@@ -375,18 +415,17 @@ func tests(_ module: Module) -> Target {
     let uses = dependencies([module.name] + module.uses + module.testUses)
     return .testTarget(
         name: "\(module.name)Tests", dependencies: uses + ["TestSupport"],
-        exclude: module.testFiles,
-        swiftSettings: common + unoptimized)
+        path: module.testsPath, exclude: module.testFiles, swiftSettings: common + unoptimized)
 }
 
-let programs: [Product] = built.filter { $0.layer == .programs }.map {
+let programs: [Product] = built.filter(\.isProgram).map {
     .executable(name: $0.name, targets: [$0.name])
 }
 let libraries: [Product] = built.filter { $0.name == "ChatClient" }.map {
     .library(name: $0.name, targets: [$0.name])
 }
 let plugins: [Target] = Set(built.flatMap(\.plugins)).sorted().map {
-    .plugin(name: $0, capability: .buildTool(), path: "Sources/\($0)")
+    .plugin(name: $0, capability: .buildTool(), path: "Sources/Core/\($0)")
 }
 
 /// The C library that `chaos` preloads into nodes. It replaces calls of the C library, so it is no
@@ -400,14 +439,18 @@ let preloadedTargets: [Target] = preloaded.map {
 }
 
 /// What the tests of all modules share.
-let testSupport: [Target] =
-    tested.isEmpty ? [] : [.testTarget(name: "TestSupport", swiftSettings: common)]
+let testSupport: Target = .testTarget(
+    name: "TestSupport", path: "Tests/Swift/TestSupport", swiftSettings: common)
+let tidyTests: Target = .testTarget(
+    name: "TidyTests", dependencies: ["TestSupport"], path: "Tests/Swift/TidyTests",
+    swiftSettings: common)
+let testTargets: [Target] = tested.map(tests) + (isWanted("Tidy") ? [tidyTests] : [])
 
 let package = Package(
     name: "Rookery",
     // For the library `ChatClient`. The programs need Linux.
     platforms: [.iOS(.v18), .macOS(.v15)],
     products: programs + libraries + preloadedProducts,
-    targets: built.map(target) + plugins + preloadedTargets + tested.map(tests) + testSupport
-        + (isWanted("Tidy") ? [.testTarget(name: "TidyTests", swiftSettings: common)] : [])
+    targets: built.map(target) + plugins + preloadedTargets + testTargets
+        + (testTargets.isEmpty ? [] : [testSupport])
 )

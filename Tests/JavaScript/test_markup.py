@@ -7,7 +7,7 @@ import tempfile
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-PAGE = HERE.parents[1] / "Sources/WebClient/Page/page"
+PAGE = HERE.parents[1] / "Sources/Clients/WebClient/Page/page"
 
 
 @unittest.skipUnless(shutil.which("node"), "needs node")

@@ -22,7 +22,7 @@ Symbol = list[list[bool]]
 
 
 def encode(texts: list[str]) -> list[Symbol | None]:
-    source = (ROOT / "Sources/WebClient/Page/screens/qr-code.js").read_text()
+    source = (ROOT / "Sources/Clients/WebClient/Page/screens/qr-code.js").read_text()
     script = f"{source}\nconsole.log(JSON.stringify({json.dumps(texts)}.map(encodeQRCode)));"
     command = ["node", "--input-type=module"]
     return json.loads(subprocess.check_output(command, input=script, text=True))

@@ -15,7 +15,7 @@ class Package(unittest.TestCase):
         cluster = self.enterContext(Cluster(accounts={"passwordHashCost": 1, "directory": True}))
         cluster.start()
         repository, app = cluster.folder / "rookery", cluster.folder / "hello"
-        for folder in ["Sources", "Tests"]:
+        for folder in ["Sources", "Tests", "ChaosTests"]:
             shutil.copytree(ROOT / folder, repository / folder)
         shutil.copy(ROOT / "Package.swift", repository)
         commit = "git -c user.name=test -c user.email=test@example.org commit --message all"

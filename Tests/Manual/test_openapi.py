@@ -126,14 +126,14 @@ class OpenAPI(unittest.TestCase):
 
     def test_schemas_have_the_members_of_their_codecs(self) -> None:
         schemas, coded = self.description.schemas, defaultdict(set)
-        for name, source in declarations("ChatWire"):
+        for name, source in declarations("API/ChatWire"):
             coded[RENAMED.get(name, name.split(".")[-1])].update(MEMBER.findall(source))
         self.assertGreater(len(coded.keys() & schemas.keys()), 60)
         for name in coded.keys() & schemas.keys():
             described = self.description.members(schemas[name], depth=1)
             self.assertEqual(coded[name] - described, REFUSED.get(name, set()), name)
-        reports = [one for one in declarations("Gateway/Apps") if one[0] == "ReportedEntry"]
-        senders = [*declarations("Hooks"), *declarations("Gateway/Notices"), *reports]
+        reports = [one for one in declarations("Edge/Gateway/Apps") if one[0] == "ReportedEntry"]
+        senders = [*declarations("Edge/Hooks"), *declarations("Edge/Gateway/Notices"), *reports]
         hooks = "".join(source for _, source in senders)
         self.assertEqual(
             set(MEMBER.findall(hooks)).union(*coded.values(), {"events"}),
@@ -142,7 +142,7 @@ class OpenAPI(unittest.TestCase):
 
     def test_contracts_have_what_their_operations_read_and_answer(self) -> None:
         found = set()
-        for name, source in declarations("Gateway"):
+        for name, source in declarations("Edge/Gateway"):
             if not re.match(r": Operation\b", source):
                 continue
             with self.subTest(name):

@@ -7,7 +7,7 @@ from manual import PAGES, ROOT
 
 
 def source(*modules):
-    files = (file for name in modules for file in (ROOT / "Sources" / name).rglob("*.swift"))
+    files = (file for name in modules for file in ROOT.glob(f"Sources/*/{name}/**/*.swift"))
     return "\n".join(file.read_text() for file in files)
 
 

@@ -21,7 +21,7 @@ class TerminalChat(unittest.TestCase):
         return terminal
 
     def test_the_example_is_short(self):
-        self.assertLess((ROOT / "Sources/terminalchat/main.swift").read_text().count("\n"), 60)
+        self.assertLess((ROOT / "Sources/Clients/terminalchat/main.swift").read_text().count("\n"), 60)
 
     def test_a_request_is_shown_to_its_recipient(self):
         cluster = self.start()

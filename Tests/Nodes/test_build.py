@@ -24,7 +24,7 @@ def build(endings, *arguments):
         folder = Path(name)
         # The script works in the folder above its own, so a copy sees no other build's progress.
         (folder / "scripts").mkdir()
-        (folder / "Sources/Raft").mkdir(parents=True)
+        (folder / "Package.swift").write_text('Module(name: "Raft", subject: .consensus)')
         (folder / "scripts/build").write_text(BUILD.read_text())
         (folder / "swift").write_text(SWIFT)
         (folder / "swift").chmod(0o755)

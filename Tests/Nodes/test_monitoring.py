@@ -163,7 +163,7 @@ class Monitoring(unittest.TestCase):
         codes = self.cluster.control("explain")
         rows = [forms[code["kind"]].format(**code) for code in codes if code["kind"] in forms]
         self.assertEqual(re.findall(r"^\| `[a-z_]+`.*", page, re.MULTILINE), rows)
-        source = "".join(path.read_text() for path in SOURCES.glob("ClusterNode/**/*.swift"))
+        source = "".join(path.read_text() for path in SOURCES.glob("Node/ClusterNode/**/*.swift"))
         sent = set(re.findall(r'(?:code:|GroupRefusal\(|self\.init\()\s*"([a-z_]+)",', source))
         self.assertIn("not_leader", sent)
         self.assertEqual(sent - {code["code"] for code in codes}, set())

@@ -4,7 +4,7 @@ import os
 
 from harness.nodes import ROOT
 
-PAGE = ROOT / "Sources/WebClient/Page"
+PAGE = ROOT / "Sources/Clients/WebClient/Page"
 OUTPUT = ROOT / ".build/web"
 CHROMIUM = os.environ["ROOKERY_CHROMIUM"]
 SERVES_SOURCES = "ROOKERY_WEB_SOURCES" in os.environ
