@@ -1,6 +1,6 @@
 import Base
 
-/// Keeps a component that few turns change on the heap, so that the node stays small.
+/// Keeps a component on the heap, so that the node stays small.
 ///
 /// Unlike `OnHeap`, it always has a value, and changes that in place. It is no property wrapper,
 /// because an initializer in another file could not set one.

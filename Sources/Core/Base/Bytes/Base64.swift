@@ -13,100 +13,89 @@ public enum Base64 {
 
     /// Returns the encoded text as ASCII bytes.
     public static func encode(_ bytes: Bytes, as alphabet: Alphabet = .standard) -> Bytes {
-        var output: [UInt8] = []
-        output.reserveCapacity((bytes.count + 2) / 3 * 4)
-        bytes.withUnsafeBytes { input in
-            var offset = 0
-            while offset + 3 <= input.count {
-                let group =
-                    UInt32(input[offset]) << 16 | UInt32(input[offset + 1]) << 8
-                    | UInt32(input[offset + 2])
-                append(group, characters: 4, as: alphabet, to: &output)
-                offset += 3
+        let characters = Table.of(alphabet).characters
+        var text: [UInt8] = []
+        text.reserveCapacity((bytes.count + 2) / 3 * 4)
+        bytes.withUnsafeBytes { bytes in
+            var (held, heldBits): (UInt32, UInt32) = (0, 0)
+            for byte in bytes {
+                (held, heldBits) = (held << 8 | UInt32(byte), heldBits + 8)
+                while heldBits >= 6 {
+                    heldBits -= 6
+                    text.append(characters[Int(held >> heldBits & 63)])
+                }
             }
-            switch input.count - offset {
-            case 1:
-                append(UInt32(input[offset]) << 16, characters: 2, as: alphabet, to: &output)
-            case 2:
-                let group = UInt32(input[offset]) << 16 | UInt32(input[offset + 1]) << 8
-                append(group, characters: 3, as: alphabet, to: &output)
-            default: break
-            }
+            if heldBits > 0 { text.append(characters[Int(held << (6 - heldBits) & 63)]) }
         }
-        return Bytes(output)
+        while alphabet == .standard, text.count % 4 != 0 { text.append(UInt8(ascii: "=")) }
+        return Bytes(text)
     }
 
     /// Returns the encoded text.
     public static func text(of bytes: Bytes, as alphabet: Alphabet = .standard) -> String {
-        String(decoding: encode(bytes, as: alphabet).array, as: UTF8.self)
+        encode(bytes, as: alphabet).withUnsafeBytes { String(decoding: $0, as: UTF8.self) }
     }
 
     /// Returns the decoded bytes, or nil for text that `encode` never returns.
     public static func decode(_ text: Bytes, as alphabet: Alphabet = .standard) -> Bytes? {
-        guard let digits = withoutPadding(text, as: alphabet), digits.count % 4 != 1 else {
-            return nil
-        }
-        var output: [UInt8] = []
-        output.reserveCapacity(digits.count * 3 / 4)
-        var (bits, held): (UInt32, UInt32) = (0, 0)
-        let isClean = digits.withUnsafeBytes { input in
-            for character in input {
-                guard let value = value(of: character, as: alphabet) else { return false }
-                bits = bits << 6 | value
-                held += 6
-                if held >= 8 {
-                    held -= 8
-                    output.append(UInt8(truncatingIfNeeded: bits >> held))
-                }
-            }
-            return true
-        }
-        let leftOver = bits & ((1 << held) - 1)
-        return isClean && leftOver == 0 ? Bytes(output) : nil
+        text.withUnsafeBytes { decode(ascii: $0, as: alphabet) }
     }
 
     /// Returns the decoded bytes, or nil for text that `encode` never returns.
     public static func decode(_ text: String, as alphabet: Alphabet = .standard) -> Bytes? {
-        decode(Bytes(text), as: alphabet)
+        var text = text
+        return text.withUTF8 { decode(ascii: UnsafeRawBufferPointer($0), as: alphabet) }
     }
 
-    private static func append(
-        _ group: UInt32, characters count: Int, as alphabet: Alphabet, to output: inout [UInt8]
-    ) {
-        for position in 0..<count {
-            let value = UInt8((group >> UInt32(18 - 6 * position)) & 63)
-            output.append(character(for: value, as: alphabet))
-        }
-        guard alphabet == .standard else { return }
-        for _ in count..<4 { output.append(UInt8(ascii: "=")) }
-    }
-
-    private static func withoutPadding(_ text: Bytes, as alphabet: Alphabet) -> Bytes? {
-        guard alphabet == .standard else { return text }
-        guard text.count % 4 == 0 else { return nil }
+    private static func decode(ascii text: UnsafeRawBufferPointer, as alphabet: Alphabet) -> Bytes? {
         var end = text.count
-        while end > 0, end > text.count - 2, text[end - 1] == UInt8(ascii: "=") { end -= 1 }
-        return text.slice(0..<end)
+        if alphabet == .standard {
+            guard text.count % 4 == 0 else { return nil }
+            while end > max(0, text.count - 2), text[end - 1] == UInt8(ascii: "=") { end -= 1 }
+        }
+        var writer = ByteWriter()
+        var (held, heldBits, seen): (UInt32, UInt32, UInt8) = (0, 0, 0)
+        let values = Table.of(alphabet).values
+        writer.write(atMost: end * 3 / 4) { pen in
+            for index in 0..<end {
+                let value = values[Int(text[index])]
+                (held, heldBits, seen) = (held << 6 | UInt32(value), heldBits + 6, seen | value)
+                if heldBits >= 8 {
+                    heldBits -= 8
+                    pen.write(UInt8(truncatingIfNeeded: held &>> heldBits))
+                }
+            }
+        }
+        // The last character must carry a byte, and have no bits after the last byte.
+        guard seen < 64, heldBits < 6, held & ((1 << heldBits) - 1) == 0 else { return nil }
+        return writer.take()
     }
 
-    private static func character(for value: UInt8, as alphabet: Alphabet) -> UInt8 {
-        switch value {
-        case 0..<26: UInt8(ascii: "A") + value
-        case 26..<52: UInt8(ascii: "a") + value - 26
-        case 52..<62: UInt8(ascii: "0") + value - 52
-        case 62: alphabet == .standard ? UInt8(ascii: "+") : UInt8(ascii: "-")
-        default: alphabet == .standard ? UInt8(ascii: "/") : UInt8(ascii: "_")
-        }
-    }
+    private struct Table {
+        private static let standard = Table(lastCharacters: "+/")
+        private static let urlSafe = Table(lastCharacters: "-_")
 
-    private static func value(of character: UInt8, as alphabet: Alphabet) -> UInt32? {
-        switch (character, alphabet) {
-        case (UInt8(ascii: "A")...UInt8(ascii: "Z"), _): UInt32(character - UInt8(ascii: "A"))
-        case (UInt8(ascii: "a")...UInt8(ascii: "z"), _): UInt32(character - UInt8(ascii: "a")) + 26
-        case (UInt8(ascii: "0")...UInt8(ascii: "9"), _): UInt32(character - UInt8(ascii: "0")) + 52
-        case (UInt8(ascii: "+"), .standard), (UInt8(ascii: "-"), .urlSafe): 62
-        case (UInt8(ascii: "/"), .standard), (UInt8(ascii: "_"), .urlSafe): 63
-        default: nil
+        /// The character for each value.
+        let characters: [UInt8]
+        /// The value of each byte, or 64 if the byte is not in the alphabet.
+        let values: [UInt8]
+
+        private init(lastCharacters: String) {
+            let common = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
+            let characters = Array((common + lastCharacters).utf8)
+            self.characters = characters
+            values = (0...255).map { UInt8(characters.firstIndex(of: $0) ?? 64) }
         }
+
+        static func of(_ alphabet: Alphabet) -> Table { alphabet == .standard ? standard : urlSafe }
+    }
+}
+
+/// Shorthand for `Base64` with the URL-safe alphabet, which all tokens use.
+public enum Base64URL {
+    public static func encode(_ bytes: Bytes) -> String { Base64.text(of: bytes, as: .urlSafe) }
+
+    public static func decode(_ text: some StringProtocol) -> Bytes? {
+        Base64.decode(String(text), as: .urlSafe)
     }
 }
