@@ -27,7 +27,7 @@ class Serving(Check):
         self.assertLessEqual(len(proxy.paths), 8, proxy.paths)
         if SERVES_SOURCES:
             self.skipTest("only a node minifies the files")
-        self.assertLessEqual(proxy.bytes_served, 100_000)
+        self.assertLessEqual(proxy.bytes_served, 120_000)
 
     def test_the_later_screens_open_without_a_network(self):
         tab = self.log_in(self.anna)

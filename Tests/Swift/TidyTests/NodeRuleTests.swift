@@ -1,40 +1,19 @@
 import Testing
 
 @Suite struct NodeRuleTests {
-    private func extending(_ name: String, lines: Int = 1) -> SourceFile {
-        let body = String(repeating: "    func a() {}\n", count: lines)
-        return SourceFile(
-            path: "Sources/Node/ClusterNode/\(name).swift",
-            text: "extension NodeInstance {\n\(body)}")
-    }
-
-    @Test("only listed files extend the node, and only so far")
-    func extensions() {
-        #expect(NodeRules.findings(in: [extending("NodeInstance+Dispatch")]).isEmpty)
-        #expect(NodeRules.findings(in: [extending("NodeInstance+Another")]).count == 1)
-        let long = extending("NodeInstance+Dispatch", lines: NodeRules.linesMaximum)
-        #expect(NodeRules.findings(in: [long]).count == 1)
-    }
-
-    @Test("the node's module has a limit, and its tests do not count")
-    func moduleSize() {
-        let text = String(repeating: "\n", count: NodeRules.moduleLinesMaximum)
-        let full = SourceFile(path: "Sources/Node/ClusterNode/A.swift", text: text)
-        let more = SourceFile(path: "Sources/Node/ClusterNode/Admin/B.swift", text: "\n")
-        let test = SourceFile(path: "Tests/Swift/Node/ClusterNodeTests/B.swift", text: "\n")
-        #expect(NodeRules.moduleSize(of: [full, test]).isEmpty)
-        #expect(NodeRules.moduleSize(of: [full, more]).count == 1)
-    }
-
-    @Test("the extensions of the other large types have limits too")
-    func typeSizes() {
-        for (name, maximum) in NodeRules.largeTypes {
-            let findings = [maximum, maximum + 1].map { lines in
-                let text = "extension \(name) {\n" + String(repeating: "a\n", count: lines - 1)
-                return NodeRules.typeSizes(in: [SourceFile(path: "Sources/A/B.swift", text: text)])
-            }
-            #expect(findings.map(\.count) == [0, 1])
+    @Test(
+        "only listed files extend a large type",
+        arguments: [
+            ("NodeInstance", "Dispatch"), ("GatewayInstance", "Fence"),
+            ("MembershipMachine", "Outbox"),
+        ])
+    func extensions(type: String, listedTopic: String) {
+        let files = [listedTopic, "Another"].map {
+            SourceFile(path: "Sources/A/B/\(type)+\($0).swift", text: "extension \(type) {}")
         }
+        #expect(NodeRules.findings(in: files).map(\.path) == [files[1].path])
+        #expect(!NodeRules.staleEntries(in: files).contains("\(type): \(listedTopic)"))
+        #expect(NodeRules.staleEntries(in: []).contains("\(type): \(listedTopic)"))
     }
 
     @Test("a route without an operation is found")

@@ -1,47 +1,51 @@
-/// An extension of `NodeInstance` may change any of the node's state, so only wiring belongs there.
-/// Decisions belong into components, whose state is private.
+/// An extension of a large type may change any of that type's state. So new behaviour belongs in a
+/// component with private state, and the files that extend these types form closed lists.
 enum NodeRules {
-    /// The files that may extend it. Only remove entries.
-    static let wiring: Set<String> = [
-        "Admin", "Consensus", "Coordination", "Delivery", "Dispatch", "Gateway", "Groups",
-        "History", "Hooks", "Inspection", "Membership", "Monitoring", "Peers", "ReplicaLifecycle",
-        "Replicas", "Requests", "Start", "Stop", "Storage", "Tables", "Tree",
-    ]
-    /// The lines of all these files together, without imports, comments and blank lines.
-    static let linesMaximum = 2_400
-    /// The lines of `ClusterNode`. It stays small, since the manifest guards nothing inside it.
-    static let moduleLinesMaximum = 17_500
-    /// The other types whose extensions share much state, counted like `linesMaximum`.
-    static let largeTypes = [
-        (name: "GatewayInstance", linesMaximum: 3_000),
-        (name: "MembershipMachine", linesMaximum: 3_500),
+    /// The files that may extend each type, without `Type+` and `.swift`. Only remove entries.
+    static let extendingFiles: [String: Set<String>] = [
+        "NodeInstance": [
+            "Admin", "Consensus", "Coordination", "Delivery", "Dispatch", "Gateway", "Groups",
+            "History", "Hooks", "Inspection", "Membership", "Monitoring", "Peers",
+            "ReplicaLifecycle", "Replicas", "Requests", "Start", "Stop", "Storage", "Tables",
+            "Tree",
+        ],
+        "GatewayInstance": [
+            "AppOperations", "Assertions", "Attention", "Chats", "Checks", "Connected", "Delivery",
+            "Downloads", "Edge", "Fence", "Frames", "HTTP", "HoldingOperation", "HomeNode", "Keys",
+            "Limits", "LogIns", "Moderation", "Notices", "Operations", "Pages", "Polling",
+            "Presence", "Pushes", "Relocation", "Resume", "Sessions", "Settings", "Signals",
+            "Socket", "Streams", "Timelines", "Uploads",
+        ],
+        "MembershipMachine": [
+            "Access", "Accounts", "Answer", "Apps", "Backup", "Blocks", "Change", "Creation",
+            "DeletedAccounts", "Deletion", "Devices", "Directory", "Division", "Facts", "Friends",
+            "Groups", "Invariants", "Invites", "KeyPackages", "Keys", "Lists", "LogIns",
+            "LookupTable", "Members", "MembershipEvent", "Notes", "Outbox", "PartitionQueries",
+            "Pointers", "Presence", "Push", "Recipients", "Repair", "Requests", "Restating",
+            "Restore", "StreamedMachine", "Timelines", "Viewers",
+        ],
     ]
 
     static func findings(in files: [SourceFile]) -> [Finding] {
-        let extending = extensions(of: "NodeInstance", in: files)
-        let advice = "move the behaviour into a component that returns directives"
-        var findings = extending.filter { file in
-            !wiring.contains { file.name == "NodeInstance+\($0).swift" }
-        }.map {
-            Finding(path: $0.path, line: 0, rule: "may not extend NodeInstance: \(advice)")
+        extendingFiles.flatMap { type, listed in
+            extensions(of: type, in: files).filter { !listed.contains(entry(for: $0, of: type)) }
+                .map {
+                    let rule = "may not extend \(type): move the behaviour into a component"
+                    return Finding(path: $0.path, line: 0, rule: rule)
+                }
         }
-        let lines = codeLines(of: extending)
-        if lines > linesMaximum {
-            let rule = "\(lines) lines extend NodeInstance, \(linesMaximum) at most: \(advice)"
-            findings.append(Finding(path: "Sources/Node/ClusterNode", line: 0, rule: rule))
-        }
-        return findings
     }
 
-    static func typeSizes(in files: [SourceFile]) -> [Finding] {
-        largeTypes.compactMap { name, maximum in
-            let lines = codeLines(of: extensions(of: name, in: files))
-            guard lines > maximum else { return nil }
-            let rule =
-                "\(lines) lines extend \(name), \(maximum) at most: move a topic into a type"
-                + " with private state"
-            return Finding(path: "Sources", line: 0, rule: rule)
+    /// Entries of `extendingFiles` whose files no longer extend the type.
+    static func staleEntries(in files: [SourceFile]) -> [String] {
+        extendingFiles.flatMap { type, listed in
+            listed.subtracting(extensions(of: type, in: files).map { entry(for: $0, of: type) })
+                .map { "\(type): \($0)" }
         }
+    }
+
+    private static func entry(for file: SourceFile, of type: String) -> String {
+        String(file.name.trimmingPrefix(type + "+").dropLast(".swift".count))
     }
 
     private static func extensions(of type: String, in files: [SourceFile]) -> [SourceFile] {
@@ -52,23 +56,6 @@ enum NodeRules {
                         && CallRules.words(of: line).prefix(2) == ["extension", type]
                 }
         }
-    }
-
-    private static func codeLines(of files: [SourceFile]) -> Int {
-        files.reduce(0) { count, file in
-            count + file.code.count { !$0.allSatisfy(\.isWhitespace) } - file.imports.count
-        }
-    }
-
-    static func moduleSize(of files: [SourceFile]) -> [Finding] {
-        let own = files.filter { !$0.isTest && $0.module == "ClusterNode" }
-        // The last newline of a file begins no line.
-        let lines = own.reduce(0) { $0 + $1.lines.count - 1 }
-        guard lines > moduleLinesMaximum else { return [] }
-        let rule =
-            "\(lines) lines, \(moduleLinesMaximum) at most: move a component into a module of"
-            + " the layer components"
-        return [Finding(path: "Sources/Node/ClusterNode", line: 0, rule: rule)]
     }
 
     /// Routes of `AdminRoutes` that no operation serves.

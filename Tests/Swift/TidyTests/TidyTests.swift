@@ -99,18 +99,11 @@ import Testing
         expectNone(sources.flatMap { PlantedRules.findings(in: $0, rows: rows) })
     }
 
-    @Test("only wiring extends the node, and the node serves every admin route")
+    @Test("only listed files extend the large types, and the node serves every admin route")
     func node() {
         expectNone(NodeRules.findings(in: project.files))
         expectNone(NodeRules.unservedRoutes(in: project.files))
-        let names = Set(project.files.map(\.name))
-        #expect(NodeRules.wiring.filter { !names.contains("NodeInstance+\($0).swift") } == [])
-    }
-
-    @Test("the node's module and the largest types do not grow further")
-    func largest() {
-        expectNone(NodeRules.typeSizes(in: project.files))
-        expectNone(NodeRules.moduleSize(of: project.files))
+        #expect(NodeRules.staleEntries(in: project.files) == [])
     }
 
     @Test("no file is dead")

@@ -47,7 +47,8 @@ public enum Base64 {
         return text.withUTF8 { decode(ascii: UnsafeRawBufferPointer($0), as: alphabet) }
     }
 
-    private static func decode(ascii text: UnsafeRawBufferPointer, as alphabet: Alphabet) -> Bytes? {
+    private static func decode(ascii text: UnsafeRawBufferPointer, as alphabet: Alphabet) -> Bytes?
+    {
         var end = text.count
         if alphabet == .standard {
             guard text.count % 4 == 0 else { return nil }
