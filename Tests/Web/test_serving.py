@@ -19,7 +19,7 @@ LIBRARY_MANUAL = ROOT / "Sources/Manual/javascript.md"
 
 
 class Serving(Check):
-    def test_the_first_load_takes_100_kb_and_8_requests_at_most(self):
+    def test_the_first_load_takes_120_kb_and_8_requests_at_most(self):
         tab = self.new_tab()
         tab.wait_until("Boolean(navigator.serviceWorker.controller)")
         proxy = self.cluster.proxies[0]
