@@ -4,6 +4,7 @@
 #   start_part NAME COMMAND...   runs in the background, with its output in $part_logs
 #   run_part NAME COMMAND...     shows its output, and waits for it
 #   await_parts [NAME...]        waits for these parts, or for all
+#   total_times                  prints the script's wall time, and the CPU time of its parts
 #
 # A part that fails ends the script at once, also while the script waits for another one. Its
 # output is shown, and the other parts end with all their processes.
@@ -15,7 +16,7 @@ part_mark="ROOKERY_PARTS_$$_$RANDOM=1"
 part_logs="${part_logs:-.build/logs}"
 mkdir --parents "$part_logs"
 
-# Each part writes one line to this pipe when it ends: its exit status, seconds and name.
+# Each part writes one line to this pipe when it ends: its exit status, seconds, CPU seconds and name.
 part_pipe="$(mktemp --dry-run)"
 mkfifo "$part_pipe"
 exec {part_results}<>"$part_pipe"
@@ -25,12 +26,20 @@ part_log() { echo "$part_logs/${1// /-}.log"; }
 
 duration() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
 
+wall_and_cpu() { echo "$(duration "$1") (CPU $(duration "$2"))"; }
+
+parts_cpu_seconds=0
+total_times() { wall_and_cpu "$SECONDS" "$parts_cpu_seconds"; }
+
 spawn_part() {
     (
         began=$SECONDS status=0
         # Bash lets background commands ignore SIGINT, but end_parts needs it.
         env --default-signal=INT,QUIT "$part_mark" "${@:2}" {part_results}>&- || status=$?
-        echo "$status $((SECONDS - began)) $1" >&"$part_results"
+        # Fields 16 and 17 are the user and system time of all descendants that were waited for.
+        read -r -a stat <"/proc/$BASHPID/stat"
+        cpu_seconds=$(((stat[15] + stat[16]) / $(getconf CLK_TCK)))
+        echo "$status $((SECONDS - began)) $cpu_seconds $1" >&"$part_results"
     ) </dev/null &
     running_parts[$1]=1
 }
@@ -73,18 +82,19 @@ show_failed_log() {
 }
 
 report_next_part() {
-    local status seconds name log
-    read -r -u "$part_results" status seconds name
+    local status seconds cpu_seconds name log
+    read -r -u "$part_results" status seconds cpu_seconds name
+    parts_cpu_seconds=$((parts_cpu_seconds + cpu_seconds))
     unset "running_parts[$name]"
     log="$(part_log "$name")"
     # A build may have left its line of progress on the terminal.
     [[ ! -t 1 ]] || printf '\r\e[K'
     if ((status != 0)); then
         [[ ! -f "$log" ]] || show_failed_log "$log"
-        echo "== $name: FAILED after $(duration "$seconds"), with exit status $status" >&2
+        echo "== $name: FAILED after $(wall_and_cpu "$seconds" "$cpu_seconds"), with exit status $status" >&2
         exit 1
     fi
-    echo "== $name: passed in $(duration "$seconds")"
+    echo "== $name: passed in $(wall_and_cpu "$seconds" "$cpu_seconds")"
     # The last lines say how many tests ran, or why they were skipped.
     [[ ! -f "$log" ]] || tail --lines 3 "$log" | sed '/^$/d'
 }

@@ -1,4 +1,4 @@
-"""The end of the gate's output says which test failed, and why."""
+"""The end of the gate's output says which test failed and why, or how long the parts took."""
 
 import subprocess
 import sys
@@ -35,6 +35,16 @@ def last_lines(*command):
 
 def last_lines_of_log(lines):
     return last_lines("sh", "-c", 'printf "%s\\n" "$@"; exit 1', "sh", *lines)
+
+
+class PassedPart(unittest.TestCase):
+    def test_counts_the_cpu_time_of_its_descendants(self):
+        spin = "import time\nwhile time.process_time() < 1.1: pass"
+        script = """source "$0"; run_part tea sh -c '"$@"; true' sh "$@"; total_times"""
+        command = ["bash", "-c", script, PARTS, sys.executable, "-c", spin]
+        with tempfile.TemporaryDirectory() as folder:
+            output = subprocess.check_output(command, cwd=folder, text=True, timeout=60)
+        self.assertRegex(output, r"tea: passed in \S+ \(CPU 0:01\)\n\S+ \(CPU 0:01\)\n$")
 
 
 class FailedPart(unittest.TestCase):

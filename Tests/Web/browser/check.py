@@ -12,7 +12,7 @@ from playwright.sync_api import expect, sync_playwright
 
 from .cluster import shared_cluster
 from .proxy import PREFIX
-from .settings import CHROMIUM, ROOT, RUNS_AXE, TIMEOUT_SECONDS
+from .settings import CHROMIUM, HEADLESS_SHELL, ROOT, RUNS_AXE, TIMEOUT_SECONDS
 from .tab import Tab
 from .users import User
 from .waiting import wait_for
@@ -30,11 +30,21 @@ NETWORK_MESSAGES = ("Failed to load resource", "WebSocket connection to", "WebSo
 
 
 @functools.cache
-def shared_browser():
+def shared_playwright():
     playwright = sync_playwright().start()
     atexit.register(playwright.stop)
     expect.set_options(timeout=TIMEOUT_SECONDS * 1000)
-    return playwright.chromium.launch(**LAUNCH)
+    return playwright
+
+
+@functools.cache
+def launched_browser(program):
+    return shared_playwright().chromium.launch(**LAUNCH | {"executable_path": program})
+
+
+def shared_browser(grants_permissions=False):
+    """The headless shell is cheaper, but only the full browser honours all permissions."""
+    return launched_browser(CHROMIUM if grants_permissions else HEADLESS_SHELL)
 
 
 class Check(unittest.TestCase):
@@ -59,7 +69,8 @@ class Check(unittest.TestCase):
         self.assertEqual(self.errors, [])
 
     def new_device(self, **options):
-        context = shared_browser().new_context(**{**DESKTOP, **options})
+        browser = shared_browser(grants_permissions="permissions" in options)
+        context = browser.new_context(**{**DESKTOP, **options})
         self.addCleanup(context.close)
         return context
 

@@ -8,7 +8,7 @@ from harness import nodes
 
 from .proxy import Proxy
 from .push import PushService
-from .settings import OUTPUT
+from .settings import CLUSTERS
 from .waiting import wait_for
 
 
@@ -44,7 +44,7 @@ class Cluster:
         self, name, size, gateway=None, events=None, kind=nodes.Cluster, hooks=(), **accounts
     ):
         """With `events`, one hook posts them to the push service. Otherwise it has `hooks`."""
-        folder = OUTPUT / "clusters" / name
+        folder = CLUSTERS / name
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
         # The site of an app that uses the client library.

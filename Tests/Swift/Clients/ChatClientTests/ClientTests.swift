@@ -1,8 +1,11 @@
 import ChatClient
 import Synchronization
+import TestSupport
 import Testing
 
-@Suite("The Swift library's connection", .needsPrograms, .serialized, .timeLimit(.minutes(3)))
+@Suite(
+    "The Swift library's connection", .needsOwnProcess, .needsPrograms, .serialized,
+    .timeLimit(.minutes(3)))
 struct ClientTests {
     @Test func `an assertion logs in, and a key works until it is revoked`() async throws {
         try await ProxiedCluster.run { cluster in

@@ -1,13 +1,16 @@
 import ChatClient
 import Credentials
 import Synchronization
+import TestSupport
 import Testing
 
 #if !PORTABLE
     import Gateway
 #endif
 
-@Suite("The Swift library and the table of operations", .needsPrograms, .timeLimit(.minutes(3)))
+@Suite(
+    "The Swift library and the table of operations", .needsOwnProcess, .needsPrograms,
+    .timeLimit(.minutes(3)))
 struct EveryCallTests {
     @Test func `each operation has a function, whose request a real node accepts`() async throws {
         try await ProxiedCluster.run { cluster in

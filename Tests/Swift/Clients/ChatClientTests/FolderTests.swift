@@ -1,9 +1,10 @@
 import ChatClient
 import Foundation
 import Synchronization
+import TestSupport
 import Testing
 
-@Suite("Chats in a folder", .needsPrograms, .serialized, .timeLimit(.minutes(5)))
+@Suite("Chats in a folder", .needsOwnProcess, .needsPrograms, .serialized, .timeLimit(.minutes(5)))
 struct FolderTests {
     @Test func `the folder agrees with the cluster after random changes and restarts`() async throws
     {

@@ -1,8 +1,9 @@
 import ChatClient
 import Foundation
+import TestSupport
 import Testing
 
-@Suite("The Swift library's inbox", .serialized, .timeLimit(.minutes(5)))
+@Suite("The Swift library's inbox", .needsOwnProcess, .serialized, .timeLimit(.minutes(5)))
 struct InboxTests {
     private static func positions(_ json: String) throws -> InboxPositions {
         try JSONDecoder().decode(InboxPositions.self, from: Data(json.utf8))

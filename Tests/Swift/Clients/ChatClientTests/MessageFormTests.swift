@@ -1,8 +1,11 @@
 import ChatClient
 import Synchronization
+import TestSupport
 import Testing
 
-@Suite("Expiring, threaded and sealed messages", .needsPrograms, .timeLimit(.minutes(3)))
+@Suite(
+    "Expiring, threaded and sealed messages", .needsOwnProcess, .needsPrograms,
+    .timeLimit(.minutes(3)))
 struct MessageFormTests {
     @Test func `a thread and the chat without it have their own pages`() async throws {
         try await ProxiedCluster.run { cluster in

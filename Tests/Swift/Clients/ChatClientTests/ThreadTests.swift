@@ -1,7 +1,8 @@
 import ChatClient
+import TestSupport
 import Testing
 
-@Suite("Read positions of threads", .needsPrograms, .timeLimit(.minutes(3)))
+@Suite("Read positions of threads", .needsOwnProcess, .needsPrograms, .timeLimit(.minutes(3)))
 struct ThreadTests {
     @Test func `each mark reads its own column, and a plain one reads all`() async throws {
         try await ProxiedCluster.run { cluster in

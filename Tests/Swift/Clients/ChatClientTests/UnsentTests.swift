@@ -1,9 +1,12 @@
 import ChatClient
 import Foundation
 import Synchronization
+import TestSupport
 import Testing
 
-@Suite("Unsent messages in a folder", .needsPrograms, .serialized, .timeLimit(.minutes(5)))
+@Suite(
+    "Unsent messages in a folder", .needsOwnProcess, .needsPrograms, .serialized,
+    .timeLimit(.minutes(5)))
 struct UnsentTests {
     private static let texts = (0..<25).map { "Message \($0)" }
 

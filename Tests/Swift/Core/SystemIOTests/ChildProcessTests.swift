@@ -1,8 +1,9 @@
 import Base
 import SystemIO
+import TestSupport
 import Testing
 
-@Suite("Child processes")
+@Suite("Child processes", .needsOwnProcess)
 struct ChildProcessTests {
     /// Polls until the child has ended.
     private func status(of child: inout ChildProcess) throws -> ChildProcess.ExitStatus {

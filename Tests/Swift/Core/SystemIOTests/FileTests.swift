@@ -1,9 +1,10 @@
 import Base
 import Glibc
 import SystemIO
+import TestSupport
 import Testing
 
-@Suite("Files")
+@Suite("Files", .needsOwnProcess)
 struct FileTests {
     @Test func writtenBytesCanBeRead() throws {
         let temporary = try TemporaryFolder()

@@ -1,11 +1,12 @@
 import Base
 import Foundation
 import SystemIO
+import TestSupport
 import Testing
 
 private let hasPrograms = ["python3", "openssl"].allSatisfy { access("/usr/bin/" + $0, X_OK) == 0 }
 
-@Suite("Transfers", .enabled(if: hasPrograms, "needs python3 and openssl"))
+@Suite("Transfers", .needsOwnProcess, .enabled(if: hasPrograms, "needs python3 and openssl"))
 final class HTTPTransfersTests {
     private typealias Outcome = Result<HTTPTransfer.Answer, HTTPTransfer.Failure>
 

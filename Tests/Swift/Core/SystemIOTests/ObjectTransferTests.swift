@@ -1,10 +1,11 @@
 import Base
 import Foundation
 import SystemIO
+import TestSupport
 import Testing
 
 @Suite(
-    "Transfers of stored objects",
+    "Transfers of stored objects", .needsOwnProcess,
     .enabled(if: access("/usr/bin/python3", X_OK) == 0, "needs python3")
 )
 final class ObjectTransferTests {

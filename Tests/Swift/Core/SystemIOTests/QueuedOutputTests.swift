@@ -1,8 +1,9 @@
 import Glibc
 import SystemIO
+import TestSupport
 import Testing
 
-@Suite("Queued output")
+@Suite("Queued output", .needsOwnProcess)
 struct QueuedOutputTests {
     @Test(arguments: [0, O_NONBLOCK])
     func `drops lines before a full pipe, and writes all that it took`(flags: Int32) throws {

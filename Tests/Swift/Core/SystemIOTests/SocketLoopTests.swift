@@ -1,8 +1,9 @@
 import Base
 import SystemIO
+import TestSupport
 import Testing
 
-@Suite("A socket loop")
+@Suite("A socket loop", .needsOwnProcess)
 struct SocketLoopTests {
     private let loop: SocketLoop
     private let anyPort: SocketAddress

@@ -1,9 +1,10 @@
 import Base
 import Glibc
 import SystemIO
+import TestSupport
 import Testing
 
-@Suite("Sockets")
+@Suite("Sockets", .needsOwnProcess)
 struct SocketTests {
     /// Two connected sockets with an epoll.
     private struct Pair: ~Copyable {

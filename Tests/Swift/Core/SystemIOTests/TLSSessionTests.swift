@@ -1,9 +1,12 @@
 import Base
 import Foundation
 import SystemIO
+import TestSupport
 import Testing
 
-@Suite("TLS sessions", .enabled(if: access("/usr/bin/openssl", X_OK) == 0, "needs openssl"))
+@Suite(
+    "TLS sessions", .needsOwnProcess,
+    .enabled(if: access("/usr/bin/openssl", X_OK) == 0, "needs openssl"))
 struct TLSSessionTests {
     private typealias Ends = (client: TLSSession, server: TLSSession)
 

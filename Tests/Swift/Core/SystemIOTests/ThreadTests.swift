@@ -2,6 +2,7 @@ import Base
 import Glibc
 import Synchronization
 import SystemIO
+import TestSupport
 import Testing
 
 /// Adds numbers until it receives a negative one.
@@ -36,7 +37,7 @@ private final class Poster: ThreadBody {
     func run() { for number in 1...10_000 { target.post(number) } }
 }
 
-@Suite("Threads, mailboxes, clocks and random bytes")
+@Suite("Threads, mailboxes, clocks and random bytes", .needsOwnProcess)
 struct ThreadTests {
     @Test func noPostedMessageIsLost() throws {
         let adder = try Adder()
@@ -185,7 +186,7 @@ struct PasswordHasherTests {
     }
 }
 
-@Suite("Signals")
+@Suite("Signals", .needsOwnProcess)
 struct SignalTests {
     /// The signal is sent to this thread only, so that the test process continues.
     @Test(arguments: [

@@ -1,0 +1,38 @@
+"""Runs one process's share of the checks. scripts/test-web starts several such processes.
+
+usage: run_share.py CLAIMS_FOLDER UNITTEST_ARGUMENT...
+
+All processes go through the same files, and each runs those that no other has claimed. So they end
+at about the same time, and each starts its browser and its cluster only once.
+"""
+
+import sys
+import unittest
+from pathlib import Path
+
+
+class ClaimedFile(unittest.TestSuite):
+    def __init__(self, checks, claim):
+        super().__init__([checks])
+        self.claim = claim
+
+    def run(self, result, debug=False):
+        try:
+            self.claim.touch(exist_ok=False)
+        except FileExistsError:
+            return result
+        return super().run(result, debug)
+
+
+class SharingRunner(unittest.TextTestRunner):
+    def run(self, test):
+        largest_first = sorted(test, key=lambda file: -file.countTestCases())
+        files = (
+            ClaimedFile(checks, Path(sys.argv[1], str(number)))
+            for number, checks in enumerate(largest_first)
+        )
+        return super().run(unittest.TestSuite(files))
+
+
+if __name__ == "__main__":
+    unittest.main(module=None, argv=[sys.argv[0], *sys.argv[2:]], testRunner=SharingRunner)
