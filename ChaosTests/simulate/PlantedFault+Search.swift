@@ -376,6 +376,40 @@ extension PlantedFault {
         case .seedsCountOnce: (.plan("addresses"), "a node that is cut off calls its seeds")
         case .readyWithoutReplicas:
             (.plan("new_machines"), "a node passes the probe only with its replicas")
+        case .slownessIgnored: (.plan("slow_machines"), "a slow cluster serves")
+        case .electionIgnoresDelays:
+            (.plan("slow_machines"), "an election allows for the measured delays")
+        case .rivalsNeverYield:
+            (.plan("slow_machines"), "a voter leaves its candidate the time to win")
+        case .quorumTimeoutFixed: (.plan("slow_machines"), "check-quorum allows for the round trip")
+        case .slowDiskSilencesLeader:
+            (.plan("slow_machines"), "a leader makes way only for faster disks")
+        case .lateLeaderStays:
+            (.plan("slow_machines"), "a leader whose messages are late steps down")
+        case .transferTimeoutFixed:
+            (.plan("slow_machines"), "a transfer allows for the measured delays")
+        case .catchUpLimitFixed:
+            (.plan("slow_machines"), "a learner need not be faster than the voters")
+        case .leaseGrowsWithDelays: (.raft, "a lease keeps its configured length")
+        case .greetingTimeoutFixed: (.plan("slow_machines"), "a greeting allows for a slow link")
+        case .renewalsNeverOverlap:
+            (.plan("slow_machines"), "a slow request does not fence its node")
+        case .lateReadConfirmsSession:
+            (.plan("slow_and_failing"), "a session that may be expiring is attached again")
+        case .controllerNeedsLease: (.plan("slow_machines"), "the controller runs without a lease")
+        case .slowNodeKeepsLeading: (.plan("slow_machines"), "a slow node gives its groups away")
+        case .slowNodeTakesLeadership: (.plan("slow_machines"), "a slow node gets no group back")
+        case .slowVoterCounts: (.plan("slow_machines"), "status counts only voters that can elect")
+        case .slownessNotReported: (.plan("slow_machines"), "a problem names a slow node")
+        case .distanceIsSlowness: (.plan("three_regions"), "a distant zone is not slow")
+        case .idleDiskStaysSlow: (.plan("slow_machines"), "an idle disk is measured again")
+        case .streamTimeoutFixed:
+            (.plan("slow_machines"), "a subscription allows for the round trip")
+        case .listTimeoutFixed:
+            (.plan("slow_machines"), "a list of chats allows for the round trips")
+        case .gatheringTimeoutFixed: (.plan("slow_machines"), "a slow node is not silent")
+        case .slowGroupToldToRecover:
+            (.plan("slow_machines"), "no advice discards the data of a slow group")
         case .subtreeSizeIgnoresWrites:
             (.plan("coordination"), "the size of a subtree is that of its znodes")
         case .settledChatStaysPending:

@@ -6,6 +6,13 @@ public struct NodePlace: Hashable, Sendable {
     public var host: Int
 
     public init(zone: Int, host: Int) { (self.zone, self.host) = (zone, host) }
+
+    /// The nanoseconds of one way to `other` in a plan with `regions`. The round trips are about
+    /// those between eastern America, western Europe and eastern Asia.
+    public func delay(to other: NodePlace) -> Int64 {
+        zone == other.zone
+            ? 0 : [70, 150, 220][zone + other.zone - 1] * Nanoseconds.millisecond / 2
+    }
 }
 
 extension FaultPlan {

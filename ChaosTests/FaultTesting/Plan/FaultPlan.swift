@@ -58,6 +58,10 @@ public struct FaultPlan: Sendable {
     public var wrongClockMinutes: Int64 = 0
     /// Whether the first two nodes can never reach each other.
     public var hasBrokenLink = false
+    /// Whether slow disks, links and processors are drawn from each `WideRange`.
+    public var hasWideRanges = false
+    /// Whether the three zones are far apart, see `NodePlace.delay`.
+    public var hasRegions = false
     public var shards = 2
     public var clients = 5
     /// Number of further users who only send, five times a second each.

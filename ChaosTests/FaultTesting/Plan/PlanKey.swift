@@ -93,6 +93,11 @@ public struct PlanKey: Sendable {
         PlanKey("wholeChats", .flag(\.readsWholeChats), "short chats, read from their start"),
         PlanKey("tls", .flag(\.usesTLS), "all ports need TLS"),
         PlanKey("brokenLink", .flag(\.hasBrokenLink), "the first two nodes never reach each other"),
+        PlanKey(
+            "wideRanges", .flag(\.hasWideRanges),
+            "slow disks and links take up to 8 s, and last long"),
+        PlanKey(
+            "regions", .flag(\.hasRegions), "round trips of 70, 150 and 220 ms between three zones"),
         PlanKey("goesBack", .flag(\.goesBack), "the run ends with a loss of data, and its repair"),
         PlanKey("swarm", .flag(\.isSwarm), "each run uses a random half of the nemeses"),
     ]

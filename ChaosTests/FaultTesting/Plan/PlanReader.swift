@@ -68,6 +68,7 @@ private struct PlanReader {
             refuse("zones", "must be at least 3, with a node for each")
         }
         if plan.zones > 0, plan.goesBack { refuse("zones", "does not fit \"goesBack\"") }
+        if plan.hasRegions, plan.zones != 3 { refuse("regions", "needs \"zones\": 3") }
         if plan.hasCheck { checkSenders() }
         if plan.scenes > 0 { checkScenes() }
         if plan.hasDeletions { checkDeletions() }

@@ -31,6 +31,11 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case majoritiesWiped, witnessesBelieved, logsKept, logsPutBack
     /// Machines that were replaced, and those that served clients before their replicas were whole.
     case machinesReplaced, servedBeforeWhole
+    /// Runs that had to serve while slow, those that were too slow for that, and those in which one
+    /// node was much slower than the others.
+    case servedWhileSlow, tooSlowToServe, loneSlowNodes
+    /// What succeeded while a cluster was slow.
+    case slowFailovers, slowTransfers, slowReplacements
 
     /// Chats that were deleted, by whom, and those whose first answer got lost.
     case deletedByOwner, deletedByKey, deletedByOperator, deletionsRepeated

@@ -15,15 +15,27 @@ final class LinkFaults: RunPart {
         self.run = run
         let kinds = run.schedule.kinds + run.plan.steps.map(\.kind)
         let isNeeded =
-            run.plan.hasBrokenLink || kinds.contains(.isolateNextLeader)
+            run.plan.hasBrokenLink || run.plan.hasRegions || kinds.contains(.isolateNextLeader)
             || Self.nemeses.contains { kinds.contains($0.kind) }
         relays = isNeeded ? try Relays(run) : nil
+        if run.plan.hasRegions { separateRegions() }
         guard run.plan.hasBrokenLink else { return }
         let link = Link(from: run.machines[0].id, to: run.machines[1].id)
         let rule = LinkRule([link, link.reversed], random: run.chance.stream(.network))
         rule.condition.isBlocked = true
         brokenLink = rule
         relays?.rules.append(rule)
+    }
+
+    private func separateRegions() {
+        let places = Array(zip(run.machines.map(\.id), run.plan.places(run.chance)))
+        for (from, here) in places {
+            for (to, there) in places where here.zone != there.zone {
+                let rule = LinkRule([Link(from: from, to: to)], random: run.chance.stream(.network))
+                rule.condition.delayMinimum = here.delay(to: there)
+                relays?.rules.append(rule)
+            }
+        }
     }
 
     func configure(_ configuration: inout ClusterFiles.Configuration) {
@@ -41,6 +53,12 @@ final class LinkFaults: RunPart {
         guard !links.isEmpty else { return fault.refuse("no node is on the other side") }
         let rule = LinkRule(links, random: fault.random.stream(fault.random.next()))
         Self.shape(rule, as: fault.kind, value: fault.step.value ?? 0)
+        if hasSteadyDelay(fault) {
+            // The round trip is the same if only one direction is slow.
+            let share: Int64 = links.allSatisfy { links.contains($0.reversed) } ? 1 : 2
+            rule.condition.delayMinimum = share * (fault.step.value ?? 0) * Nanoseconds.millisecond
+            rule.condition.delayMean = 0
+        }
         if rule.isAcknowledging || rule.damage != nil {
             let open = relays.all.filter { $0.isEstablished && links.contains($0.link) }
             guard !open.isEmpty else { return fault.refuse("the node has no connections") }
@@ -72,6 +90,11 @@ final class LinkFaults: RunPart {
         try relays.advance()
     }
 
+    /// The limits of the manual are for round trips, so these must not vary.
+    private func hasSteadyDelay(_ fault: Fault) -> Bool {
+        run.plan.hasWideRanges && fault.kind == .slowLinks
+    }
+
     private func drawMissingKeys(of fault: Fault) {
         let present = run.machines.filter(\.isWanted).map(\.id)
         let others = fault.random.shuffled(present.filter { !fault.nodes.contains($0) })
@@ -97,6 +120,9 @@ final class LinkFaults: RunPart {
             far.filter { $0 != from && !spared.contains($0) }.map { Link(from: from, to: $0) }
         }
         let incoming = outgoing.map(\.reversed)
+        if hasSteadyDelay(fault), fault.nodes.count == 1 {
+            return Set(fault.random.choice(of: [outgoing, incoming, outgoing + incoming]))
+        }
         guard fault.kind == .oneWay else { return Set(outgoing + incoming) }
         return Set(fault.step.value == 0 ? outgoing : incoming)
     }

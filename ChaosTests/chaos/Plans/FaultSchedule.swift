@@ -169,6 +169,12 @@ final class FaultSchedule {
         step.atMilliseconds = min(
             passed / Nanoseconds.millisecond, isEnded ? planned.atMilliseconds : .max)
         var own = random.stream(random.next())
+        // Two slow faults together could exceed the limits that each of them keeps.
+        let addsUp = step.isSlowing && active.contains { $0.step.isSlowing }
+        if run.plan.hasWideRanges, !isPlanned {
+            guard !addsUp else { return false }
+            step.drawFromWideRanges(&own)
+        }
         if case .lasting(let usual) = nemesis.manner, step.milliseconds == nil {
             step.milliseconds = own.within(usual) * run.plan.faultLengthPercent / 100
         }
@@ -181,6 +187,7 @@ final class FaultSchedule {
             refusals[step.kind] = fault.detail
             return false
         }
+        if run.plan.hasWideRanges, fault.step.isTolerated, !addsUp { fault.harmed = [] }
         run.say(fault.step.summary + (fault.detail.isEmpty ? "" : ": \(fault.detail)"))
         if !isLasting(step) { try end(fault) }
         return true

@@ -7,8 +7,9 @@ import Settings
 ///
 ///     faults ──▶ healing ──▶ writing ──▶ reading ──▶ restored, if there are backups ──▶ done
 ///
-/// During the faults only safety is checked, except on a `BadDay`. After them every operation must
-/// complete, every client must be able to write again, and all accepted messages must be there.
+/// During the faults only safety is checked, except on a `BadDay` and by `SlowService`. After them
+/// every operation must complete, every client must be able to write again, and all accepted
+/// messages must be there.
 public struct Simulation: Sendable {
     enum Phase: Sendable { case faults, healing, writing, reading, restored, done }
 
@@ -81,6 +82,11 @@ public struct Simulation: Sendable {
             cluster.events.schedule(.step(index), at: time)
         }
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
+        if plan.checksSlowService {
+            perform(SlowService(self))
+        } else if plan.hasWideRanges {
+            cluster.beginSpellByChance()
+        }
         var people: [Person] = []
         var gone: [UserID] = []
         if plan.acquaintances > 0 {
@@ -207,6 +213,10 @@ public struct Simulation: Sendable {
 
     private mutating func sweep() {
         sweeps += 1
+        if plan.hasWideRanges, !plan.checksSlowService, phase == .faults {
+            cluster.beginSpellByChance()
+        }
+        cluster.applySpells()
         if sweeps % 4 == 0 { checkInvariants() }
         if sweeps % 4 == 0, !cluster.isRestored {
             cluster.sweep()
@@ -232,10 +242,9 @@ public struct Simulation: Sendable {
         switch phase {
         case .faults:
             guard passed >= plan.faultSeconds * Nanoseconds.second else { return }
-            nemesis.heal(&cluster)
-            workload.finishOperations()
-            coordination.finishOperations(&cluster)
-            enter(.healing)
+            guard plan.checksSlowService else { return endFaults() }
+            let text = "the checks of \(cluster.slow.spells) took more than faultSeconds:"
+            cluster.violations.append(Violation("MajorityServes", text + cluster.unfinished))
         case .healing:
             guard isQuiet, workload.hasCaughtUp, !cluster.network.hasStall(at: cluster.now) else {
                 return checkTimeLimit(passed, "to complete all operations")
@@ -287,6 +296,14 @@ public struct Simulation: Sendable {
             enter(.done)
         case .done: return
         }
+    }
+
+    mutating func endFaults() {
+        cluster.endSpells()
+        nemesis.heal(&cluster)
+        workload.finishOperations()
+        coordination.finishOperations(&cluster)
+        enter(.healing)
     }
 
     private mutating func enter(_ phase: Phase) {

@@ -164,6 +164,11 @@ public struct WriteAheadLog: Sendable {
         guard id != clusterID, id.needsFourthFormat else { return }
         clusterID = id
         raiseFormat(to: .fourth)
+        requestBatch()
+    }
+
+    /// Makes the next flush write and sync a batch, even if nothing is appended until then.
+    public mutating func requestBatch() {
         guard queue.isEmpty else { return }
         let token = StorageToken(.log, number: nextToken)
         queue.append(QueuedBatch(token: token, bytes: StoredRecord.overheadBytes))

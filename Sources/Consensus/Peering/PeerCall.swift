@@ -40,7 +40,7 @@ struct PeerCall: Sendable {
     let question: Bytes
     let addressee: NodeID?
     let nonce: PeerNonce
-    let deadline: Instant
+    var deadline: Instant
     var decoder = PeerFrameDecoder()
     /// The id in the challenge; nil until that has come.
     var acceptorID: ClusterID?

@@ -24,6 +24,7 @@ struct PeerLink: Sendable {
         var peer: Incarnation
         /// Waits for the pong.
         var proof: PeerProof?
+        var provedAt: Instant?
         /// The ids in the challenge and in the proof.
         var ids = (peer: ClusterID.unknown, own: ClusterID.unknown)
     }

@@ -28,9 +28,12 @@ extension PeeringInstance {
         call = PeerCall(
             connection: connection, question: question, addressee: addressee,
             nonce: PeerNonce(high: random.next(), low: random.next()),
-            deadline: now + settings.greetingTimeout * 2)
+            deadline: callDeadline(at: now))
         return connection
     }
+
+    /// Each of a call's three round trips has a deadline of its own.
+    func callDeadline(at now: Instant) -> Instant { now + settings.greetingTimeout * 2 }
 
     /// Replies to `.call(.asked)`.
     public func answer(
@@ -96,6 +99,8 @@ extension PeeringInstance {
             dialerNonce: call.nonce, acceptorNonce: proof.nonce)
         guard isRight(proof, from: .acceptor, over: transcript) else { return .otherSecret }
         self.call?.acceptorID = proof.clusterID ?? .beforeFourthFormat
+        let deadline = callDeadline(at: moment.monotonic)
+        self.call?.deadline = deadline
         let own = self.proof(
             as: .dialer, over: transcript, in: proof.clusterID == nil ? .third : .fourth)
         var writer = ByteWriter(reserving: 64 + call.question.count)
@@ -144,7 +149,7 @@ extension PeeringInstance {
             dialerNonce: hello.nonce,
             acceptorNonce: PeerNonce(high: random.next(), low: random.next()))
         unauthenticated[connection] = UnauthenticatedConnection(
-            deadline: moment.monotonic + settings.greetingTimeout * 2, caller: transcript)
+            deadline: callDeadline(at: moment.monotonic), caller: transcript)
         let format = min(hello.formats.upperBound, identity.formats.upperBound)
         let proof = proof(as: .acceptor, over: transcript, in: format)
         directives.append(sending(.challenge, proof.encoded(), over: connection, at: moment))

@@ -42,7 +42,7 @@ extension PeeringInstance {
             let payload = links[index].watch.wasAnswered ? Bytes() : PeerPing.padding
             ask(index, with: payload, at: moment, into: &directives)
         } else {
-            _ = send([], to: peer, over: channel, at: moment, into: &directives)
+            keepAlive(index, at: moment, into: &directives)
         }
     }
 

@@ -20,7 +20,8 @@ extension PeeringInstance {
     /// Every second attempt to reach a peer that does not answer leads through another one.
     mutating func dial(_ index: Int, at moment: Moment, into directives: inout [PeeringDirective]) {
         let connection = nextConnection()
-        links[index].state = .dialing(connection, deadline: moment.monotonic + dialTimeout)
+        let timeout = dialTimeout(of: index, at: moment.monotonic)
+        links[index].state = .dialing(connection, deadline: moment.monotonic + timeout)
         links[index].detour = nil
         if let helper = helper(for: links[index]) {
             let nonce = PeerNonce(high: random.next(), low: random.next())
@@ -31,9 +32,9 @@ extension PeeringInstance {
         directives.append(.dial(connection, next, links[index].channel))
     }
 
-    private var dialTimeout: Duration {
+    private func dialTimeout(of index: Int, at now: Instant) -> Duration {
         if isPlanted(.dialNeverEnds) { return .seconds(127) }
-        return settings.greetingTimeout
+        return greetingTimeout(of: index, at: now)
     }
 
     private func helper(for link: PeerLink) -> NodeID? {
@@ -83,7 +84,7 @@ extension PeeringInstance {
         let nonce = try PeerNonce(from: &reader)
         try reader.expectEnd()
         detours.expect(
-            dialer, for: acceptor, nonce, until: now + settings.greetingTimeout, at: now)
+            dialer, for: acceptor, nonce, until: now + greetingTimeout(at: now), at: now)
     }
 
     /// Connects to the node that an announced connection is meant for.

@@ -22,9 +22,6 @@ extension PeeringInstance {
     /// After the challenge, a ping and a repeat of it may come as well.
     private static let pingedBytesMaximum = greetingBytesMaximum + 2 * PeerPing.paddingBytes
 
-    /// The ping and the pong each get the time of a greeting.
-    var pingTimeout: Duration { settings.greetingTimeout * 2 }
-
     func hello(on link: PeerLink, _ nonce: PeerNonce) -> PeerHello {
         PeerHello(
             cluster: identity.cluster, dialer: identity.node, acceptor: link.peer,
@@ -41,7 +38,8 @@ extension PeeringInstance {
         links[index].state = .greeting(
             connection,
             PeerLink.Greeting(
-                deadline: moment.monotonic + settings.greetingTimeout, ownNonce: nonce,
+                deadline: moment.monotonic + greetingTimeout(of: index, at: moment.monotonic),
+                ownNonce: nonce,
                 peer: Incarnation(0)))
         let hello = hello(on: links[index], nonce)
         // Every program reads a hello, so it is always written in the first format.
@@ -132,9 +130,10 @@ extension PeeringInstance {
             link: index, hello: hello, process: incarnation,
             transcript: transcript(
                 index, dialerNonce: hello.nonce, acceptorNonce: nonce, peer: incarnation),
-            format: min(hello.formats.upperBound, identity.formats.upperBound), ownID: clusterID)
+            format: min(hello.formats.upperBound, identity.formats.upperBound), ownID: clusterID,
+            sentAt: moment.monotonic)
         unauthenticated[connection] = UnauthenticatedConnection(
-            deadline: moment.monotonic + settings.greetingTimeout,
+            deadline: moment.monotonic + greetingTimeout(of: index, at: moment.monotonic),
             decoder: PeerFrameDecoder(formats: identity.formats), challenge: challenge)
         let proof = proof(as: .acceptor, over: challenge.transcript, in: challenge.format)
         let frame = PeerFrame(
@@ -153,7 +152,8 @@ extension PeeringInstance {
         } catch {
             throw .undecodable(error)
         }
-        let deadline = moment.monotonic + pingTimeout
+        unauthenticated[connection]?.challenge?.sentAt = moment.monotonic
+        let deadline = moment.monotonic + pingTimeout(of: challenge.link, at: moment.monotonic)
         unauthenticated[connection]?.deadline = deadline
         let pong = PeerFrame(
             format: challenge.format, kind: .pong, sender: identity.incarnation,
@@ -185,7 +185,8 @@ extension PeeringInstance {
             }
         case (.open(_, let incarnation), .ping) where links[index].format >= .third:
             send(.pong, PeerPing.padding, to: incarnation, onLink: index, moment, &directives)
-        case (.open, .pong): break
+        case (.open, .pong):
+            takePong(frame, onLink: index, connection, at: moment, into: &directives)
         case (.open(_, frame.sender), .clusterID):
             takeID(in: frame, onLink: index, connection, at: moment, into: &directives)
         case (.greeting(_, let greeting), .challenge) where greeting.peer == Incarnation(0):
@@ -201,6 +202,8 @@ extension PeeringInstance {
                 takeID(greeting.ids.peer, onLink: index, connection, at: moment, into: &directives)
             else { return }
             open(index, connection, greeting.peer, at: moment.monotonic, into: &directives)
+            beginMeasuring(
+                index, greetedAt: greeting.provedAt ?? moment.monotonic, now: moment.monotonic)
             if greeting.ids.own != clusterID {
                 tellID(onLink: index, at: moment, into: &directives)
             }
@@ -260,7 +263,7 @@ extension PeeringInstance {
         guard frame.format >= .third, !isPlanted(.greetingWithoutPing) else {
             return prove(greeting, index, connection, at: moment, into: &directives)
         }
-        greeting.deadline = moment.monotonic + pingTimeout
+        greeting.deadline = moment.monotonic + pingTimeout(of: index, at: moment.monotonic)
         links[index].state = .greeting(connection, greeting)
         let ping = PeerPing(helper: links[index].detour?.helper)
         send(.ping, ping.encoded(), to: frame.sender, onLink: index, moment, &directives)
@@ -272,8 +275,8 @@ extension PeeringInstance {
     ) {
         guard let proof = greeting.proof else { return dropped.count(.unexpected) }
         var greeting = greeting
-        greeting.proof = nil
-        greeting.deadline = moment.monotonic + settings.greetingTimeout
+        (greeting.proof, greeting.provedAt) = (nil, moment.monotonic)
+        greeting.deadline = moment.monotonic + greetingTimeout(of: index, at: moment.monotonic)
         links[index].state = .greeting(connection, greeting)
         send(.proof, proof.encoded(), to: greeting.peer, onLink: index, moment, &directives)
     }
@@ -318,6 +321,7 @@ extension PeeringInstance {
         links[index].state = .open(connection, peer: frame.sender)
         send(.welcome, Bytes(), to: frame.sender, onLink: index, moment, &directives)
         open(index, connection, frame.sender, at: moment.monotonic, into: &directives)
+        beginMeasuring(index, greetedAt: challenge.sentAt, now: moment.monotonic)
         if challenge.ownID != clusterID { tellID(onLink: index, at: moment, into: &directives) }
     }
 

@@ -24,7 +24,7 @@ extension PeeringInstance {
     ) {
         links[index].directAt = now + Self.trialInterval(of: links[index])
         let connection = nextConnection()
-        trials[connection] = Trial(link: index, deadline: now + settings.greetingTimeout)
+        trials[connection] = Trial(link: index, deadline: now + greetingTimeout(of: index, at: now))
         directives.append(.dial(connection, links[index].peer, links[index].channel))
     }
 
@@ -37,7 +37,7 @@ extension PeeringInstance {
             passTrial(connection, at: moment.monotonic, into: &directives)
             return true
         }
-        let deadline = moment.monotonic + settings.greetingTimeout
+        let deadline = moment.monotonic + greetingTimeout(of: index, at: moment.monotonic)
         trials[connection]?.deadline = deadline
         trials[connection]?.failure = .stuck
         let nonce = PeerNonce(high: random.next(), low: random.next())
@@ -57,8 +57,8 @@ extension PeeringInstance {
             let isPinged = trials[connection]?.failure == .losesLargeFrames
             if frame.kind == (isPinged ? .pong : .challenge), isPinged || frame.format < .third {
                 passTrial(connection, at: moment.monotonic, into: &directives)
-            } else if frame.kind == .challenge, !isPinged {
-                let deadline = moment.monotonic + pingTimeout
+            } else if frame.kind == .challenge, !isPinged, let index = trials[connection]?.link {
+                let deadline = moment.monotonic + pingTimeout(of: index, at: moment.monotonic)
                 trials[connection]?.deadline = deadline
                 trials[connection]?.failure = .losesLargeFrames
                 let ping = PeerFrame(

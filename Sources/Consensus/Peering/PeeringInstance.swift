@@ -26,6 +26,10 @@ public struct PeeringInstance: Sendable {
     var pingAt: Instant?
     /// Of other nodes, through this one.
     var detours = PeerDetours()
+    /// Of the last consensus connection to each peer.
+    var meters = SortedMap<NodeID, RoundTripMeter>()
+    /// As of the last `updateDelays`.
+    public internal(set) var ownDelays = NodeDelays()
     var random: SeededRandom
     /// Ids of connections made here are even; the shell's are odd.
     private var lastConnection: UInt64 = 0
@@ -45,6 +49,8 @@ public struct PeeringInstance: Sendable {
         let format: ClusterFormat
         /// The id that the challenge has told.
         let ownID: ClusterID
+        /// When the challenge or the pong was sent.
+        var sentAt: Instant
         /// Nil until it has come.
         var ping: PeerPing?
     }
@@ -162,7 +168,7 @@ public struct PeeringInstance: Sendable {
 
     public mutating func accepted(_ connection: ConnectionID, at moment: Moment) {
         unauthenticated[connection] = UnauthenticatedConnection(
-            deadline: moment.monotonic + settings.greetingTimeout)
+            deadline: moment.monotonic + greetingTimeout(at: moment.monotonic))
         // It may be the probe of a peer that has just started, and that waits to be dialled.
         let soon = moment.monotonic + settings.redialMinimum / 2
         for index in links.indices where links[index].dials && links[index].isFoundGone {
@@ -179,6 +185,8 @@ public struct PeeringInstance: Sendable {
             return probeLater(probe.peer, at: moment.monotonic)
         }
         if let call, call.connection == connection {
+            let deadline = callDeadline(at: moment.monotonic)
+            self.call?.deadline = deadline
             return directives.append(callConnected(call, at: moment))
         }
         if trialConnected(connection, at: moment, into: &directives) { return }
@@ -391,7 +399,7 @@ public struct PeeringInstance: Sendable {
     ) {
         links[index].probeAt = nil
         let probe = nextConnection()
-        probes[probe] = (links[index].peer, deadline: now + settings.greetingTimeout)
+        probes[probe] = (links[index].peer, deadline: now + greetingTimeout(of: index, at: now))
         directives.append(.dial(probe, links[index].peer, links[index].channel))
     }
 

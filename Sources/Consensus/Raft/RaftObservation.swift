@@ -44,6 +44,8 @@ public enum StepDownReason: UInt8, Hashable, Sendable {
     case superseded
     /// The node is not registered, so it may lead nothing.
     case notAllowed
+    /// A leader whose rounds take longer than `RaftDelays.roundMaximum`.
+    case quorumLate
 }
 
 extension RaftObservation: Loggable {
@@ -115,7 +117,7 @@ extension StepDownReason: CustomStringConvertible {
     /// Whether the group lost its leader to a fault.
     fileprivate var level: LogLevel {
         switch self {
-        case .quorumSilent, .diskStalled, .recovered, .superseded: .warn
+        case .quorumSilent, .quorumLate, .diskStalled, .recovered, .superseded: .warn
         case .notAllowed, .heardLeader, .higherTerm, .electionLost, .removed, .notAVoter: .info
         }
     }
@@ -125,6 +127,7 @@ extension StepDownReason: CustomStringConvertible {
         case .heardLeader: "received a message from its leader"
         case .higherTerm: "received a higher term"
         case .quorumSilent: "no quorum answered"
+        case .quorumLate: "its links are much slower than those of the other voters"
         case .electionLost: "lost the election"
         case .removed: "removed from the voters"
         case .diskStalled: "own disk does not complete writes, or the process was paused"

@@ -23,6 +23,8 @@ extension ReplicaInstance {
 
     public mutating func setPriority(_ priority: UInt8) { raft.setPriority(priority) }
 
+    public mutating func setDelays(_ delays: RaftDelays) { raft.setDelays(delays) }
+
     /// The replica is about to be removed: the outcome of waiting requests is unknown.
     public mutating func abandon(into directives: inout [ReplicaDirective]) {
         while let waiting = pending.removeFirst() {

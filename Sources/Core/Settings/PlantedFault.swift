@@ -531,6 +531,55 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// A node calls its seeds only until it has a roster.
     case seedsCountOnce
 
+    // MARK: Slow disks and links
+
+    /// Nodes measure no delays, and follow none of the rules of this section.
+    case slownessIgnored
+    /// An election gets only the configured time, however slow the voters are.
+    case electionIgnoresDelays
+    /// A voter that has granted a pre-vote campaigns against that candidate.
+    case rivalsNeverYield
+    /// A leader waits for answers only for the configured time.
+    case quorumTimeoutFixed
+    /// A leader with a slow disk steps down although the other disks are no faster.
+    case slowDiskSilencesLeader
+    /// A leader stays in office as long as answers arrive, however late they are.
+    case lateLeaderStays
+    /// A leadership transfer gets only the configured time.
+    case transferTimeoutFixed
+    /// A learner must catch up within the configured time, however slow the voters are.
+    case catchUpLimitFixed
+    /// A lease grows with the measured delays, although the vote leases do not.
+    case leaseGrowsWithDelays
+    /// Each step of a greeting gets only the configured time.
+    case greetingTimeoutFixed
+    /// A node does not renew its registration while a request of its session is unanswered.
+    case renewalsNeverOverlap
+    /// A read confirms a session whose expiry may already be in the leader's log.
+    case lateReadConfirmsSession
+    /// The controller starts only on a leader with a lease.
+    case controllerNeedsLease
+    /// A node that is slower than the other voters does not offer them its groups.
+    case slowNodeKeepsLeading
+    /// A slow node asks for the groups of which it is the preferred leader.
+    case slowNodeTakesLeadership
+    /// `status` relies on a voter that is too slow for an election.
+    case slowVoterCounts
+    /// No problem names a slow disk or link.
+    case slownessNotReported
+    /// The usual round trip to another zone is reported as a slow link.
+    case distanceIsSlowness
+    /// An idle disk is not measured again, so it counts as slow after it has recovered.
+    case idleDiskStaysSlow
+    /// A node subscribes to a stream again before the answer can have arrived.
+    case streamTimeoutFixed
+    /// A list of chats leaves out the groups behind slow links.
+    case listTimeoutFixed
+    /// The admin port takes the nodes behind slow links for silent.
+    case gatheringTimeoutFixed
+    /// The advice for a group that is only slow is to recover it.
+    case slowGroupToldToRecover
+
     // MARK: Faults that test `checkInvariants`
 
     /// The size of a subtree does not follow changes of its znodes' data.

@@ -37,7 +37,9 @@ extension NodeInstance {
                 driveAll(.bulkLinkLost(node), at: moment)
             case .opened(let node, .consensus): peerConnected(node, at: moment)
             case .lost(let node, .bulk): bulkLost(to: node, at: moment)
-            case .lost(let node, .consensus): driveAll(.peerUnreachable(node), at: moment)
+            case .lost(let node, .consensus):
+                followDelays(at: moment.monotonic)
+                driveAll(.peerUnreachable(node), at: moment)
             case .refused(let node):
                 rollback.peerIsSilent(node)
                 driveAll(.peerRefused(node), at: moment)
@@ -74,6 +76,23 @@ extension NodeInstance {
 
     private mutating func driveAll(_ event: ReplicaEvent, at moment: Moment) {
         for group in replicas.groups { drive(group, event, at: moment) }
+    }
+
+    /// Passes the measured delays to the components whose time-outs must allow for them.
+    mutating func followDelays(at now: Instant) {
+        if isPlanted(.slownessIgnored) { return }
+        peers.updateDelays(sync: storage.syncs.read(at: now))
+        let (table, settings) = (peers.delays.table, plan.settings.replica.raft)
+        for group in replicas.groups {
+            let delays = table.raftDelays(of: group, voters: router.voters(of: group), settings)
+            replicas.setDelays(delays, in: group)
+        }
+        reconciler.leaders.delays = table
+        delivery.roundTrips = table[plan.node]?.roundTrips ?? SortedMap()
+        // A read takes a round trip to the leader, and one from there to its quorum.
+        let allowance = table.quorumDelay(of: peers.nodes).answerAllowance * 2
+        chatRequests.linkAllowance =
+            isPlanted(.listTimeoutFixed) ? .zero : min(allowance, .seconds(4))
     }
 
     // MARK: Sections

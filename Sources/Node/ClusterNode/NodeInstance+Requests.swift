@@ -232,6 +232,9 @@ extension NodeInstance {
         case .backup(let number, let group):
             backup.confirmed(group, backup: number, by: response, in: replicas)
         case .barrier(let barrier): barrierEnded(barrier, response.treeIndex, at: moment)
+        case .renewal(let sentAt, let epoch):
+            coordination?.renewalAnswered(
+                sentAt: sentAt, epoch: epoch, index: response.treeIndex, at: moment.monotonic)
         case .treeRead(let connection, let subject):
             treeReadBarrierEnded(subject, for: connection, response, at: moment)
         case .unawaited: break

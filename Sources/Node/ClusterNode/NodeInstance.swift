@@ -140,7 +140,9 @@ public struct NodeInstance: Sendable {
             storage.watch.ended(token)
             history.isLogSlow = storage.isSlow(at: moment.monotonic)
             history.completed(token, at: moment.monotonic)
-        case .storageCompleted(let token): storage.completed(token)
+        case .storageCompleted(let token):
+            if token.purpose == .log { storage.syncs.batchEnded(at: moment.monotonic) }
+            storage.completed(token)
         case .storageOutOfSpace(let token):
             storage.ranOutOfSpace(token, at: moment.monotonic)
             if token.purpose == .history { history.ranOutOfSpace(token, at: moment.monotonic) }
@@ -243,7 +245,7 @@ public struct NodeInstance: Sendable {
         peers.require(storage.format, at: moment)
         peers.flush(durableFrame: storage.durableFrame, at: moment)
         dispatch(at: moment, into: &directives)
-        storage.flush()
+        if storage.flush() { storage.syncs.batchBegan(at: moment.monotonic) }
         storage.maintain()
         if !repairs.pending.isEmpty { finishRepairs() }
         storage.areSealsRefused =

@@ -43,6 +43,8 @@ enum RequestPurpose: Sendable {
     /// The read before a group's state is captured for a backup.
     case backup(UInt64, ReplicaGroupID)
     case barrier(CoordinationBarrier)
+    /// One of the `SessionRenewals`.
+    case renewal(sentAt: Instant, epoch: Int)
     /// A question of the `AttachmentSweep`.
     case sweep
     /// A step of the `ChatReconciler` for this membership group.
@@ -56,7 +58,7 @@ enum RequestPurpose: Sendable {
         case .deferrable, .marks: true
         case .gateway, .post, .hook, .subrequest, .step, .notes, .blocks, .list, .heads,
             .applyChange, .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead,
-            .backup, .barrier, .sweep, .reconciliation, .unawaited:
+            .backup, .barrier, .renewal, .sweep, .reconciliation, .unawaited:
             false
         }
     }

@@ -62,9 +62,11 @@ struct DeliverySubscription: Sendable {
     }
 
     /// Asks for a new stream, or again for the same one if the leader was silent.
-    mutating func ask(_ leader: NodeID, at now: Instant) -> DeliverySubscribe {
+    ///
+    /// - Parameter allowance: the extra time for the round trip to the leader.
+    mutating func ask(_ leader: NodeID, allowance: Duration, at now: Instant) -> DeliverySubscribe {
         if source != leader { stream &+= 1 }
-        state = .asked(leader, deadline: now + silenceMaximum)
+        state = .asked(leader, deadline: now + silenceMaximum + allowance)
         return DeliverySubscribe(stream: stream, cursor: cursor)
     }
 

@@ -193,6 +193,15 @@ public struct ReplicaSet: Sendable {
         updatePulse(of: group)
     }
 
+    public mutating func setDelays(_ delays: RaftDelays, in group: ReplicaGroupID) {
+        switch slots[group] {
+        case .coordination: coordination[0].setDelays(delays)
+        case .membership(let index): membership[index].setDelays(delays)
+        case .messages(let index): messages[index].setDelays(delays)
+        case nil: break
+        }
+    }
+
     /// Whether any replica encodes or writes a snapshot.
     public var areKeepingSnapshots: Bool {
         coordination.readFirst { $0.isKeepingSnapshot } == true

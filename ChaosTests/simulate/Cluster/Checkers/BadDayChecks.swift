@@ -164,7 +164,9 @@ enum BadDayChecks {
             let mayStop = StopCheck(survey).obstacles(toStopping: [cluster.plans[2].node]).isEmpty
             return mayStop ? "that n1 and n2 need n3" : nil
         }
-        let passing: [ProblemCode] = [.diskStalled, .historyUnreadable, .linkBroken, .diskFull]
+        let passing: [ProblemCode] = [
+            .diskStalled, .historyUnreadable, .linkBroken, .diskFull, .linkSlow,
+        ]
         return problems.first { passing.map(\.rawValue).contains($0.code) }
             .map { "the end of \($0.code) (\($0.what))" }
     }

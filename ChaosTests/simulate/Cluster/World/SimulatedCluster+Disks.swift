@@ -40,7 +40,8 @@ extension SimulatedCluster {
         }
         guard nodes[node].lanes[lane.number].isBusy else { return }
         let time = now.advanced(
-            by: 50 * Nanoseconds.microsecond + diskRandom.delay(around: nodes[node].syncMean))
+            by: 50 * Nanoseconds.microsecond + diskRandom.delay(around: nodes[node].syncMean)
+                + nodes[node].slowSync)
         events.schedule(
             .disk(node: node, processNumber: nodes[node].processNumber, lane),
             at: max(time, nodes[node].lanes[lane.number].stalledUntil))
@@ -125,6 +126,8 @@ extension SimulatedCluster {
             violations.append(
                 Violation("DiskIsUsedRightly", "n\(node + 1): \(failure.description)"))
         }
+        // As the real worker does, so that a list of several slow syncs is no stall.
+        if nodes[node].slowSync > 0 { notify(node, .diskProgressed(.lane(lane))) }
         proceed(lane, node)
     }
 

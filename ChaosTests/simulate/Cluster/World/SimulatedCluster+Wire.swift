@@ -44,6 +44,7 @@ extension SimulatedCluster {
                     let answered = request(id, group, from: other, to: node)
                     replies.answered(answered)
                     checkAnswer(result, to: answered)
+                case .subscribe: slow.subscriptionsCount += 1
                 case .noSpace: BadDayChecks.checkRefusal(of: node, &self)
                 default: break
                 }

@@ -65,6 +65,7 @@ public struct SimulatedCluster: Sendable {
     var aim: CrashAim
     var addresses: AddressBook
     var safety = SafetyLedger()
+    var slow: SlowLedger
     var hook = SimulatedHook()
     var receivers: SimulatedReceivers
     /// How far the membership groups had committed when scenes connected, the earliest first.
@@ -80,6 +81,7 @@ public struct SimulatedCluster: Sendable {
         self.plan = plan
         growth = GrowthLedger(founded: plans[0].groups)
         app = SimulatedApp(chance)
+        slow = SlowLedger(random: chance.stream(.nemesis, member: 40))
         aim = CrashAim(random: chance.stream(.nemesis, member: 3))
         addresses = AddressBook(plans, random: chance.stream(.nemesis, member: 10))
         ring = RingChecker(nodes: plans.count)
@@ -114,6 +116,9 @@ public struct SimulatedCluster: Sendable {
         transcript = Transcript(detail: detail)
         raft = RaftChecker(nodes: plans.count)
         breakFirstLink()
+        guard plan.hasRegions else { return }
+        let places = plan.places(chance)
+        network.changePaths { from, to, path in path.distance = places[from].delay(to: places[to]) }
     }
 
     /// Two nodes never reach each other, if the plan says so.
@@ -232,6 +237,10 @@ public struct SimulatedCluster: Sendable {
         guard nodes[node].processNumber == processNumber, nodes[node].turnAt == now else { return }
         nodes[node].turnAt = nil
         guard nodes[node].status == .running else { return }
+        guard nodes[node].busyUntil <= now else {
+            return scheduleTurn(node, at: nodes[node].busyUntil)
+        }
+        if nodes[node].turnGap > 0 { nodes[node].busyUntil = now.advanced(by: nodes[node].turnGap) }
         checkIdleTurns(node)
         if nodes[node].nextMeasurement <= now { measureDisk(node) }
         let moment = nodes[node].clock.moment(at: now)
@@ -345,6 +354,7 @@ public struct SimulatedCluster: Sendable {
             nodes[node].verdict = verdict.number
             checkLeftLog(of: node)
         }
+        if case .fenced = observation { slow.fencedAt[node] = now }
         if case .peering(.lost) = observation { badDay?.lastLostLink = now }
         if case .raft(_, .diverged) = observation {
             violations.append(Violation("CommittedStays", "n\(node + 1) \(observation)"))

@@ -26,6 +26,11 @@ struct SimulatedNode: Sendable {
     /// Average duration of a sync in nanoseconds.
     var syncMean: Int64
 
+    /// What a `SlowSpell` adds to each sync and puts between two turns, in nanoseconds.
+    var slowSync: Int64 = 0
+    var turnGap: Int64 = 0
+    /// The process gets no processor before this time.
+    var busyUntil = WorldTime.start
     var status = Status.down
     /// Number of the current process. Events for an earlier one are dropped.
     var processNumber: UInt32 = 0

@@ -25,6 +25,8 @@ public struct VirtualNetwork: Sendable {
     private let nodesCount: Int
     private let placesCount: Int
     private var conditions: [LinkCondition]
+    /// In the order of `conditions`. The end of a nemesis does not reset them.
+    private var paths: [SlowPath]
     var connections: [VirtualConnection] = []
     /// Index of each endpoint's connection; only for lookups.
     private var numbers: [Endpoint: Int] = [:]
@@ -38,6 +40,7 @@ public struct VirtualNetwork: Sendable {
         nodesCount = nodes
         placesCount = nodes + clients
         conditions = Array(repeating: condition, count: placesCount * placesCount)
+        paths = Array(repeating: SlowPath(), count: placesCount * placesCount)
         listening = Array(repeating: nil, count: nodes)
         lastConnections = Array(repeating: 1, count: nodes)
         self.random = random
@@ -64,6 +67,15 @@ public struct VirtualNetwork: Sendable {
         for from in 0..<nodesCount {
             for to in 0..<nodesCount where to != from {
                 change(from, to, &conditions[from * placesCount + to])
+            }
+        }
+    }
+
+    /// Changes every directed path between two nodes.
+    mutating func changePaths(_ change: (_ from: Int, _ to: Int, inout SlowPath) -> Void) {
+        for from in 0..<nodesCount {
+            for to in 0..<nodesCount where to != from {
+                change(from, to, &paths[from * placesCount + to])
             }
         }
     }
@@ -98,8 +110,7 @@ public struct VirtualNetwork: Sendable {
                 number, .dialFails(refused: false), at: now.advanced(by: Self.clientDialTimeout),
                 &events)
         } else {
-            let there = self[from: endpoint.place, to: .node(node)]
-            schedule(number, .dialArrives, at: now.advanced(by: delay(there)), &events)
+            schedule(number, .dialArrives, at: arrival(number, from: .dialler, at: now), &events)
         }
     }
 
@@ -132,8 +143,9 @@ public struct VirtualNetwork: Sendable {
         }
         guard !connections[number][side].isStuck else { return }
         if connections[number].isLossy {
-            let link = condition(number, from: side)
-            schedule(number, .closeArrives(from: side), at: now.advanced(by: delay(link)), &events)
+            schedule(
+                number, .closeArrives(from: side), at: arrival(number, from: side, at: now), &events
+            )
         } else {
             enqueue(.end, number, side, at: now, into: &events)
         }
@@ -273,7 +285,7 @@ public struct VirtualNetwork: Sendable {
     ) {
         let accepted = connections[number].acceptor.endpoint
         guard case .node(let node) = accepted.place else { return }
-        let answer = now.advanced(by: delay(condition(number, from: .acceptor)))
+        let answer = arrival(number, from: .acceptor, at: now)
         guard let processNumber = listening[node] else {
             return schedule(number, .dialFails(refused: true), at: answer, &events)
         }
@@ -300,12 +312,15 @@ public struct VirtualNetwork: Sendable {
         guard !random.chance(link.loss) else { return }
         let copies = random.chance(link.duplication) ? 2 : 1
         for _ in 0..<copies {
-            var time = now.advanced(by: delay(link))
+            var time = arrival(number, from: side, bytesCount: bytes.count, at: now)
             if random.chance(link.reordering) {
                 time = time.advanced(by: random.delay(around: 20 * Nanoseconds.millisecond))
             }
             // Nothing may overtake the response to the connection attempt.
             time = max(time, connections[number][side].lastDue.advanced(by: 1))
+            if paths[pathIndex(number, from: side)].isSlow {
+                connections[number][side].lastDue = time
+            }
             schedule(number, .frame(from: side, bytes), at: time, &events)
         }
     }
@@ -314,10 +329,12 @@ public struct VirtualNetwork: Sendable {
         _ item: VirtualConnection.Item, _ number: Int, _ side: Side, at now: WorldTime,
         into events: inout EventQueue<WorldEvent>
     ) {
-        let link = condition(number, from: side)
-        let due = max(now.advanced(by: delay(link)), connections[number][side].lastDue)
+        let count = if case .bytes(let bytes) = item { bytes.count } else { 0 }
+        let due = max(
+            arrival(number, from: side, bytesCount: count, at: now),
+            connections[number][side].lastDue)
         connections[number][side].lastDue = due
-        if case .bytes(let bytes) = item { connections[number][side].outgoingBytes += bytes.count }
+        connections[number][side].outgoingBytes += count
         connections[number][side].outgoing.append(.init(time: due, item: item))
         guard !connections[number][side].isPumping else { return }
         connections[number][side].isPumping = true
@@ -406,10 +423,14 @@ public struct VirtualNetwork: Sendable {
     }
 
     private func condition(_ number: Int, from side: Side) -> LinkCondition {
-        let dialler = connections[number].dialler.endpoint.place
-        let acceptor = connections[number].acceptor.endpoint.place
+        conditions[pathIndex(number, from: side)]
+    }
+
+    private func pathIndex(_ number: Int, from side: Side) -> Int {
+        let dialler = index(connections[number].dialler.endpoint.place)
+        let acceptor = index(connections[number].acceptor.endpoint.place)
         return side == .dialler
-            ? self[from: dialler, to: acceptor] : self[from: acceptor, to: dialler]
+            ? dialler * placesCount + acceptor : acceptor * placesCount + dialler
     }
 
     /// Starts or stops reading at an endpoint. Unread data stays in the buffers.
@@ -430,8 +451,13 @@ public struct VirtualNetwork: Sendable {
         return connections[number][side.other].endpoint.place
     }
 
-    private mutating func delay(_ link: LinkCondition) -> Int64 {
-        link.delayMinimum + random.delay(around: link.delayMean)
+    private mutating func arrival(
+        _ number: Int, from side: Side, bytesCount: Int = 0, at now: WorldTime
+    ) -> WorldTime {
+        let place = pathIndex(number, from: side)
+        let usual =
+            conditions[place].delayMinimum + random.delay(around: conditions[place].delayMean)
+        return now.advanced(by: usual + paths[place].transit(of: bytesCount, at: now, &random))
     }
 
     private func schedule(

@@ -1,3 +1,4 @@
+import Raft
 import Base
 import FaultTesting
 
@@ -64,6 +65,7 @@ extension RaftNemesis {
 
     mutating func slowLinks(_ host: Int, _ world: inout RaftWorld) {
         let mean = random.within(5...100 as ClosedRange<Int64>) * Nanoseconds.millisecond
+        world.reportDelays(.init(roundTrip: .nanoseconds(4 * mean)))
         change(&world) { from, to, link in
             if from == host || to == host { link.delayMean = mean }
         }

@@ -90,6 +90,16 @@ extension RaftWorld {
         finishStep(host)
     }
 
+    /// Tells all replicas delays that are wrong, since safety must not depend on them.
+    mutating func reportDelays(_ delay: RaftDelays.Delay?) {
+        var delays = RaftDelays()
+        if let delay {
+            (delays.quorum, delays.slowest) = (delay, delay)
+            delays.roundMaximum = layout.settings.electionTimeoutMinimum
+        }
+        for host in hosts.indices { hosts[host].raft.setDelays(delays) }
+    }
+
     mutating func setPriority(_ host: Int, _ priority: UInt8) {
         hosts[host].raft.setPriority(priority)
     }

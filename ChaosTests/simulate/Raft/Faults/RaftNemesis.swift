@@ -1,3 +1,4 @@
+import Raft
 import Base
 import FaultTesting
 
@@ -112,6 +113,7 @@ struct RaftNemesis: Sendable {
         world.transcript.note(world.now, "all faults end")
         world.links.clear()
         world.armedFaults = []
+        world.reportDelays(nil)
         for host in world.hosts.indices {
             world.hosts[host].disk.syncMean = world.layout.syncMean
             world.hosts[host].disk.stalledUntil = 0
@@ -158,6 +160,7 @@ struct RaftNemesis: Sendable {
     private mutating func slowDisk(_ host: Int, _ world: inout RaftWorld) {
         world.hosts[host].disk.syncMean =
             random.within(2...60 as ClosedRange<Int64>) * Nanoseconds.millisecond
+        world.reportDelays(.init(sync: .nanoseconds(10 * world.hosts[host].disk.syncMean)))
         last(.slowDisk(host), milliseconds: 500...8_000, &world)
     }
 

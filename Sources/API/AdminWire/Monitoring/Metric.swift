@@ -5,6 +5,7 @@ public enum Metric: String, CaseIterable, Sendable {
     case sendSeconds = "rookery_send_seconds"
     case commitSeconds = "rookery_commit_seconds"
     case syncSeconds = "rookery_sync_seconds"
+    case roundTripSeconds = "rookery_round_trip_seconds"
     case requests = "rookery_requests_total"
     case refused = "rookery_refused_total"
     case pushes = "rookery_pushes_total"
@@ -74,6 +75,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .commitSeconds:
             (.histogram, [], "Time from proposal to apply at the leader, of sampled batches.")
         case .syncSeconds: (.histogram, [], "Time to write and sync a batch of the log.")
+        case .roundTripSeconds: (.gauge, ["peer"], "Round trip to another node.")
         case .requests: (.counter, ["route", "status"], "Answered HTTP requests of clients.")
         case .refused: (.counter, ["code"], "Errors sent to clients.")
         case .pushes: (.counter, [], "Entries pushed to sessions.")

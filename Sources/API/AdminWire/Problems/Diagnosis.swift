@@ -57,7 +57,8 @@ public struct Diagnosis {
             }
         case .pushFailing, .mailFailing, .checkFailing: failingServices(code)
         case .purgeWaits: waitingPurges
-        case .nodeFenced, .diskFullSoon, .diskSlow, .memoryFullSoon, .clockOff, .certificateEnds,
+        case .diskSlow, .linkSlow: slowNodes(code)
+        case .nodeFenced, .diskFullSoon, .memoryFullSoon, .clockOff, .certificateEnds,
             .clientsRefused, .diskStalled, .restartBlocked:
             seen(code).compactMap { ofOneNode(code, $0) }
         }
@@ -70,6 +71,25 @@ public struct Diagnosis {
         var found = problem(code, "\(node): \(symptom.detail)", on: node)
         if symptom.isCritical { found.severity = ProblemCode.Severity.critical.rawValue }
         return found
+    }
+
+    /// One problem for each node, although both ends of a link may report it.
+    private func slowNodes(_ code: ProblemCode) -> [Problem] {
+        var reports = SortedMap<NodeID, [Symptom]>()
+        for symptom in seen(code) {
+            if let node = symptom.node { reports[node, default: []].append(symptom) }
+        }
+        return reports.compactMap { node, all in
+            // The node's own report names all its slow links.
+            let own = survey.reports.first { $0.node.node == node }?.health?.symptoms ?? []
+            let worst = all.contains(where: \.isCritical) ? all.filter(\.isCritical) : all
+            let symptom = worst.first(where: own.contains) ?? worst[0]
+            var found = ofOneNode(code, symptom)
+            if symptom.milliseconds != nil, symptom.seconds >= ProblemCode.linkSlow.delaySeconds {
+                found?.isPending = false
+            }
+            return found
+        }
     }
 
     private var fullDisks: [Problem] {
@@ -235,11 +255,29 @@ public struct Diagnosis {
         let needed = survey.silent.filter { node in
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
         }
-        if stopped.contains(where: { $0.kind == .coordination }) {
+        if stopped.allSatisfy(isOnlyDelayed), !isPlanted(.slowGroupToldToRecover) {
+            found.todo =
+                "A majority of the voters runs and has the data, but their disks or links are slow"
+                + " or broken. Repair those, and wait for the election."
+        } else if stopped.contains(where: { $0.kind == .coordination }) {
             found.todo += " In that case g0 comes first, with `chatnode --recover-coordination`."
         }
         if !needed.isEmpty { found.todo = "Missing: \(Self.names(needed)). \(found.todo)" }
         return [found]
+    }
+
+    /// Whether a majority has its data, and a disk or link explains why it elects no leader.
+    private func isOnlyDelayed(_ group: GroupSummary) -> Bool {
+        let hindered = nodes.filter { !$0.obstacles.isEmpty }.map(\.node)
+        let holders = group.replicas.filter { replica in
+            !hindered.contains(replica.node)
+                && replica.members.contains {
+                    $0.replica == replica.replica && $0.standing != .learner
+                }
+        }
+        let isSlow = symptoms.contains { $0.milliseconds != nil } || !seen(.diskStalled).isEmpty
+        return holders.count > group.voters.count / 2
+            && (isSlow || !BrokenLink.all(in: survey).isEmpty)
     }
 
     private func consequence(of stopped: [GroupSummary]) -> String {
@@ -419,7 +457,7 @@ extension ProblemCode {
         case .diskStalled: "journalctl -k"
         case .historyUnreadable: "clusterctl storage"
         case .restartBlocked: "clusterctl config check"
-        case .diskSlow, .clientsRefused: "clusterctl top"
+        case .diskSlow, .linkSlow, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .mailFailing, .checkFailing, .linkBroken, .otherCluster:

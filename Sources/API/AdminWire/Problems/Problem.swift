@@ -1,3 +1,4 @@
+import Settings
 public import Base
 
 /// Something that an operator should know, in sentences. They are text, never markup.
@@ -19,6 +20,12 @@ public struct Problem: AdminShape {
     public var isEndedCertificate: Bool {
         code == ProblemCode.certificateEnds.rawValue
             && severity == ProblemCode.Severity.critical.rawValue
+    }
+
+    /// The node's disk or link is so slow that an election which needs it may fail.
+    var isTooSlowToElect: Bool {
+        [.diskSlow, .linkSlow].contains(ProblemCode(rawValue: code))
+            && severity == ProblemCode.Severity.critical.rawValue && !isPlanted(.slowVoterCounts)
     }
 
     /// The disk will reject writes as soon as the log needs another file.

@@ -22,6 +22,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case filesDiffer = "files_differ"
     case diskFullSoon = "disk_full_soon"
     case diskSlow = "disk_slow"
+    case linkSlow = "link_slow"
     case memoryFullSoon = "memory_full_soon"
     case clockOff = "clock_off"
     case versionsMixed = "versions_mixed"
@@ -53,7 +54,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer, .groupLost:
             .critical
         case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady,
-            .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow,
+            .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow, .linkSlow,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits, .otherCluster,
             .badlyPlaced, .mailFailing, .checkFailing:
@@ -73,7 +74,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             0
         case .groupLeaderless, .groupLost: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
-        case .nodeNotReady: 10
+        case .nodeNotReady, .linkSlow: 10
         case .replicaBehind: 30
         case .diskSlow, .clientsRefused, .changeStuck: 60
         case .versionsMixed: 86_400
@@ -117,7 +118,10 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeDraining: "An operator has drained a node, or removes it."
         case .diskFullSoon:
             "A disk is nearly full, or will be in 24 hours at the rate of the last hour. It is critical below two segments of the log."
-        case .diskSlow: "Syncs of the log have taken over 20 ms on average for a minute."
+        case .diskSlow:
+            "Syncs of the log have taken over 20 ms on average for a minute, or over 200 ms for 10 s. It is critical above 2 s."
+        case .linkSlow:
+            "A node's round trips have taken over 200 ms for 10 s. Between zones they must also be 200 ms above the shortest one, and twice as long. It is critical if two round trips and a sync take over 2 s."
         case .memoryFullSoon: "A node uses over 80% of the memory of its machine or control group."
         case .clockOff:
             "A node's clock has been more than 1 s from the median of all clocks for 5 s."
@@ -178,7 +182,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeDraining:
             "The node gives up its arcs and leaderships. Load balancers send it no clients."
         case .diskFullSoon: "On a full disk the node rejects writes."
-        case .diskSlow: "Messages wait longer for their answers."
+        case .diskSlow, .linkSlow:
+            "Messages wait longer if a majority needs this node. While the problem is critical, the node may be too slow for an election."
         case .memoryFullSoon: "The kernel ends a node that runs out of memory."
         case .clockOff:
             "The times in its log are wrong. If most clocks are off, so are those of messages."
@@ -245,6 +250,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeDraining: "When the node should serve again, use `clusterctl node undrain`."
         case .diskFullSoon: "Free or add space."
         case .diskSlow: "Stop other work on that disk, or move the data directory to a faster one."
+        case .linkSlow:
+            "Check the node's network and processor for overload. If the nodes are just far apart, give them different zones."
         case .memoryFullSoon: "Add memory or raise the limit."
         case .clockOff: "Repair the time service of its machine."
         case .versionsMixed: "Install the same build on all nodes, then see `clusterctl upgrade`."

@@ -13,9 +13,11 @@ public struct Redundancy {
                     && $0.severity != ProblemCode.Severity.notice.rawValue
             }.map(\.what)
         }
-        exceptions = sentences(
-            .nodeSilent, .nodeUnreported, .nodeFenced, .nodeNotReady, .groupLeaderless,
-            .replicaBehind, .linkBroken, .diskStalled, .badlyPlaced)
+        exceptions =
+            sentences(
+                .nodeSilent, .nodeUnreported, .nodeFenced, .nodeNotReady, .groupLeaderless,
+                .replicaBehind, .linkBroken, .diskStalled, .badlyPlaced)
+            + diagnosis.filter(\.isTooSlowToElect).map(\.what)
         problems =
             sentences(
                 .groupLost, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,

@@ -55,9 +55,9 @@ public struct StopCheck {
         for voters in group.electorates {
             let inStep = voters.filter { $0.node == leader || Self.isInStep($0, in: group) }
                 .map(\.node).filter { !lost.contains($0) && !survey.silent.contains($0) }
-            let able = inStep.filter { diskTrouble(of: $0) == nil }
+            let able = inStep.filter { trouble(of: $0) == nil }
             guard able.count <= voters.count / 2 else { continue }
-            let reasons = inStep.compactMap(diskTrouble).map { "; \($0)" }.joined()
+            let reasons = inStep.compactMap(trouble).map { "; \($0)" }.joined()
             return "\(group.group) would have \(able.count) of \(voters.count) voters in step"
                 + (able.isEmpty ? "" : ": \(Diagnosis.names(able))") + reasons
         }
@@ -71,9 +71,10 @@ public struct StopCheck {
         voter.isInStep ?? voter.match.map { $0 >= group.commit } ?? false
     }
 
-    /// While nobody writes, a voter is in step even if its disk takes nothing.
-    private func diskTrouble(of voter: NodeID) -> String? {
-        (found(.diskFull, .diskStalled) + problems.filter(\.isNearlyFullDisk))
+    /// A voter that answers heartbeats is in step, even if it could not store or send a vote in time.
+    private func trouble(of voter: NodeID) -> String? {
+        (found(.diskFull, .diskStalled)
+            + problems.filter { $0.isNearlyFullDisk || $0.isTooSlowToElect })
             .first { $0.node == voter }?.what
     }
 

@@ -15,6 +15,8 @@ public struct Symptom: AdminShape {
     public var isCritical = false
     /// It is only a notice, although its code is a warning: the cluster cannot mend it yet.
     public var isNotice = false
+    /// The measured time of a disk or link that is slow enough to cost the node its leaderships.
+    public var milliseconds: UInt32?
 
     public init(
         _ code: ProblemCode, node: NodeID? = nil, group: ReplicaGroupID? = nil, detail: String = ""
@@ -34,6 +36,7 @@ public struct Symptom: AdminShape {
         json.member("seconds", UInt64(seconds))
         if isCritical { json.member("critical", true) }
         if isNotice { json.member("notice", true) }
+        json.member("milliseconds", ifAny: milliseconds.map { UInt64($0) })
         json.endObject()
     }
 
@@ -46,5 +49,8 @@ public struct Symptom: AdminShape {
         seconds = try fields.number("seconds")
         isCritical = try fields.flagIfAny("critical")
         isNotice = try fields.flagIfAny("notice")
+        if fields.value("milliseconds") != nil {
+            milliseconds = try fields.number("milliseconds", UInt32.self)
+        }
     }
 }

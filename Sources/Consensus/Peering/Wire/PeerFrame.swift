@@ -32,7 +32,8 @@ public struct PeerFrame: Hashable, Sendable {
         case detour = 7
         /// A `PeerPing`, which asks for a `pong`. Since format 3.
         case ping = 8
-        /// Has the size of a `ping`, and tests the other direction. Since format 3.
+        /// Has the size of a `ping`, and tests the other direction. Since format 3. On an open
+        /// link it may be a `DelayReport` instead.
         case pong = 9
         /// The sender's `ClusterID`, if it has learnt more of it after greeting. Since format 4.
         case clusterID = 10

@@ -19,11 +19,11 @@ extension RaftInstance {
     /// it, or to have it removed.
     public var isOutside: Bool { !configurations.mayContain(identity.member) }
 
-    /// On a leader: this replica, and all that have responded within `quorumTimeout` and lack
+    /// On a leader: this replica, and all that have responded within `responseTimeout` and lack
     /// nothing but what is on its way to them.
     public func membersInStep(at now: Instant) -> [RaftMember] {
         guard let leadership else { return [] }
-        let responding = respondingMembers(within: settings.quorumTimeout, at: now)
+        let responding = respondingMembers(within: responseTimeout, at: now)
         return electorate.members.indices.filter { position in
             if position == electorate.ownPosition { return true }
             let follower = leadership.followers[position]

@@ -46,7 +46,7 @@ extension RaftInstance {
     /// known.
     private func risk(of next: RaftConfiguration, at now: Instant) -> ConfigurationChangeRefusal? {
         guard let leadership else { return .notLeader(leader: leader) }
-        let responding = respondingMembers(within: settings.quorumTimeout, at: now)
+        let responding = respondingMembers(within: responseTimeout, at: now)
         // `lastResponseAt` of a new leader's followers begins with its election, so only actual
         // responses count here.
         func isResponding(_ member: RaftMember) -> Bool {
@@ -93,7 +93,7 @@ extension RaftInstance {
         let last = log.lastIndex
         for position in electorate.members.indices where !electorate.isVoter(position) {
             leadership?.followers[position].measureCatchUp(
-                last: last, limit: settings.electionTimeoutMinimum, at: now)
+                last: last, limit: catchUpLimit, at: now)
         }
         revertJointIfStuck(at: now, into: &directives)
         // A replica that returned under a new id replaces the voter that its node had before. The
@@ -152,7 +152,7 @@ extension RaftInstance {
         from sender: RaftMember, at now: Instant, into directives: inout [RaftDirective]
     ) {
         guard role == .leader, sender.replica != .none else { return }
-        let responding = respondingMembers(within: settings.quorumTimeout, at: now)
+        let responding = respondingMembers(within: responseTimeout, at: now)
         // Ignore delayed messages from this node's previous replica.
         let others = electorate.members.indices.filter {
             electorate.members[$0].node == sender.node && electorate.members[$0] != sender

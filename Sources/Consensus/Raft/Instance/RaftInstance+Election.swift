@@ -61,6 +61,7 @@ extension RaftInstance {
 
     private mutating func renewVoteLease(to leader: RaftMember, at now: Instant) {
         voteLease = (leader, now + settings.electionTimeoutMinimum)
+        (electionAwaitedSince, yieldedTerm) = (nil, nil)
         mayBeRestored = false
     }
 
@@ -81,7 +82,8 @@ extension RaftInstance {
             return false
         }
         renewVoteLease(to: sender, at: now)
-        electionDeadline = now + electionTimeout
+        // On a long link, a lost packet delays the next heartbeats by a round trip.
+        electionDeadline = now + electionTimeout + delays.quorum.answerAllowance / 2
         return true
     }
 
@@ -106,7 +108,11 @@ extension RaftInstance {
             electionDeadline = now + electionTimeout
             return
         }
-        startPreVote(at: now, into: &directives)
+        guard awaitsElection(at: now) else { return startPreVote(at: now, into: &directives) }
+        drawElectionTimeout()
+        electionDeadline = now + electionTimeout
+        // The requests or their responses may have been lost.
+        if role == .candidate { requestVotes(into: &directives) }
     }
 
     /// Starts a pre-vote: asks whether a quorum would vote for this node, without changing any
@@ -137,13 +143,15 @@ extension RaftInstance {
 
     private func ballotIsOld(at now: Instant) -> Bool {
         guard let ballot else { return true }
-        return now - ballot.began > settings.electionTimeoutMaximum
+        return now - ballot.began > settings.electionTimeoutMaximum + delays.slowest.answerAllowance
     }
 
     private mutating func campaignIfPreVoteWon(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
-        guard let ballot, electorate.hasQuorum(ballot.granted) else { return }
+        guard let ballot, electorate.hasQuorum(ballot.granted), !awaitsElection(at: now) else {
+            return
+        }
         becomeCandidate(at: now, into: &directives)
     }
 
@@ -161,7 +169,7 @@ extension RaftInstance {
         if isPlanted(.candidateAsksBeforePersist) { requestVotes(into: &directives) }
     }
 
-    // Deviates: Raft /// A removed voter may campaign5.2 — the term may rise by more than one, see
+    // Deviates: Raft §5.2 — the term may rise by more than one, see
     // `termsSkippedMaximum`.
     private mutating func takeCampaignTerm() -> Term {
         defer { mayBeRestored = false }
@@ -194,6 +202,7 @@ extension RaftInstance {
     /// This node's vote is durable, and so is the log that the requests describe. Requesting votes
     /// any earlier could elect a log whose tail is then lost in a crash.
     mutating func candidacyDidPersist(at now: Instant, into directives: inout [RaftDirective]) {
+        electionAwaitedSince = now
         requestVotes(into: &directives)
         countOwnVote()
         becomeLeaderIfElected(at: now, into: &directives)
@@ -212,6 +221,7 @@ extension RaftInstance {
             term: isGranted ? request.term : term, isGranted: isGranted)
         // A pre-vote changes no state, so the response need not wait for the disk.
         directives.append(.send(.preVoteResponse(response), to: sender))
+        if isGranted { self.yield(to: sender, request, at: now) }
         notifyIfRemoved(sender, into: &directives)
     }
 
@@ -235,6 +245,7 @@ extension RaftInstance {
     /// Only a granted and durable vote postpones this node's own election (RATIS-980).
     mutating func voteDidPersist(at now: Instant) {
         guard role == .follower, leaderMember == nil else { return }
+        electionAwaitedSince = now
         electionDeadline = now + electionTimeout
     }
 
@@ -320,6 +331,7 @@ extension RaftInstance {
         role = .leader
         leaderMember = identity.member
         voteLease = nil
+        electionAwaitedSince = nil
         directives.append(.observe(.becameLeader(term: term)))
         beginLeadership(at: now, into: &directives)
     }

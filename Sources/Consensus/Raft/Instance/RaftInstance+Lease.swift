@@ -14,9 +14,15 @@ extension RaftInstance {
         // No other node can be elected.
         if electorate.isOwnOnlyVoter { return commitIndex }
         guard !isTransferInDoubt(leadership), !isDiskStalled(at: now),
-            let start = leaseStart(of: leadership, at: now), now - start < settings.leaseDuration
+            let start = leaseStart(of: leadership, at: now), now - start < leaseDuration
         else { return nil }
         return commitIndex
+    }
+
+    /// The vote leases do not grow with the measured delays, so the lease must not either.
+    private var leaseDuration: Duration {
+        guard isPlanted(.leaseGrowsWithDelays) else { return settings.leaseDuration }
+        return settings.leaseDuration + delays.slowest.writeAllowance
     }
 
     private var mayTrustCommit: Bool {
@@ -46,11 +52,20 @@ extension RaftInstance {
 
     // MARK: A leader with a stalled disk
 
-    /// True when a write has waited for more than half of a lease. Such a leader will soon be
-    /// useless and must not prevent an election.
+    /// True when a write has waited for more than half of a lease.
     func isDiskStalled(at now: Instant) -> Bool {
         guard let since = barrier.waitingSince else { return false }
         return now - since > settings.leaseDuration / 2
+    }
+
+    /// Whether a quorum of other voters has stored the oldest incomplete write several times as
+    /// fast. Among equally slow disks the leader is often the last, and no successor would do better.
+    private func areOtherDisksFaster(at now: Instant) -> Bool {
+        if isPlanted(.slowDiskSilencesLeader) || isPlanted(.slownessIgnored) { return true }
+        guard let since = barrier.waitingSince, let others = barrier.othersTook else {
+            return false
+        }
+        return now - since > max(others, delays.quorum.sync) * 4
     }
 
     /// Called at each heartbeat. Returns false if this leader must stay silent so that others can
@@ -59,7 +74,8 @@ extension RaftInstance {
         at now: Instant, into directives: inout [RaftDirective]
     ) -> Bool {
         // The only voter has no successor to make way for.
-        guard isDiskStalled(at: now), !electorate.isOwnOnlyVoter else { return true }
+        guard isDiskStalled(at: now), !electorate.isOwnOnlyVoter, areOtherDisksFaster(at: now)
+        else { return true }
         if let since = barrier.waitingSince, now - since >= settings.diskStallTimeout {
             follow(nil, because: .diskStalled, at: now, into: &directives)
         }

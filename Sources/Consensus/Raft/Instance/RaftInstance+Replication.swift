@@ -36,15 +36,19 @@ extension RaftInstance {
         // A process that was suspended has not read its messages either. It judges its followers at
         // the next heartbeat, after reading them.
         let overslept = now - due >= settings.quorumTimeout / 2
-        guard overslept || isQuorumResponding(within: settings.quorumTimeout, at: now) else {
+        guard overslept || isQuorumResponding(within: responseTimeout, at: now) else {
             follow(nil, because: .quorumSilent, at: now, into: &directives)
             return
+        }
+        guard overslept || !isTooLateToLead(at: now) else {
+            return follow(nil, because: .quorumLate, at: now, into: &directives)
         }
         let next = nextHeartbeat(after: now)
         leadership?.heartbeatDeadline = next
         continueTransfer(at: now, into: &directives)
         guard diskAllowsHeartbeat(at: now, into: &directives) else { return }
         beginRound(at: now, into: &directives)
+        timeNewestRound(at: now)
         continueConfigurationChange(at: now, into: &directives)
     }
 
@@ -145,6 +149,7 @@ extension RaftInstance {
             let firstIndex = log.firstIndex
             if leadership?.followers[position].didMatch(index, firstIndex: firstIndex) == true {
                 advanceCommit()
+                if commitIndex > log.durableIndex { barrier.othersDidCommit(commitIndex, at: now) }
                 leadership?.hasNewCommit = true
                 sendTimeoutNowIfCaughtUp(position, into: &directives)
             }

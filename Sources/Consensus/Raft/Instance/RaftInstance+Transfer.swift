@@ -4,7 +4,7 @@ import Settings
 // Leadership transfer without an election timeout (thesis §3.10).
 extension RaftInstance {
     /// Brings the node's voter up to date, gives up the lease and tells the voter to campaign.
-    /// Refuses proposals until the voter leads, or for `RaftSettings.electionTimeoutMinimum`.
+    /// Refuses proposals until the voter leads, or for `transferTimeout`.
     public mutating func transferLeadership(
         to node: NodeID, at now: Instant, into directives: inout [RaftDirective]
     ) -> TransferOutcome {
@@ -24,12 +24,12 @@ extension RaftInstance {
             return .refused(isLearner ? .notAVoter(node) : .unknownMember(node))
         }
         let follower = leadership.followers[position]
-        guard now - follower.lastResponseAt < settings.quorumTimeout, follower.mode != .snapshot
+        guard now - follower.lastResponseAt < responseTimeout, follower.mode != .snapshot
         else {
             return .refused(.unreachable(node))
         }
         self.leadership?.transfer = LeadershipTransfer(
-            target: target, deadline: now + settings.electionTimeoutMinimum)
+            target: target, deadline: now + transferTimeout)
         directives.append(.observe(.transferBegan(to: node)))
         sendTimeoutNowIfCaughtUp(position, into: &directives)
         sendAppends(to: position, into: &directives)

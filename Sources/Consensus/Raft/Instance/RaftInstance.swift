@@ -65,6 +65,12 @@ public struct RaftInstance: Sendable {
     var leaderRound: UInt64 = 0
     var electionTimeout: Duration
     var electionDeadline: Instant
+    var delays = RaftDelays()
+    /// When this replica last requested votes, gave its vote or yielded to a rival. Nil once that
+    /// election has ended.
+    var electionAwaitedSince: Instant?
+    /// The term in which it has yielded since it last heard from a leader.
+    var yieldedTerm: Term?
     /// Until this time the node votes for no candidate but `leader`, whose own lease relies on it.
     /// The vote lease outlives the term in which it was given. Nil if the leader's process is known
     /// to be gone.

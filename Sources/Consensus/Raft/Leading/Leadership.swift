@@ -9,6 +9,8 @@ struct Leadership: Sendable {
     /// The newest confirmation round.
     var round: UInt64 = 0
     var marks = RoundMarks()
+    /// One round at a time is timed until a quorum has confirmed it.
+    var timedRound: (round: UInt64, began: Instant)?
     var reads = ReadQueue()
     var heartbeatDeadline: Instant
     /// Payload bytes above `firstIndex` that are not committed.

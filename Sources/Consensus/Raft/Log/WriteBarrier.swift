@@ -16,6 +16,8 @@ struct WriteBarrier: Sendable {
         /// The last entry that this write makes durable; zero if none.
         var last: LogIndex
         let issuedAt: Instant
+        /// On a leader: how long the other voters took to commit its entries without it.
+        var othersTook: Duration?
     }
 
     private(set) var issued = WriteToken(0)
@@ -27,6 +29,19 @@ struct WriteBarrier: Sendable {
     var heldCount: Int { held.count }
     /// When the oldest incomplete write was issued.
     var waitingSince: Instant? { writes.first?.issuedAt }
+
+    /// How long the other voters took to commit the entries of the oldest incomplete write; nil if
+    /// they have not.
+    var othersTook: Duration? { writes.first?.othersTook }
+
+    /// The entries up to `index` were committed before this leader's writes of them completed.
+    mutating func othersDidCommit(_ index: LogIndex, at now: Instant) {
+        var position = writes.indices.lowerBound { writes[$0].othersTook != nil }
+        while position < writes.count, writes[position].last <= index {
+            writes[position].othersTook = now - writes[position].issuedAt
+            position += 1
+        }
+    }
 
     /// Issues the token of the next write.
     mutating func issue(last: LogIndex, at now: Instant) -> WriteToken {

@@ -1,3 +1,4 @@
+import Settings
 import AdminWire
 import Base
 import Controller
@@ -42,6 +43,9 @@ struct ClusterSession: Sendable {
         case connect(ConnectionID)
         case send(Bytes)
         case disconnect(ConnectionID)
+        /// Tell the leader that the session is active, ask it for a read index, and report that to
+        /// `renewalAnswered`.
+        case renew(CoordinationSessionID)
         /// The tree accepted or refused a change. `connectionLoss`: nobody knows what became of it.
         case finished(TableChange, ZooKeeperError?)
     }
@@ -87,6 +91,9 @@ struct ClusterSession: Sendable {
     private var decoder = ZooKeeperReplyDecoder()
     private var lastXid: Int32 = 0
     private var pending: PendingRequest?
+    private var renewals = SessionRenewals()
+    /// When the session was attached to this connection. Earlier renewals are void.
+    private var attachedAt: Instant?
     /// Changes without an answer, by xid.
     private var changes: SortedMap<Int32, TableChange> = SortedMap()
     /// Until then the registration is certain; nil if it is not confirmed at all.
@@ -131,11 +138,24 @@ struct ClusterSession: Sendable {
             }
             guard now >= nextRequest else { return [] }
             nextRequest = now + Self.requestInterval
-            guard stage == .registered || stage == .registering, pending == nil else {
-                return []
+            guard stage == .registered || stage == .registering, let session else { return [] }
+            guard pending != nil else {
+                return [mustAnnounce ? announce(at: now) : inspect(at: now)]
             }
-            return [mustAnnounce ? announce(at: now) : inspect(at: now)]
+            let isOff = isPlanted(.renewalsNeverOverlap) || isPlanted(.slownessIgnored)
+            return isOff ? [] : [.renew(session.session)]
         }
+    }
+
+    mutating func renewalAnswered(sentAt: Instant, index: LogIndex, at now: Instant) {
+        guard let attachedAt, attachedAt <= sentAt else { return }
+        renewals.answered(sentAt: sentAt, index: index, at: now)
+    }
+
+    /// Extends the confirmation by the renewals whose index the tree has reached.
+    mutating func countRenewals(applied: LogIndex, at now: Instant) {
+        guard !renewals.isEmpty, stage == .registered else { return }
+        confirmedUntil = renewals.extend(confirmedUntil, applied: applied, at: now)
     }
 
     // MARK: What the node wants
@@ -202,6 +222,7 @@ struct ClusterSession: Sendable {
     mutating func closed(at now: Instant) -> [Directive] {
         connection = nil
         pending = nil
+        (renewals, attachedAt) = (SessionRenewals(), nil)
         stage = stage == .leaving || stage == .left ? .left : .away
         retryAt = now + Self.retryInterval
         let lost = changes.values
@@ -243,7 +264,7 @@ struct ClusterSession: Sendable {
             session = nil
             confirmedUntil = nil
         case .connected(let response):
-            session = response
+            (session, attachedAt) = (response, now)
             stage = .registering
             directives.append(inspect(at: now))
         case .event: break
@@ -271,6 +292,10 @@ struct ClusterSession: Sendable {
             confirm(request)
         case (.announcement, nil): isAnnounced = true
         case (.announcement, _?): nextRequest = now + Self.announcementInterval
+        case (.inspection, nil) where isOwn(reply) && mayBeExpiring(at: now):
+            directives += connection.map { [.disconnect($0)] } ?? []
+            directives += closed(at: now)
+            retryAt = now
         case (.inspection, nil) where isOwn(reply):
             confirm(request)
             if mustAnnounce { directives.append(announce(at: now)) }
@@ -292,10 +317,21 @@ struct ClusterSession: Sendable {
         }
     }
 
+    /// Whether the leader may have proposed the session's expiry. A read does not show that before
+    /// it is committed, which takes seconds on slow disks. So the node attaches the session again:
+    /// that is a write, and the log orders it with the expiry.
+    private func mayBeExpiring(at now: Instant) -> Bool {
+        guard let attachedAt, !isPlanted(.lateReadConfirmsSession), !isPlanted(.slownessIgnored)
+        else { return false }
+        let known = max(attachedAt + Self.fenceDelay, confirmedUntil ?? attachedAt)
+        return now > known + Self.requestInterval
+    }
+
     private mutating func confirm(_ request: PendingRequest) {
         if stage == .registering { stage = .registered }
         // Counted from the request: nobody knows when it was carried out.
-        confirmedUntil = request.sentAt + Self.fenceDelay
+        let until = request.sentAt + Self.fenceDelay
+        confirmedUntil = max(until, confirmedUntil ?? until)
     }
 
     private func isOwn(_ reply: ZooKeeperReply) -> Bool {

@@ -22,7 +22,11 @@ struct CoordinationServer: Sendable {
     private var service: [CoordinationServiceInstance]
     let ownNode: NodeID
     private(set) var session: ClusterSession
-    private(set) var leadership = CoordinationLeadership.unknown
+    private(set) var leadership = CoordinationLeadership.unknown {
+        didSet { leadershipEpoch += 1 }
+    }
+    /// Counts the changes of `leadership`.
+    private(set) var leadershipEpoch = 0
     /// The last entry that the replica applied, as the service knows it.
     private(set) var appliedThrough = LogIndex.zero
     /// The newest leader's term of which the replica has applied an entry, as the service knows it.
@@ -143,7 +147,24 @@ struct CoordinationServer: Sendable {
     mutating func sessionReceived(
         _ bytes: Bytes, on connection: ConnectionID, at now: Instant
     ) -> [ClusterSession.Directive]? {
-        session.connection == connection ? session.received(bytes, at: now) : nil
+        guard session.connection == connection else { return nil }
+        defer { session.countRenewals(applied: appliedThrough, at: now) }
+        return session.received(bytes, at: now)
+    }
+
+    /// Tells the leader at once that this node's session is active.
+    mutating func touch(_ id: CoordinationSessionID, at moment: Moment) -> CoordinationDirective? {
+        if case .other(let leader, _) = leadership { return .send(.touches([id]), to: leader) }
+        service[0].touched([id], at: moment, into: &directives.waiting)
+        return nil
+    }
+
+    /// - Parameter epoch: `leadershipEpoch` when the renewal was sent.
+    mutating func renewalAnswered(sentAt: Instant, epoch: Int, index: LogIndex?, at now: Instant) {
+        // After a change of the leader or of the link, the index says nothing about the touch.
+        guard let index, epoch == leadershipEpoch else { return }
+        session.renewalAnswered(sentAt: sentAt, index: index, at: now)
+        session.countRenewals(applied: appliedThrough, at: now)
     }
 
     /// Tells the session that the service has closed it; nil if the connection is a client's.
@@ -191,6 +212,7 @@ struct CoordinationServer: Sendable {
         _ effects: [CoordinationEffect], by replicas: ReplicaSet, at moment: Moment
     ) {
         noteProgress(of: replicas)
+        session.countRenewals(applied: appliedThrough, at: moment.monotonic)
         guard let machine = replicas.tree else { return }
         service[0].applied(
             effects, through: appliedThrough, machine: machine, at: moment,

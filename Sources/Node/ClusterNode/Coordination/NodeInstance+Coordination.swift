@@ -1,3 +1,4 @@
+import ZooKeeperWire
 import Base
 import ClusterRequests
 import Coordination
@@ -136,6 +137,15 @@ extension NodeInstance {
     /// Asks for the log index that the reads of this turn have to wait for.
     mutating func askCoordinationBarrier(at moment: Moment) {
         if let barrier = coordination?.takeBarrier() { askBarrier(barrier, at: moment) }
+    }
+
+    /// See `SessionRenewals`.
+    mutating func renew(_ session: CoordinationSessionID, at moment: Moment) {
+        guard coordination?.leadership.term != nil, let epoch = coordination?.leadershipEpoch else {
+            return
+        }
+        carryOut(coordination?.touch(session, at: moment), at: moment)
+        submit(.treeIndex, for: .renewal(sentAt: moment.monotonic, epoch: epoch), at: moment)
     }
 
     /// A leader with a lease knows the index at once.

@@ -41,6 +41,7 @@ extension NodeInstance {
                 coordination?.received(
                     bytes, on: connection, machine: replicas.tree, at: moment)
             case .disconnect(let connection): coordination?.closed(connection)
+            case .renew(let session): renew(session, at: moment)
             case .finished(let change, let error): tableChangeFinished(change, error, at: moment)
             }
         }

@@ -8,9 +8,9 @@ import Settings
 /// Decides which node leads which group.
 ///
 /// The preferred leader asks for its groups. A node that stops transfers its own. A node that is
-/// drained, whose clock is off, or whose disk is low or hangs, offers its own, and keeps those that
-/// no sound voter asks for. No node both offers and asks, so a group stays where it is if no voter
-/// can do better. A group rests after each move.
+/// drained or slow, whose clock is off, or whose disk is low or hangs, offers its own, and keeps
+/// those that no sound voter asks for. No node both offers and asks, so a group stays where it is
+/// if no voter can do better. A group rests after each move.
 package struct LeaderBalancer: Sendable {
     /// Between two transfers of one group.
     private static let transferInterval: Duration = .seconds(10)
@@ -21,11 +21,52 @@ package struct LeaderBalancer: Sendable {
     private static let orderedLeaderInterval: Duration = .seconds(600)
     /// A node may lack this many entries and still become the leader.
     private static let transferLagMaximum = 1_024
+    /// A node gives a group away after it was slower than the other voters in so many checks in a row.
+    private static let slowChecksMinimum = 5
+    /// It then takes the group back only after this time without a slow check.
+    private static let recoveryInterval: Duration = .seconds(20)
+    /// A transfer stops a group for several syncs and round trips. Beyond this time for one of each,
+    /// an even load is not worth that.
+    private static let balancedDelayMaximum: Duration = .milliseconds(400)
 
     /// Whether this node's clock was far from the others at the last check.
     var isClockOff: Bool = false
     private var restsUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
     private var pausedUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
+
+    /// Nil before the first measurement.
+    var delays: DelayTable?
+    private var slowChecks: SortedMap<ReplicaGroupID, Int> = SortedMap()
+    /// The groups in which this node counts as slow.
+    private var slowUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
+
+    // MARK: Slow nodes
+
+    /// Compares this node with the group's other voters. Call it once a second.
+    mutating func compare(with voters: [NodeID], of group: ReplicaGroupID, at now: Instant) {
+        guard let delays, delays.isSlow(delays.own, among: voters) else {
+            slowChecks[group] = nil
+            if let until = slowUntil[group], until <= now { slowUntil[group] = nil }
+            return
+        }
+        let count = (slowChecks[group] ?? 0) + 1
+        slowChecks[group] = count
+        if count >= Self.slowChecksMinimum || slowUntil[group] != nil {
+            slowUntil[group] = now + Self.recoveryInterval
+        }
+    }
+
+    /// Whether the node should not get the group, by the latest measurements.
+    private func isSlow(_ node: NodeID, in group: GroupFacts) -> Bool {
+        if isPlanted(.slowNodeTakesLeadership) { return false }
+        return delays?.isSlow(node, among: group.voterNodes) == true
+            || node == group.node.id && slowUntil[group.id] != nil
+    }
+
+    private func isWorthBalancing(_ group: GroupFacts) -> Bool {
+        guard let delay = delays?.quorumDelay(of: group.voterNodes) else { return true }
+        return delay.sync + delay.roundTrip <= Self.balancedDelayMaximum
+    }
 
     // MARK: Taking a group
 
@@ -42,18 +83,21 @@ package struct LeaderBalancer: Sendable {
 
     /// Asks the leader for a group that this node should lead.
     func requestLeadership(of group: GroupFacts, at now: Instant) -> [GroupMessage] {
-        guard group.preferredLeader == group.node.id, mayRequestLeadership(of: group.id, at: now)
+        guard group.preferredLeader == group.node.id, mayRequestLeadership(of: group.id, at: now),
+            isWorthBalancing(group)
         else { return [] }
         return claim(group, at: now)
     }
 
     /// Asks the leader for its group, if this node could take over at once.
     func claim(_ group: GroupFacts, at now: Instant) -> [GroupMessage] {
-        let isDiskSlow = group.node.diskIsSlowAfter.map { now > $0 } ?? false
+        // Where most disks are slow, writes always wait that long.
+        let usualWait = (delays?.quorumDelay(of: group.voterNodes).sync ?? .zero) * 2
+        let isDiskSlow = group.node.diskIsSlowAfter.map { now > $0 + usualWait } ?? false
         // A fenced node would not campaign, and the leader takes no commands while it waits.
         let mayLead: Bool = group.isCoordinationGroup || !group.node.isFenced
         guard group.node.isRunning, group.node.space == .ample, !isDiskSlow, !group.node.isDrained,
-            mayLead, !isClockOff,
+            mayLead, !isClockOff, !isSlow(group.node.id, in: group),
             !group.node.isStalled || isPlanted(.stalledNodeTakesLeadership),
             let raft = group.raft, raft.role == .follower, raft.leader != nil,
             raft.configuration.isVoter(raft.identity.member), !raft.configuration.isJoint,
@@ -81,15 +125,16 @@ package struct LeaderBalancer: Sendable {
 
     /// Call it once a second. A node that should not lead offers the group to its voters.
     ///
-    /// A stalled or drained node also campaigns last. It still may win, since it serves more than
-    /// no leader.
+    /// A stalled, slow or drained node also campaigns last. It still may win, since it serves more
+    /// than no leader.
     func stepBack(in group: GroupFacts, at now: Instant) -> [GroupDirective] {
         var directives: [GroupDirective] = []
-        let campaignsLast = group.node.isStalled || group.node.isDrained
+        let campaignsLast =
+            group.node.isStalled || group.node.isDrained || slowUntil[group.id] != nil
         if campaignsLast || group.leader != nil {
             directives.append(.setPriority(group.id, campaignsLast ? 0 : .max))
         }
-        guard offersGroups(group.node), group.node.format >= .rules, group.isLeader,
+        guard offers(group), group.node.format >= .rules, group.isLeader,
             canTransfer(group.id, at: now), let raft = group.raft
         else { return directives }
         return directives
@@ -98,16 +143,19 @@ package struct LeaderBalancer: Sendable {
             }
     }
 
-    private func offersGroups(_ node: GroupFacts.Node) -> Bool {
-        isClockOff || node.isDrained || node.space > .ample
+    private func offers(_ group: GroupFacts) -> Bool {
+        let node = group.node
+        return isClockOff || node.isDrained || node.space > .ample
             || node.isStalled && !isPlanted(.stalledNodeKeepsLeading)
+            || slowUntil[group.id] != nil && !isPlanted(.slowNodeKeepsLeading)
     }
 
     /// Whether the node that asks for the leadership gets it: the preferred leader, or one that was
     /// offered it.
     func grants(_ group: GroupFacts, to node: NodeID, at now: Instant) -> Bool {
         guard !group.node.isStopping, group.isLeader,
-            group.preferredLeader == node || offersGroups(group.node),
+            group.preferredLeader == node && isWorthBalancing(group) || offers(group),
+            !isSlow(node, in: group),
             canTransfer(group.id, at: now), let raft = group.raft,
             let follower = raft.followers.first(where: { $0.node == node && $0.isVoter })
         else { return false }
@@ -116,14 +164,15 @@ package struct LeaderBalancer: Sendable {
     }
 
     /// The other voters of a group that this node leads. Those with most of the log come first, and
-    /// among them the preferred leader.
-    static func successors(in group: GroupFacts) -> [NodeID] {
+    /// among them the preferred leader. Slow ones come last.
+    func successors(in group: GroupFacts) -> [NodeID] {
         guard let raft = group.raft, raft.role == .leader else { return [] }
         let preferred = group.preferredLeader
-        return raft.followers.filter(\.isVoter).sorted { left, right in
+        let nodes = raft.followers.filter(\.isVoter).sorted { left, right in
             (left.match, left.node == preferred ? 1 : 0)
                 > (right.match, right.node == preferred ? 1 : 0)
         }.map(\.node)
+        return nodes.filter { !isSlow($0, in: group) } + nodes.filter { isSlow($0, in: group) }
     }
 
     /// Whether this node leads a group that has another voter.
@@ -143,4 +192,8 @@ package struct LeaderBalancer: Sendable {
         let isFirst = restsUntil[group] == nil
         restsUntil[group] = now + (isFirst ? Self.firstTransferDelay : Self.transferInterval)
     }
+}
+
+extension GroupFacts {
+    fileprivate var voterNodes: [NodeID] { raft?.configuration.voters.map(\.node) ?? [] }
 }

@@ -21,6 +21,10 @@ extension NodeInstance {
             sendToPeers(LeaderSearch.check(facts(of: group)))
         }
         reconcile(tables.unfoundedGroups, by: GroupBootstrap.check, at: moment)
+        for group in replicas.groups {
+            let voters = router.voters(of: group)
+            reconciler.leaders.compare(with: voters, of: group, at: now)
+        }
         reconciler.leaders.isClockOff = peers.isClockOff(at: moment)
         guard !reconciler.leaders.isClockOff else {
             guard storage.format < .rules else { return offerLeaderships(at: moment) }
@@ -138,7 +142,7 @@ extension NodeInstance {
     /// Transfers a group to the voter that has most of its log. Returns false if no voter can lead.
     @discardableResult
     mutating func transferToAnyVoter(_ group: ReplicaGroupID, at moment: Moment) -> Bool {
-        let successors = LeaderBalancer.successors(in: facts(of: group))
+        let successors = reconciler.leaders.successors(in: facts(of: group))
         return successors.contains { transfer(group, to: $0, at: moment) == .begun }
     }
 }

@@ -1,3 +1,4 @@
+import Settings
 import AdminWire
 import Base
 
@@ -7,6 +8,12 @@ struct Gathering: Sendable {
     /// do not lead it, whereas a new kind of section would end their connection.
     static let group = ReplicaGroupID(.max)
     static let timeout: Duration = .seconds(1)
+
+    /// A node behind a slow link is not silent, but operators should not wait long for it.
+    static func timeout(with delays: DelayTable) -> Duration {
+        isPlanted(.gatheringTimeoutFixed)
+            ? timeout : timeout + min(delays.longestRoundTrip, .seconds(3))
+    }
 
     let connection: ConnectionID
     /// Nil for `/metrics`.

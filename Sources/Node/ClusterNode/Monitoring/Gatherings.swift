@@ -23,7 +23,7 @@ struct Gatherings: Sendable {
     private static let countMaximum = 64
     static let limit = ReachedLimit(of: .node, countMaximum, "requests that wait for other nodes")
 
-    /// The first one has the earliest deadline.
+    /// They end in this order, even if a later one has a shorter time-out.
     private var waiting = SortedMap<RequestID, Gathering>()
     private var lastRequest: UInt64 = 0
 

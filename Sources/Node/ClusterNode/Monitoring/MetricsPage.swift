@@ -51,6 +51,8 @@ struct MetricsPage {
         case .sendSeconds: return .durations(traffic.sends)
         case .commitSeconds: return .durations(commits)
         case .syncSeconds: return .durations(vitals.syncs)
+        case .roundTripSeconds:
+            return .samples(readings.roundTrips.map { ([$0.node.digits], $0.time.seconds) })
         case .requests:
             return .samples(
                 traffic.responses.map { ([$0.route, String($0.status)], Double($0.count)) })

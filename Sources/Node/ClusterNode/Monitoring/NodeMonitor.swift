@@ -214,7 +214,7 @@ struct NodeMonitor: Sendable {
             ?? plan.groups.map { PlannedGroup($0, replicasCount: replicasCount) }
         let gathering = Gathering(
             connection: connection, request: request,
-            deadline: moment.monotonic + Gathering.timeout,
+            deadline: moment.monotonic + Gathering.timeout(with: peers.delays.table),
             survey: ClusterSurvey(time: moment.wall, planned: planned))
         return gatherings.begin(
             gathering, on: plan.node, nodes: tables.nodes.map(\.id), peers: peers,

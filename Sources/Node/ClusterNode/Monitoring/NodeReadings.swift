@@ -50,6 +50,8 @@ struct NodeReadings: Sendable {
     /// The free inodes, if they are too few.
     let scarceInodes: Int?
     let stalls: [DiskStall]
+    let delays: DelayWatch
+    let roundTrips: [(node: NodeID, time: Duration)]
     let shortfalls: [HistoryShortfall]
     /// The nodes that are not gone.
     let nodes: [NodeID]
@@ -58,7 +60,7 @@ struct NodeReadings: Sendable {
     /// The groups that should serve; nil before format 3, when the configuration file says it.
     let planned: [PlannedGroup]?
     let changes: [RunningChange]
-    /// Symptoms of groups that are large or badly placed, and of nodes of other clusters.
+    /// Symptoms of groups that are large or badly placed, of slow links, and of other clusters.
     let findings: [Symptom]
 
     init(of node: borrowing NodeInstance, at moment: Moment) {
@@ -84,8 +86,10 @@ struct NodeReadings: Sendable {
         (nodes, planned) = (node.tables.nodes.map(\.id), node.tables.plannedGroups)
         (heldLog, clusterID) = (node.rollback.waiting, node.peers.clusterID)
         changes = RunningChange.all(on: node)
+        (delays, roundTrips) = (node.peers.delays, node.peers.roundTrips)
         findings =
             Symptom.largeGroups(on: node) + PlacementReview(on: node).symptoms
+            + node.peers.delays.linkSymptoms(places: node.tables.nodes)
             + node.roster.otherClusters.recent(at: moment.monotonic).map {
                 Symptom(.otherCluster, detail: "\($0)")
             }

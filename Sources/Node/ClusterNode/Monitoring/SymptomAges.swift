@@ -16,7 +16,7 @@ struct SymptomAges: Sendable {
         (onsets, self.lags) = ([:], lags)
         return seen.map { symptom in
             var (key, aged) = (symptom, symptom)
-            (key.detail, key.seconds, key.isCritical) = ("", 0, false)
+            (key.detail, key.seconds, key.isCritical, key.milliseconds) = ("", 0, false, nil)
             let recovers = lags[key] ?? 0 < earlier.lags[key] ?? 0
             let onset =
                 recovers ? now : earlier.onsets[key] ?? now + .seconds(-Int(symptom.seconds))

@@ -122,7 +122,10 @@ struct SymptomFinder {
             seen.append(own(.memoryFullSoon, used))
         }
         let offset = readings.clockOffsetMilliseconds
-        if abs(offset) > Threshold.clockMilliseconds {
+        // The clocks of peers seem to be behind by the time that their frames are under way.
+        let transit =
+            offset < 0 ? readings.delays.table.longestRoundTrip.nanoseconds / 1_000_000 : 0
+        if abs(offset) > Threshold.clockMilliseconds + transit {
             let direction = offset < 0 ? "ahead" : "behind"
             seen.append(own(.clockOff, "the clock is \(abs(offset)) ms \(direction)"))
         }
@@ -143,6 +146,9 @@ struct SymptomFinder {
                 let hours = Int(left / 3_600) + 1
                 seen.append(own(.diskFullSoon, "at this rate the disk is full within \(hours) h"))
             }
+        }
+        if let symptom = readings.delays.diskSymptom {
+            return readings.stalls.contains { $0.work == .log } ? seen : seen + [symptom]
         }
         let uptime = readings.moment.monotonic - readings.vitals.startedAt
         guard uptime > Threshold.startDuration else { return seen }

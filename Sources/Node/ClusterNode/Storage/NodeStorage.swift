@@ -113,6 +113,7 @@ package struct NodeStorage: Sendable {
     /// Pieces of snapshots for which the disk had no room.
     var waitingPieces: [ArrivedPiece] = []
     package var watch = DiskWatch()
+    var syncs = SyncTimer()
 
     package init(
         _ log: WriteAheadLog, startToken: StorageToken, cluster: UInt64, segmentBytes: Int,
@@ -251,12 +252,18 @@ package struct NodeStorage: Sendable {
         }
     }
 
-    /// Writes and syncs everything appended since the last flush.
-    package mutating func flush() {
-        guard leaving == nil else { return }
+    /// Writes and syncs everything appended since the last flush. Returns whether a batch began.
+    @discardableResult package mutating func flush() -> Bool {
+        guard leaving == nil else { return false }
         var steps: [StorageDirective] = []
-        _ = log.flush(into: &steps)
+        let token = log.flush(into: &steps)
         perform(steps, on: .log)
+        return token != nil
+    }
+
+    /// Writes an empty batch if a slow disk has had nothing else to show its speed with.
+    mutating func probeIfIdle(at now: Instant) {
+        if syncs.wantsProbe(at: now), leaving == nil, level == .ample { log.requestBatch() }
     }
 
     /// Recycles segments that no group needs, and asks groups that hold back the log for snapshots.

@@ -177,8 +177,12 @@ extension NodeInstance {
     @inline(never) private func leadsCoordination(at moment: Moment) -> Bool {
         guard case .own = coordination?.leadership, stopping == nil else { return false }
         if controller?.read({ $0.isLeading }) == true { return true }
-        let index = replicas.treeLeaseIndex(at: moment.monotonic)
-        return index.map { $0 <= replicas.applied(of: GroupNumbers.coordination) } ?? false
+        if isPlanted(.controllerNeedsLease) || isPlanted(.slownessIgnored),
+            replicas.treeLeaseIndex(at: moment.monotonic) == nil
+        {
+            return false
+        }
+        return replicas.isCaughtUpLeader(of: GroupNumbers.coordination)
     }
 
     private mutating func showTreeToController(at moment: Moment) {

@@ -70,6 +70,8 @@ public struct ChatRequests: Sendable {
     /// When lists are answered without the groups that are missing then. Ascending, and the first
     /// one is pending.
     private var deadlines: [ListDeadline] = []
+    /// How much longer a list waits because the links to most nodes are slow.
+    public var linkAllowance: Duration = .zero
     private var directives = DirectiveQueue<Directive>()
 
     public init(markInterval: Duration, accountsGroup: ReplicaGroupID?) {
@@ -157,7 +159,8 @@ public struct ChatRequests: Sendable {
             return directives.append(.answer(request, answer))
         }
         pending.update(request) { ($0.stream, $0.partitions) = (stream, partitions) }
-        deadlines.append(ListDeadline(request: request, at: now + Self.answerTimeout))
+        deadlines.append(
+            ListDeadline(request: request, at: now + Self.answerTimeout + linkAllowance))
         ask(queries, for: request)
     }
 

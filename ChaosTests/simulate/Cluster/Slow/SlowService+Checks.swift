@@ -1,0 +1,121 @@
+import AdminWire
+import Base
+import ChatTypes
+import ChatWire
+import FaultTesting
+import HTTPWire
+import Settings
+
+/// What must hold once a constant delay has lasted for half a minute.
+///
+/// - *MajorityServes*: no send fails, lists are complete, and streams stay subscribed.
+/// - *SickNodeStepsBack*: a single slow node leads nothing, delays no send at another node, and has
+///   got no other node fenced.
+/// - *ElectionsAreRare*: leaderships stay where they are.
+/// - *OperatorIsTold*: a problem names each slow node and the cause, and no sound node. Nobody is
+///   told to recover a group.
+extension SlowService {
+    /// Below this, measurements may fall on either side of the nodes' threshold of 200 ms.
+    private static let evidentMilliseconds: Int64 = 250
+    private static let soundSendMaximum = 150 * Nanoseconds.millisecond
+
+    private var isEvident: Bool {
+        spell.map { $0.isDelay && $0.value >= Self.evidentMilliseconds } ?? false
+    }
+    /// The only slow node, if it is evidently slow.
+    private var loneNode: Int? { isEvident && spell?.nodes.count == 1 ? spell?.nodes.first : nil }
+
+    mutating func checkSteadyState() throws(Violation) {
+        let (elections, subscriptions) = (
+            cluster.raft.elections.electionsCount, cluster.slow.subscriptionsCount
+        )
+        let (sound, end) = (
+            servers.filter { $0 != loneNode }, cluster.now.advanced(by: 12 * Nanoseconds.second)
+        )
+        var times: [Int64] = []
+        while cluster.now < end {
+            let (failure, time) = try sendEverywhere(through: sound)
+            if let failure { throw violation("MajorityServes", failure) }
+            if let loneNode, cluster.leaders.contains(loneNode) {
+                throw violation("SickNodeStepsBack", "it leads a group")
+            }
+            times.append(time)
+        }
+        let median = times.sorted()[times.count / 2]
+        world.note("slow: the slowest send of a round takes \(median / Nanoseconds.millisecond) ms")
+        // Near a threshold, each group may still move once.
+        let moves = cluster.raft.elections.electionsCount - elections
+        if moves > (loneNode == nil ? cluster.growth.groups.count : 0) {
+            throw violation("ElectionsAreRare", "there were \(moves) elections in 12 s")
+        }
+        if isTolerated, moves == 0, cluster.slow.subscriptionsCount > subscriptions + 10 {
+            throw violation("MajorityServes", "nodes keep subscribing to streams")
+        }
+        if loneNode != nil {
+            if median > Self.soundSendMaximum {
+                throw violation("SickNodeStepsBack", "sends take \(median) ns")
+            }
+            if let onset { try expectNoFence(of: sound, since: onset) }
+            cluster.count(.loneSlowNodes)
+        }
+        try checkList(at: random.choice(of: sound))
+        try checkProblems(at: random.choice(of: sound))
+    }
+
+    func expectNoFence(of nodes: [Int], since: WorldTime) throws(Violation) {
+        for node in nodes {
+            guard let time = cluster.slow.fencedAt[node], time > since else { continue }
+            throw violation("MajorityServes", "n\(node + 1) was fenced at \(time)")
+        }
+    }
+
+    private mutating func checkList(at node: Int) throws(Violation) {
+        // A transfer may leave one list incomplete.
+        for _ in 0..<3 {
+            guard let answer = attempt([(Request("GET", "/v1/chats").with(token), node)])[0] else {
+                continue
+            }
+            let rows = try decode(answer, ConversationPage.init(decoding:)).chats
+            if chats.values.allSatisfy(rows.map(\.chat).contains) { return }
+        }
+        throw violation("MajorityServes", "the list of chats at n\(node + 1) stays incomplete")
+    }
+
+    private mutating func checkProblems(at node: Int) throws(Violation) {
+        let standing = Standing(of: &cluster)
+        let code: ProblemCode = spell?.quantity == .syncMilliseconds ? .diskSlow : .linkSlow
+        for slow in spell?.nodes ?? [] where isEvident {
+            let id = NodeID(index: slow)
+            let hasFailed =
+                !isTolerated && (standing.has(.diskStalled, on: id) || standing.has(.linkBroken))
+            guard !standing.has(code, on: id), !hasFailed else { continue }
+            throw violation("OperatorIsTold", "no problem names \(id): \(standing.summary)")
+        }
+        for problem in standing.problems where spell?.nodes.count ?? 0 <= 1 && !problem.isPending {
+            guard let found = ProblemCode(rawValue: problem.code),
+                [.diskSlow, .linkSlow].contains(found),
+                found != code || problem.node?.index != spell?.nodes.first
+            else { continue }
+            throw violation("OperatorIsTold", "a sound part is blamed: \(problem.what)")
+        }
+        guard isTolerated else { return }
+        let answer = attempt([(Request("GET", "/admin/v1/overview").toAdminPort(), node)])[0]
+        do throws(AdminFailure) {
+            if try Overview.decode(answer?.body ?? Bytes()).survey.silent.isEmpty { return }
+        } catch {
+            throw violation("AnswersAreWellFormed", "the overview: \(error)")
+        }
+        throw violation("OperatorIsTold", "n\(node + 1) takes a slow node for silent")
+    }
+
+    /// No disk is lost, so a recovery could only discard data.
+    mutating func checkAdvice() throws(Violation) {
+        guard isEvident, cluster.growth.groups.contains(where: { leader(of: $0.id) == nil }) else {
+            return
+        }
+        for problem in Standing(of: &cluster).problems where !problem.isPending {
+            guard problem.todo.contains("recover") else { continue }
+            throw violation("OperatorIsTold", "\(problem.what): \(problem.todo)")
+        }
+    }
+}

@@ -1,0 +1,206 @@
+import AdminWire
+import Base
+import ChatTypes
+import ChatWire
+import ClusterNode
+import FaultTesting
+import HTTPWire
+import Placement
+import Raft
+import Settings
+
+/// Checks a cluster while one `SlowSpell` lasts, or while its zones are far apart.
+///
+/// - *MajorityServes*: within the limits, each node acknowledges sends to each message group. Beside
+///   a single slow node the others do so, however slow it is. Beyond that, a send still gets its
+///   error.
+/// - *GreenSurvives*: the cluster also serves without a node that `status` lets go.
+/// - *ChangesEnd*: within the limits, a leadership can be transferred and a disk replaced.
+struct SlowService: Caller {
+    /// For two elections in a row, that of the coordination group and that of the others.
+    private static let outageSecondsMaximum: Int64 = 45
+    private static let settlingSeconds: Int64 = 30
+
+    var world: Simulation
+    var random: SeededRandom
+    let answerTimeout = 20 * Nanoseconds.second
+    /// Nil if the nodes are only far apart.
+    let spell: SlowSpell?
+    var token = Bytes()
+    /// One of each message group.
+    var chats = SortedMap<ReplicaGroupID, ChatID>()
+    /// When the spell began in a cluster that served; nil if it began before the start.
+    private(set) var onset: WorldTime?
+
+    init(_ world: consuming Simulation) {
+        var random = Chance(seed: world.seed).stream(.nemesis, member: 41)
+        spell = world.plan.hasWideRanges ? SlowSpell(nodesCount: world.plan.nodes, &random) : nil
+        (self.random, self.world) = (random, world)
+    }
+
+    var isTolerated: Bool { spell?.isTolerated ?? true }
+    /// Lost packets and pauses come at random, and may cause an election at any time.
+    var isSteady: Bool { spell.map { $0.isDelay || $0.quantity == .driftPartsPerMillion } ?? true }
+    /// The running nodes that must serve.
+    var servers: [Int] {
+        cluster.nodes.indices.filter {
+            world.isUp($0) && (isTolerated || spell?.nodes.contains($0) != true)
+        }
+    }
+
+    mutating func run() throws(Violation) {
+        try beginSpell()
+        let settledAt = cluster.now.advanced(by: Self.settlingSeconds * Nanoseconds.second)
+        while cluster.now < settledAt {
+            try checkAdvice()
+            _ = try sendEverywhere(through: Array(cluster.nodes.indices))
+        }
+        if isTolerated || spell?.nodes.count == 1 {
+            try awaitService("MajorityServes")
+            if isSteady { try checkSteadyState() }
+            cluster.count(.servedWhileSlow)
+            if isTolerated, isSteady, random.chance(0.3) { try transferLeadership() }
+            if isTolerated || isSteady { try loseNode() }
+        } else {
+            cluster.count(.tooSlowToServe)
+        }
+        try endSpell()
+    }
+
+    func violation(_ checker: String, _ what: String) -> Violation {
+        Violation(
+            checker,
+            "\(cluster.slow.spells.first.map { "\($0)" } ?? "no spell"): at \(cluster.now) \(what)")
+    }
+
+    private mutating func beginSpell() throws(Violation) {
+        // The founding needs all nodes, so it is promised only within the limits.
+        let isEarly = isTolerated && random.chance(0.25)
+        if isEarly, let spell { cluster.begin(spell) }
+        try wait(seconds: 2 * Self.outageSecondsMaximum) {
+            $0.cluster.isSound ? nil : $0.violation("MajorityServes", "the cluster has not started")
+        }
+        world.awaitUsers()
+        token = try register("patient").session.token
+        while chats.count < cluster.plan.shards {
+            let created = try call(Request.createGroup(with: []).with(token))
+            let chat = try decode(created, ConversationAnswer.init(decoding:)).chat
+            chats[cluster.plans[0].partitions.group(of: chat)] = chat
+        }
+        guard !isEarly, let spell else { return }
+        pass(seconds: 3)
+        cluster.begin(spell)
+        onset = cluster.now
+    }
+
+    /// The clients stop first: a disk must be seen to recover even if nobody writes.
+    private mutating func endSpell() throws(Violation) {
+        if spell?.quantity == .syncMilliseconds {
+            world.workload.finishOperations()
+            pass(seconds: 5)
+            cluster.endSpells()
+            try wait(seconds: 15) {
+                Standing(of: &$0.cluster).has(.diskSlow)
+                    ? Violation("OperatorIsTold", "a disk stays slow") : nil
+            }
+        }
+        world.endFaults()
+    }
+
+    // MARK: Sends
+
+    /// Sends to each group through each node, and then waits half a second.
+    ///
+    /// - Returns: the first failure, and the nanoseconds until the last answer.
+    mutating func sendEverywhere(through nodes: [Int]) throws(Violation) -> (
+        failure: String?, time: Int64
+    ) {
+        var requests: [(request: Request, node: Int)] = []
+        for chat in chats.values {
+            for node in nodes { requests.append((post("slow", to: chat).with(token), node)) }
+        }
+        let began = cluster.now
+        let answers = Array(zip(requests.map(\.node), attempt(requests)))
+        let time = cluster.now.nanoseconds - began.nanoseconds
+        // A paused process cannot answer.
+        if let (node, _) = answers.first(where: { $1 == nil }),
+            spell?.quantity != .pauseMilliseconds
+        {
+            throw violation("MajorityServes", "n\(node + 1) has not answered a send within 20 s")
+        }
+        pass(nanoseconds: 500 * Nanoseconds.millisecond)
+        guard step() else { throw violation("WorkCompletes", "the run cannot go on") }
+        let failure = answers.first { $1?.status ?? 500 >= 300 }
+        return (failure.map { "a send at n\($0 + 1) gets \($1?.body.text ?? "no answer")" }, time)
+    }
+
+    private mutating func awaitService(_ checker: String) throws(Violation) {
+        let began = cluster.now
+        let deadline = began.advanced(by: Self.outageSecondsMaximum * Nanoseconds.second)
+        while let failure = try sendEverywhere(through: servers).failure {
+            if cluster.now > deadline {
+                throw violation(checker, failure + ";" + cluster.unfinished)
+            }
+            try checkAdvice()
+        }
+        world.note("slow: all sends succeed; waited since \(began)")
+    }
+
+    // MARK: Changes
+
+    func leader(of group: ReplicaGroupID) -> Int? {
+        cluster.nodes.indices.first { cluster.leads($0, group) }
+    }
+
+    private mutating func transferLeadership() throws(Violation) {
+        let group = random.choice(of: chats.keys)
+        guard spell?.nodes.count ?? cluster.nodes.count == cluster.nodes.count,
+            let leader = leader(of: group),
+            let target = cluster.voters(of: group)?.first(where: { $0.index != leader })
+        else { return }
+        let order = Request(AdminRoutes.changeGroup(group, GroupChange(.transfer, target)))
+        // The transfer may outlast the answer's time-out.
+        _ = attempt([(order, leader)])
+        try wait(seconds: 15) {
+            $0.cluster.leads(target.index, group)
+                ? nil : $0.violation("ChangesEnd", "\(target) has not got \(group)")
+        }
+        try awaitService("MajorityServes")
+        cluster.count(.slowTransfers)
+    }
+
+    private mutating func loseNode() throws(Violation) {
+        let leftOut = Standing(of: &cluster).leftOut.filter { $0.domain.kind == .node }.map {
+            $0.nodes[0].index
+        }
+        let allowed = isTolerated ? Array(cluster.nodes.indices) : leftOut
+        let leaders = allowed.filter(cluster.leaders.contains)
+        guard !allowed.isEmpty else { return }
+        let node = random.choice(of: leaders.isEmpty ? allowed : leaders)
+        let (lostAt, ledTree) = (cluster.now, cluster.leads(node, GroupNumbers.coordination))
+        stop([node])
+        try awaitService(leftOut.contains(node) ? "GreenSurvives" : "MajorityServes")
+        try wait(seconds: Self.outageSecondsMaximum) {
+            let ring = $0.cluster.nodes[$0.servers[0]].process[0].ring
+            guard ring.nodes.contains(NodeID(index: node)) else { return nil }
+            return $0.violation("GreenSurvives", "clients are still sent to n\(node + 1)")
+        }
+        if isSteady, !ledTree { try expectNoFence(of: servers, since: lostAt) }
+        cluster.count(.slowFailovers)
+        if isTolerated, random.chance(0.4) { try bringBack(node) }
+    }
+
+    private mutating func bringBack(_ node: Int) throws(Violation) {
+        let isEmpty = spell?.nodes.count != 1 && isSteady && random.chance(0.5)
+        if isEmpty { replaceDisks(of: [node]) } else { start(node, after: 1) }
+        pass(seconds: 1)
+        let deadline = cluster.now.advanced(by: 3 * Self.outageSecondsMaximum * Nanoseconds.second)
+        while try sendEverywhere(through: servers).failure != nil
+            || Standing(of: &cluster).has(.replicaBehind)
+        {
+            guard cluster.now > deadline else { continue }
+            throw violation("ChangesEnd", "n\(node + 1) is not back:" + cluster.unfinished)
+        }
+        if isEmpty { cluster.count(.slowReplacements) }
+    }
+}

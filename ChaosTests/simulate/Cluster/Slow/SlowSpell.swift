@@ -1,0 +1,145 @@
+import Base
+import FaultTesting
+
+/// One resource of some nodes is slow. Other faults may come on top.
+struct SlowSpell: Sendable, CustomStringConvertible {
+    enum Direction: CaseIterable, Sendable { case both, outgoing, incoming }
+
+    /// Disks and delays have most rules, so they come most often.
+    private static let quantities: [WideRange] =
+        Array(repeating: .syncMilliseconds, count: 6)
+        + Array(repeating: .roundTripMilliseconds, count: 6)
+        + [
+            .bytesPerSecond, .lostPacketsPerThousand, .turnMilliseconds, .pauseMilliseconds,
+            .driftPartsPerMillion,
+        ]
+
+    let quantity: WideRange
+    let value: Int64
+    let nodes: [Int]
+    let direction: Direction
+    /// The nanoseconds in which a delay builds up, as in a queue; 0 if it is there at once.
+    let rise: Int64
+    var began = WorldTime.start
+    var ends: WorldTime?
+
+    init(nodesCount: Int, _ random: inout SeededRandom) {
+        quantity = random.choice(of: Self.quantities)
+        let drawn = quantity.draw(&random)
+        // Few draws would come near the limit, where a time-out is most likely to be too short.
+        let limit =
+            quantity == .bytesPerSecond
+            ? quantity.tolerated.lowerBound : quantity.tolerated.upperBound
+        value = random.chance(0.15) ? limit : drawn
+        let count = random.choice(of: [1, 1, nodesCount / 2 + 1, nodesCount, nodesCount])
+        nodes = random.shuffled(Array(0..<nodesCount)).prefix(count).sorted()
+        direction = random.choice(of: Direction.allCases)
+        rise =
+            random.chance(0.5)
+            ? 0 : random.within(2...10 as ClosedRange<Int64>) * Nanoseconds.second
+    }
+
+    var isTolerated: Bool { quantity.tolerated.contains(value) }
+    /// Whether it is one of the two delays that nodes measure, and constant.
+    var isDelay: Bool { quantity == .syncMilliseconds || quantity == .roundTripMilliseconds }
+
+    var description: String {
+        "\(quantity) \(value) on \(nodes.map { "n\($0 + 1)" }.joined(separator: " ")) (\(direction),"
+            + " rising for \(rise / Nanoseconds.second) s) since \(began)"
+    }
+
+    /// Of a quantity in milliseconds.
+    func nanoseconds(at now: WorldTime) -> Int64 {
+        let passed = now.nanoseconds - began.nanoseconds
+        return passed < rise
+            ? value * passed / (rise / Nanoseconds.millisecond) : value * Nanoseconds.millisecond
+    }
+
+    func affects(from: Int, to: Int) -> Bool {
+        direction != .incoming && nodes.contains(from)
+            || direction != .outgoing && nodes.contains(to)
+    }
+}
+
+/// The running spells, and what their checks need to know of the run.
+struct SlowLedger: Sendable {
+    var spells: [SlowSpell] = []
+    var random: SeededRandom
+    /// When each node was last fenced.
+    var fencedAt = SortedMap<Int, WorldTime>()
+    var subscriptionsCount = 0
+}
+
+extension SimulatedCluster {
+    mutating func begin(_ drawn: SlowSpell) {
+        var spell = drawn
+        spell.began = now
+        transcript.note(now, "slow: \(spell)")
+        slow.spells.append(spell)
+        applySpells()
+    }
+
+    mutating func endSpells() {
+        for index in slow.spells.indices { slow.spells[index].ends = now }
+        applySpells()
+    }
+
+    /// Sets all machines and links to what the spells say now. Call it at each sweep.
+    mutating func applySpells() {
+        guard !slow.spells.isEmpty else { return }
+        for node in nodes.indices {
+            (nodes[node].slowSync, nodes[node].turnGap) = (0, 0)
+            nodes[node].clock.setDrift(partsPerMillion: 0, at: now)
+        }
+        network.changePaths { _, _, path in
+            (path.delay, path.loss, path.bytesPerSecond) = (0, 0, nil)
+        }
+        slow.spells.removeAll { [now] in $0.ends.map { $0 <= now } ?? false }
+        for spell in slow.spells {
+            for node in spell.nodes { apply(spell, to: node) }
+            applyToLinks(spell)
+        }
+    }
+
+    private mutating func apply(_ spell: SlowSpell, to node: Int) {
+        let time = spell.nanoseconds(at: now)
+        switch spell.quantity {
+        case .syncMilliseconds: nodes[node].slowSync = time
+        case .turnMilliseconds: nodes[node].turnGap = time
+        case .pauseMilliseconds:
+            let hasRun = nodes[node].busyUntil.advanced(by: Nanoseconds.second) < now
+            if hasRun, slow.random.chance(0.1) { nodes[node].busyUntil = now.advanced(by: time) }
+        case .driftPartsPerMillion:
+            let drift = node.isMultiple(of: 2) ? spell.value : -spell.value
+            nodes[node].clock.setDrift(partsPerMillion: drift, at: now)
+        case .roundTripMilliseconds, .bytesPerSecond, .lostPacketsPerThousand, .faultMilliseconds:
+            break
+        }
+    }
+
+    private mutating func applyToLinks(_ spell: SlowSpell) {
+        let time = spell.nanoseconds(at: now)
+        network.changePaths { from, to, path in
+            guard spell.affects(from: from, to: to) else { return }
+            if spell.quantity == .roundTripMilliseconds {
+                path.delay = spell.affects(from: to, to: from) ? time / 2 : time
+            }
+            if spell.quantity == .bytesPerSecond { path.bytesPerSecond = spell.value }
+            if spell.quantity == .lostPacketsPerThousand { path.loss = Double(spell.value) / 1_000 }
+        }
+    }
+
+    /// Beside other faults: a spell at the start, and another one about every five seconds.
+    mutating func beginSpellByChance() {
+        guard now == .start || slow.random.chance(0.05) else { return }
+        var spell = SlowSpell(nodesCount: nodes.count, &slow.random)
+        let length = WideRange.faultMilliseconds.draw(&slow.random) * Nanoseconds.millisecond
+        spell.ends = now.advanced(by: spell.rise + length)
+        begin(spell)
+    }
+}
+
+extension FaultPlan {
+    /// Whether one spell is the only fault, so that `SlowService` can check what holds meanwhile.
+    var checksSlowService: Bool { (hasWideRanges || hasRegions) && nemeses == [] && steps.isEmpty }
+}

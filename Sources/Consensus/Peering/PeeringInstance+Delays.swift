@@ -1,0 +1,95 @@
+import Base
+import Settings
+
+/// Round trips to the peers, and the time limit of greetings, which must allow for them.
+extension PeeringInstance {
+    /// A peer that has been silent for more checks has no valid measurement.
+    private static var measuredChecksMaximum: Int { 2 }
+
+    /// The peers that are connected and not silent, ascending. Both values are nil for a peer that
+    /// sends no reports.
+    public var livelyPeers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] {
+        let links = links.span
+        var peers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] = []
+        for index in links.indices where links[index].channel == .consensus {
+            guard links[index].isOpen, links[index].watch.silentChecks <= Self.measuredChecksMaximum
+            else { continue }
+            let (node, meter) = (links[index].peer, meters[links[index].peer])
+            peers.append(
+                (node, meter?.peerDelays == nil ? nil : meter?.roundTrip, meter?.peerDelays))
+        }
+        return peers
+    }
+
+    /// Updates `ownDelays`, which the next reports carry. Call it about once a second.
+    public mutating func updateDelays(sync: Duration) {
+        var measured = SortedMap<NodeID, Duration>()
+        for peer in livelyPeers { measured[peer.node] = peer.roundTrip }
+        ownDelays = NodeDelays()
+        ownDelays.sync = sync
+        for index in links.indices where links[index].channel == .consensus {
+            let node = links[index].peer
+            guard let time = measured[node] else {
+                ownDelays.unmeasured.append(node)
+                continue
+            }
+            if time >= NodeDelays.roundTripMinimum { ownDelays.roundTrips[node] = time }
+        }
+    }
+
+    /// Sends something that shows the peer that the link works.
+    mutating func keepAlive(
+        _ index: Int, at moment: Moment, into directives: inout [PeeringDirective]
+    ) {
+        let (peer, channel) = (links[index].peer, links[index].channel)
+        guard channel == .consensus, case .open(_, let process) = links[index].state,
+            let report = meters[peer]?.report(ownDelays, at: moment.monotonic)
+        else {
+            _ = send([], to: peer, over: channel, at: moment, into: &directives)
+            return
+        }
+        send(.pong, report.encoded(), to: process, onLink: index, moment, &directives)
+    }
+
+    mutating func takePong(
+        _ frame: PeerFrame, onLink index: Int, _ connection: ConnectionID, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        do throws(DecodeFailure) {
+            guard let report = try DelayReport.decode(frame.payload) else { return }
+            meters.update(links[index].peer) { $0.receive(report, at: moment.monotonic) }
+        } catch {
+            reject(connection, .frame(.undecodable(error)), at: moment, into: &directives)
+        }
+    }
+
+    /// The link has opened. The last exchange of its greeting is the first sample.
+    mutating func beginMeasuring(_ index: Int, greetedAt: Instant, now: Instant) {
+        guard links[index].channel == .consensus else { return }
+        meters[links[index].peer] = RoundTripMeter(greetedAt: greetedAt, now: now)
+    }
+
+    // MARK: Greetings
+
+    /// The time for one step of a greeting on this link.
+    ///
+    /// A link that cannot open cannot be measured. So the limit also grows with the time for which
+    /// the direct way has not worked, which both ends know.
+    func greetingTimeout(of index: Int, at now: Instant) -> Duration {
+        let configured = settings.greetingTimeout
+        if isPlanted(.greetingTimeoutFixed) || isPlanted(.slownessIgnored) { return configured }
+        let outage = links[index].condition == .works ? .zero : now - links[index].since
+        let measured = meters[links[index].peer]?.roundTrip ?? .zero
+        return min(max(configured, outage / 2, measured * 3), configured * 4)
+    }
+
+    /// The same for a connection whose peer is not known yet.
+    func greetingTimeout(at now: Instant) -> Duration {
+        links.indices.reduce(settings.greetingTimeout) { max($0, greetingTimeout(of: $1, at: now)) }
+    }
+
+    /// The ping and the pong each get the time of a step.
+    func pingTimeout(of index: Int, at now: Instant) -> Duration {
+        greetingTimeout(of: index, at: now) * 2
+    }
+}

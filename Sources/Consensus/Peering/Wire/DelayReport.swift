@@ -1,0 +1,60 @@
+import Base
+
+/// The keep-alive of the consensus channel. It measures the round trip, and tells the peer what the
+/// sender has measured.
+///
+/// It travels in a `pong` frame, which versions before 0.7 ignore on an open link. Later versions
+/// may append fields.
+struct DelayReport: Sendable {
+    /// Tells a report from the padding that answers a ping.
+    private static let marker: UInt32 = 0x594C_4544
+
+    /// The sender's monotonic clock. The receiver only sends it back.
+    var stamp: Int64
+    /// The receiver's last stamp, and how long the sender has had it.
+    var echo: (stamp: Int64, held: Duration)?
+    var delays: NodeDelays
+
+    func encoded() -> Bytes {
+        var writer = ByteWriter(reserving: 64)
+        writer.write(Self.marker)
+        writer.write(stamp)
+        writer.write(echo != nil)
+        writer.write(echo?.stamp ?? 0)
+        writer.write(Self.microseconds(echo?.held ?? .zero))
+        writer.write(Self.microseconds(delays.sync))
+        writer.writeList(delays.roundTrips.keys) { writer, node in
+            writer.write(node.rawValue)
+            writer.write(Self.microseconds(delays.roundTrips[node] ?? .zero))
+        }
+        writer.writeList(delays.unmeasured) { $0.write($1.rawValue) }
+        return writer.take()
+    }
+
+    /// Nil if the pong answers a ping.
+    static func decode(_ payload: Bytes) throws(DecodeFailure) -> DelayReport? {
+        var reader = ByteReader(payload)
+        guard payload.count >= 4, try reader.read(UInt32.self) == marker else { return nil }
+        var report = DelayReport(stamp: try reader.read(), delays: NodeDelays())
+        let hasEcho = try reader.readBool()
+        let echo = (try reader.read(Int64.self), try duration(in: &reader))
+        if hasEcho { report.echo = echo }
+        report.delays.sync = try duration(in: &reader)
+        for _ in 0..<(try reader.read(UInt32.self)) {
+            let node = NodeID(try reader.read())
+            report.delays.roundTrips[node] = try duration(in: &reader)
+        }
+        for _ in 0..<(try reader.read(UInt32.self)) {
+            report.delays.unmeasured.append(NodeID(try reader.read()))
+        }
+        return report
+    }
+
+    private static func microseconds(_ time: Duration) -> UInt32 {
+        UInt32(clamping: time.nanoseconds / 1_000)
+    }
+
+    private static func duration(in reader: inout ByteReader) throws(DecodeFailure) -> Duration {
+        min(.microseconds(try reader.read(UInt32.self)), NodeDelays.timeMaximum)
+    }
+}

@@ -1,0 +1,70 @@
+import Base
+import Settings
+
+// Time-outs that grow with the measured delays. The article SlowVoters argues their safety.
+extension RaftInstance {
+    /// Replaces the measured delays. They also apply to an election that is running.
+    public mutating func setDelays(_ delays: RaftDelays) { self.delays = delays }
+
+    // MARK: Elections
+
+    /// Whether an election in which this replica takes part may still succeed, given the delays.
+    /// Another campaign would only abort it.
+    func awaitsElection(at now: Instant) -> Bool {
+        guard let electionAwaitedSince, !isPlanted(.electionIgnoresDelays) else { return false }
+        // A refusal suggests a split vote, which a fast majority should repeat soon.
+        let isUnopposed = role == .candidate && ballot?.refused == 0
+        let delay = isUnopposed ? delays.slowest : delays.quorum
+        return now - electionAwaitedSince < delay.writeAllowance
+    }
+
+    /// This replica has granted `rival` a pre-vote, and leaves it the time to request votes. Of two
+    /// pre-candidates with equal logs, the one with the higher id yields.
+    ///
+    /// It yields only once until the term or the leader changes. Otherwise a rival that sends but
+    /// does not receive would prevent all elections.
+    mutating func yield(to rival: RaftMember, _ request: RaftMessage.VoteRequest, at now: Instant) {
+        guard yieldedTerm != term, !isPlanted(.rivalsNeverYield) else { return }
+        let hasEqualLog = (request.lastTerm, request.lastIndex) == (log.lastTerm, log.lastIndex)
+        if role == .preCandidate, hasEqualLog, identity.node < rival.node { return }
+        (yieldedTerm, electionAwaitedSince) = (term, now)
+    }
+
+    // MARK: Leaders
+
+    /// A follower counts as silent after this time without a response.
+    var responseTimeout: Duration {
+        if isPlanted(.quorumTimeoutFixed) { return settings.quorumTimeout }
+        return settings.quorumTimeout + delays.slowest.answerAllowance
+    }
+
+    /// The time in which the target of a transfer must catch up and request votes.
+    var transferTimeout: Duration {
+        if isPlanted(.transferTimeoutFixed) { return settings.electionTimeoutMinimum }
+        return settings.electionTimeoutMinimum + delays.quorum.writeAllowance * 2
+    }
+
+    /// A learner has caught up when it gets the end of the log within this time.
+    var catchUpLimit: Duration {
+        if isPlanted(.catchUpLimitFixed) { return settings.electionTimeoutMinimum }
+        return settings.electionTimeoutMinimum + delays.slowest.writeAllowance
+    }
+
+    /// Whether this leader's messages are so late that the other voters do better without it. A
+    /// queue on its link delays heartbeats without a gap, so no follower would campaign.
+    func isTooLateToLead(at now: Instant) -> Bool {
+        guard let limit = delays.roundMaximum, let timed = leadership?.timedRound,
+            now - timed.began > limit, confirmedRound < timed.round, !isPlanted(.lateLeaderStays)
+        else { return false }
+        // The others must be able to elect a successor among themselves.
+        let own = electorate.ownPosition.map(Electorate.bit) ?? 0
+        return electorate.hasQuorum(respondingMembers(within: responseTimeout, at: now) & ~own)
+    }
+
+    /// Begins to time the newest round, unless an earlier one is still being timed.
+    mutating func timeNewestRound(at now: Instant) {
+        guard let round = leadership?.round, leadership?.timedRound?.round ?? 0 <= confirmedRound
+        else { return }
+        leadership?.timedRound = (round, now)
+    }
+}

@@ -1,0 +1,36 @@
+/// How slow a group's voters are, as the node has measured it.
+///
+/// The values only decide when a replica campaigns, gives up or steps down. No lease and no vote
+/// lease depends on them, so wrong values cannot break consistency.
+public struct RaftDelays: Hashable, Sendable {
+    /// The delays of one voter, or the longest ones among several.
+    public struct Delay: Hashable, Sendable {
+        /// No time-out grows by more than this.
+        private static let allowanceMaximum: Duration = .seconds(10)
+
+        public var sync: Duration
+        public var roundTrip: Duration
+
+        public init(sync: Duration = .zero, roundTrip: Duration = .zero) {
+            self.sync = sync
+            self.roundTrip = roundTrip
+        }
+
+        /// The extra time for an answer that needs no write. It is doubled because delays vary.
+        public var answerAllowance: Duration { min(roundTrip * 2, Self.allowanceMaximum) }
+
+        /// The extra time for an answer that must be durable first. A write may have to wait for
+        /// the sync before its own.
+        var writeAllowance: Duration { min(sync * 2 + answerAllowance, Self.allowanceMaximum) }
+    }
+
+    /// Of the fastest majority that can be reached.
+    public var quorum = Delay()
+    /// Of the slowest voter that can be reached. It is needed if a faster one cannot vote.
+    public var slowest = Delay()
+    /// A leader steps down if a round takes longer than this, because the other voters are much
+    /// closer to each other. Nil if it is not known how close they are.
+    public var roundMaximum: Duration?
+
+    public init() {}
+}

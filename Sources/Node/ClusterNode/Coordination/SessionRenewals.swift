@@ -1,0 +1,39 @@
+import Base
+
+/// Confirmations of the node's registration that do not wait in its session's queue.
+///
+/// A session's requests are answered in order, so a read waits for earlier writes and barriers. On
+/// slow disks or links, that outlasts the fence delay. A renewal instead tells the leader that the
+/// session is active, and then asks it for a read index over the same connection.
+///
+/// A renewal counts only if it was answered while the registration was still confirmed. The leader
+/// cannot have begun to expire the session by then, and now waits a whole timeout again.
+struct SessionRenewals: Sendable {
+    private struct Answer: Sendable {
+        let sentAt: Instant
+        let answeredAt: Instant
+        let index: LogIndex
+    }
+
+    /// Answers are kept for a while, since the confirmation that they extend may arrive later.
+    private var answers: [Answer] = []
+
+    var isEmpty: Bool { answers.isEmpty }
+
+    mutating func answered(sentAt: Instant, index: LogIndex, at now: Instant) {
+        answers.append(Answer(sentAt: sentAt, answeredAt: now, index: index))
+    }
+
+    /// Returns until when the registration is confirmed with the renewals.
+    ///
+    /// - Parameter applied: of the tree. A node serves only with tables as new as its confirmation.
+    mutating func extend(_ confirmedUntil: Instant?, applied: LogIndex, at now: Instant) -> Instant?
+    {
+        defer { answers.removeAll { $0.sentAt + ClusterSession.timeout <= now } }
+        guard var until = confirmedUntil else { return nil }
+        for answer in answers where answer.answeredAt < until && answer.index <= applied {
+            until = max(until, answer.sentAt + ClusterSession.fenceDelay)
+        }
+        return until
+    }
+}

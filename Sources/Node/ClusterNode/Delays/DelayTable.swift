@@ -1,0 +1,89 @@
+import Base
+import Peering
+import Raft
+import Settings
+
+/// What this node and its lively peers have measured, and what that means for a group's voters.
+package struct DelayTable: Sendable {
+    package typealias Delay = RaftDelays.Delay
+
+    /// A time is slow if it is this much above the usual one, and twice as long.
+    package static let margin: Duration = .milliseconds(200)
+
+    package let own: NodeID
+    /// This node and the peers that it hears. A peer that sends no reports has nil.
+    private let nodes: SortedMap<NodeID, NodeDelays?>
+
+    package init(own: NodeID, nodes: SortedMap<NodeID, NodeDelays?> = SortedMap()) {
+        self.own = own
+        self.nodes = nodes
+    }
+
+    package static func isSlow(_ time: Duration, usual: Duration) -> Bool {
+        time > usual + margin && time > usual * 2
+    }
+
+    subscript(node: NodeID) -> NodeDelays? { nodes[node] ?? nil }
+
+    /// The nodes that report, this one included.
+    var measuredNodes: [NodeID] { nodes.keys.filter { self[$0] != nil } }
+    var longestRoundTrip: Duration { self[own]?.roundTrips.values.max() ?? .zero }
+
+    // MARK: Time-outs
+
+    /// The delays of the fastest majority of `voters`, from this node. If it hears no majority,
+    /// those of the slowest voter that it hears.
+    package func quorumDelay(of voters: [NodeID]) -> Delay {
+        delay(ofFastest: voters.count / 2 + 1, among: voters)
+    }
+
+    package func raftDelays(of group: ReplicaGroupID, voters: [NodeID], _ settings: RaftSettings)
+        -> RaftDelays
+    {
+        var delays = RaftDelays()
+        delays.quorum = quorumDelay(of: voters)
+        delays.slowest = delay(ofFastest: voters.count, among: voters)
+        // A late leader of the coordination group gets sound nodes fenced, so it goes early. Other
+        // leaders have the time for a transfer, and a burst of writes should not depose them.
+        let limit = settings.quorumTimeout * (group == GroupNumbers.coordination ? 1 : 2)
+        delays.roundMaximum = delay(of: voters, without: own).map { limit + $0.answerAllowance }
+        return delays
+    }
+
+    private func delay(ofFastest count: Int, among voters: [NodeID]) -> Delay {
+        let heard = voters.filter { nodes[$0] != nil }.map {
+            Delay(sync: self[$0]?.sync ?? .zero, roundTrip: self[own]?.roundTrips[$0] ?? .zero)
+        }
+        return heard.sorted { $0.sync + $0.roundTrip < $1.sync + $1.roundTrip }.prefix(count)
+            .reduce(Delay()) {
+                Delay(sync: max($0.sync, $1.sync), roundTrip: max($0.roundTrip, $1.roundTrip))
+            }
+    }
+
+    // MARK: Comparing voters
+
+    /// Whether a majority of `voters` would be much faster without `node` than it is as their leader.
+    package func isSlow(_ node: NodeID, among voters: [NodeID]) -> Bool {
+        guard let measured = self[node], measured.sync > .zero || !measured.roundTrips.isEmpty,
+            let others = delay(of: voters, without: node)
+        else { return false }
+        let time = roundTrip(from: node, toFastest: voters.count / 2 + 1, among: voters)
+        return Self.isSlow(measured.sync, usual: others.sync)
+            || Self.isSlow(time ?? .zero, usual: others.roundTrip)
+    }
+
+    /// The best that a majority without `node` can do; nil if no such majority is measured.
+    private func delay(of voters: [NodeID], without node: NodeID) -> Delay? {
+        let (others, majority) = (voters.filter { $0 != node }, voters.count / 2 + 1)
+        let syncs = others.compactMap { self[$0]?.sync }.sorted()
+        let trips = others.compactMap { roundTrip(from: $0, toFastest: majority, among: others) }
+        guard syncs.count >= majority, let best = trips.min() else { return nil }
+        return Delay(sync: syncs[majority - 1], roundTrip: best)
+    }
+
+    private func roundTrip(from node: NodeID, toFastest count: Int, among voters: [NodeID])
+        -> Duration?
+    {
+        voters.compactMap { self[node]?.roundTrip(to: $0) }.sorted().dropFirst(count - 1).first
+    }
+}
