@@ -20,7 +20,7 @@ enum SlowNodeCostsNothing {
         guard let usual = median(of: calm) else { return nil }
         var (figures, violations) = ([String](), [Violation]())
         for fault in faults where faults.count(where: { $0.times.overlaps(fault.times) }) == 1 {
-            guard let node = slowNode(of: fault.step) else { continue }
+            guard let node = slowNode(of: fault) else { continue }
             let others = probes.filter {
                 $0.node != Int(node.rawValue) - 1 && fault.times.contains($0.invoked)
                     && $0.invoked >= fault.began.advanced(by: settling)
@@ -42,12 +42,12 @@ enum SlowNodeCostsNothing {
     }
 
     /// Nodes keep their groups up to a sync or a round trip of 200 ms.
-    private static func slowNode(of step: PlanStep) -> NodeID? {
-        let value = step.value ?? 0
+    private static func slowNode(of fault: FaultLog.Fault) -> NodeID? {
+        let (step, value) = (fault.step, fault.step.value ?? 0)
         guard step.kind == .slowDisk && value >= 250 || step.kind == .slowLinks && value >= 125,
-            step.to == nil, case .nodes(let nodes)? = step.on, nodes.count == 1
+            step.to == nil, fault.harmed.count == 1
         else { return nil }
-        return nodes[0]
+        return fault.harmed[0]
     }
 
     /// A probe that has failed counts as a long one.

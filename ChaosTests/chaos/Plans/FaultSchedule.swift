@@ -187,7 +187,10 @@ final class FaultSchedule {
             refusals[step.kind] = fault.detail
             return false
         }
-        if run.plan.hasWideRanges, fault.step.isTolerated, !addsUp { fault.harmed = [] }
+        // Several slow nodes must still serve. A single one is harmed, so the others must not need it.
+        if run.plan.hasWideRanges, fault.step.isTolerated, !addsUp, fault.nodes.count > 1 {
+            fault.harmed = []
+        }
         run.say(fault.step.summary + (fault.detail.isEmpty ? "" : ": \(fault.detail)"))
         if !isLasting(step) { try end(fault) }
         return true

@@ -1,3 +1,5 @@
+import Placement
+import ClusterNode
 import AdminWire
 import Base
 import ChatTypes

@@ -90,10 +90,9 @@ extension RaftInstance {
     mutating func continueConfigurationChange(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
-        let last = log.lastIndex
+        let (last, limit) = (log.lastIndex, catchUpLimit)
         for position in electorate.members.indices where !electorate.isVoter(position) {
-            leadership?.followers[position].measureCatchUp(
-                last: last, limit: catchUpLimit, at: now)
+            leadership?.followers[position].measureCatchUp(last: last, limit: limit, at: now)
         }
         revertJointIfStuck(at: now, into: &directives)
         // A replica that returned under a new id replaces the voter that its node had before. The

@@ -27,6 +27,7 @@ extension RaftInstance {
             hardState = HardState(term: message.term, vote: nil)
             leaderRound = 0
             follow(nil, because: .higherTerm, at: now, into: &directives)
+            electionAwaitedSince = now
             // The pre-vote asked for a term that is over. Retry soon in the new one.
             if asked { retryElectionSoon(within: settings.heartbeatInterval * 3, at: now) }
         }

@@ -28,8 +28,8 @@ extension RaftInstance {
         else {
             return .refused(.unreachable(node))
         }
-        self.leadership?.transfer = LeadershipTransfer(
-            target: target, deadline: now + transferTimeout)
+        let deadline = now + transferTimeout
+        self.leadership?.transfer = LeadershipTransfer(target: target, deadline: deadline)
         directives.append(.observe(.transferBegan(to: node)))
         sendTimeoutNowIfCaughtUp(position, into: &directives)
         sendAppends(to: position, into: &directives)

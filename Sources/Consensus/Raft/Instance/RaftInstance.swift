@@ -66,8 +66,8 @@ public struct RaftInstance: Sendable {
     var electionTimeout: Duration
     var electionDeadline: Instant
     var delays = RaftDelays()
-    /// When this replica last requested votes, gave its vote or yielded to a rival. Nil once that
-    /// election has ended.
+    /// When this replica last requested votes, gave its vote, yielded to a rival or learnt of a new
+    /// term. Nil once it knows a leader.
     var electionAwaitedSince: Instant?
     /// The term in which it has yielded since it last heard from a leader.
     var yieldedTerm: Term?

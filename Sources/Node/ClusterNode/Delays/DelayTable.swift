@@ -1,3 +1,4 @@
+import Placement
 import Base
 import Peering
 import Raft

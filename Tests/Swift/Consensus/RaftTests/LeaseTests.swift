@@ -100,6 +100,7 @@ import Base
         var bench = leader()
         bench.hasFastDisk = false
         bench.propose("never written")
+        for node: UInt16 in [2, 3] { bench.receive(matched(1, 2), from: node) }
         let begun = bench.now
         var beats = 0
         while bench.now - begun < .milliseconds(500) {

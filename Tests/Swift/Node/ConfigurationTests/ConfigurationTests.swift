@@ -511,7 +511,7 @@ private func problems(_ text: String) -> [String] {
         arguments: [
             ("single-node", 1), ("three-nodes", 3), ("five-nodes", 5),
             ("six-nodes-three-zones", 6), ("bench", 3), ("chaos-small-limits", 3),
-            ("reference", 1),
+            ("reference", 1), ("three-regions", 3),
         ])
     func files(name: String, count: Int) throws {
         let configuration = try ClusterConfiguration.load(Self.configurations + name + ".json5")

@@ -126,7 +126,9 @@ import Testing
         #expect(problems("apns: {}, webpush: {}, texts: 1").count == 5)
     }
 
-    @Test(arguments: ["single-node", "three-nodes", "five-nodes", "six-nodes-three-zones"])
+    @Test(arguments: [
+        "single-node", "three-nodes", "five-nodes", "six-nodes-three-zones", "three-regions",
+    ])
     func `a sample has Web Push, like a new cluster`(name: String) throws {
         let sample = try ClusterConfiguration.load(ReferenceTests.configurations + name + ".json5")
         let new = try NewCluster(name: "tea", hosts: ["a"], shardsCount: 1, folder: "/etc")
@@ -134,7 +136,9 @@ import Testing
         #expect(sample.settings.node.push == new.configuration.settings.node.push)
     }
 
-    @Test(arguments: ["single-node", "three-nodes", "five-nodes", "six-nodes-three-zones"])
+    @Test(arguments: [
+        "single-node", "three-nodes", "five-nodes", "six-nodes-three-zones", "three-regions",
+    ])
     func `a sample has strict accounts, like a new cluster`(name: String) throws {
         let sample = try ClusterConfiguration.load(ReferenceTests.configurations + name + ".json5")
         let new = try NewCluster(name: "tea", hosts: ["a"], shardsCount: 1, folder: "/etc")

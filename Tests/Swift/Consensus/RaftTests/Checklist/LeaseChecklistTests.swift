@@ -216,6 +216,7 @@ import Base
         var bench = leader()
         bench.hasFastDisk = false
         bench.propose("a")
+        for node: UInt16 in [2, 3] { bench.receive(matched(1, 2), from: node) }
         for _ in 0..<2 { bench.exchangeHeartbeats() }
         #expect(bench.instance.leaseReadIndex(at: bench.now) != nil)
         for _ in 0..<3 { bench.exchangeHeartbeats() }

@@ -1,0 +1,116 @@
+import Base
+import Raft
+import Testing
+
+/// Time-outs that follow the measured delays, and the leases that must not.
+@Suite struct DelayTests {
+    private func delays(sync: Int = 0, roundTrip: Int = 0) -> RaftDelays {
+        var delays = RaftDelays()
+        delays.quorum = .init(sync: .milliseconds(sync), roundTrip: .milliseconds(roundTrip))
+        delays.slowest = delays.quorum
+        return delays
+    }
+
+    /// A leader whose first entry is committed and that has just begun a round.
+    private func leader(_ delays: RaftDelays) -> Bench {
+        var bench = Bench.leader()
+        bench.instance.setDelays(delays)
+        for node: UInt16 in [2, 3] { bench.receive(matched(1, 1), from: node) }
+        bench.expire()
+        return bench
+    }
+
+    private func pass(_ milliseconds: Int, _ bench: inout Bench) {
+        for _ in 0..<milliseconds / 50 { bench.wait(50) }
+    }
+
+    @Test("a candidate waits for a vote that takes two slow syncs", arguments: [0, 2_000])
+    func slowVote(sync: Int) {
+        var bench = Bench()
+        bench.expire()
+        bench.receive(preVote(1), from: 2)
+        bench.instance.setDelays(delays(sync: sync))
+        pass(3_950, &bench)
+        bench.receive(vote(1), from: 2)
+        #expect(bench.instance.isLeader == (sync > 0))
+    }
+
+    @Test("a voter yields to a rival, but only once in a term")
+    func yieldsOnce() {
+        var bench = Bench()
+        bench.instance.setDelays(delays(sync: 1_000))
+        for step in 1...30 {
+            bench.receive(preVoteRequest(1), from: 2)
+            pass(100, &bench)
+            if step < 20 { #expect(bench.instance.role == .follower) }
+        }
+        bench.receive(preVote(1), from: 3)
+        #expect(bench.instance.role == .candidate)
+    }
+
+    @Test(
+        "of two pre-candidates, the lower id goes on unless its log is shorter", arguments: [0, 1])
+    func rivals(rivalsEntries: UInt64) {
+        var bench = Bench(term: 1)
+        bench.instance.setDelays(delays(roundTrip: 1_000))
+        bench.expire()
+        bench.receive(preVoteRequest(2, last: (rivalsEntries, rivalsEntries)), from: 2)
+        bench.receive(preVote(2), from: 2)
+        #expect(bench.instance.role == (rivalsEntries == 0 ? .candidate : .preCandidate))
+    }
+
+    @Test("a lease and a vote lease keep their lengths, whatever the delays are")
+    func leasesStay() {
+        var bench = leader(delays(sync: 2_000, roundTrip: 1_000))
+        bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 2)
+        #expect(bench.instance.leaseReadIndex(at: bench.now + .milliseconds(296)) != nil)
+        #expect(bench.instance.leaseReadIndex(at: bench.now + .milliseconds(297)) == nil)
+
+        var voter = Bench()
+        voter.instance.setDelays(delays(sync: 2_000, roundTrip: 1_000))
+        voter.receive(heartbeat(1), from: 2)
+        voter.wait(399)
+        voter.receive(voteRequest(2), from: 3)
+        #expect(voter.sent(to: 3) == [])
+        voter.wait(1)
+        voter.receive(voteRequest(2), from: 3)
+        #expect(voter.sent(to: 3) == [vote(2)])
+    }
+
+    @Test("check-quorum allows for two round trips")
+    func checkQuorum() {
+        var bench = leader(delays(roundTrip: 1_000))
+        pass(2_450, &bench)
+        #expect(bench.instance.isLeader)
+        pass(200, &bench)
+        #expect(!bench.instance.isLeader)
+    }
+
+    @Test("a leader whose disk is the last of equally slow ones stays")
+    func equallySlowDisks() {
+        var bench = leader(RaftDelays())
+        bench.hasFastDisk = false
+        bench.propose("slow")
+        for beat in 1...40 {
+            bench.clear()
+            bench.expire()
+            #expect(bench.lastRound > 0)
+            bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 2)
+            for node: UInt16 in [2, 3] where beat == 20 { bench.receive(matched(1, 2), from: node) }
+        }
+        #expect(bench.instance.isLeader)
+    }
+
+    @Test("a late leader steps down only if the others can elect", arguments: [[2], [2, 3]])
+    func lateLeader(responding: [UInt16]) {
+        var limited = RaftDelays()
+        limited.roundMaximum = .milliseconds(600)
+        var bench = leader(limited)
+        let old = bench.lastRound
+        for _ in 0..<16 {
+            for node in responding { bench.receive(heartbeatResponse(1, round: old), from: node) }
+            bench.wait(50)
+        }
+        #expect(bench.instance.isLeader == (responding.count == 1))
+    }
+}
