@@ -53,9 +53,12 @@ extension SimulatedCluster {
         for group in growth.groups.map(\.id) {
             // The nodes that answer may not know yet that a successor serves.
             let isKnown = standing.expectedGroups.contains(group) || !plan.grows
-            // Other groups are created only when the coordination group has had a leader.
+            // Other groups are created only when the coordination group has had a leader. In a
+            // slow cluster that can take long, and `node_fenced` tells of it meanwhile.
+            let isUnfounded = plan.hasWideRanges && raft.commits[group] ?? .zero == .zero
             let mayExist =
-                group == GroupNumbers.coordination || safety.ledAt[GroupNumbers.coordination] != nil
+                group == GroupNumbers.coordination
+                || safety.ledAt[GroupNumbers.coordination] != nil && !isUnfounded
             guard standing.configurations[group] == nil, isKnown, mayExist,
                 growth.ends[group] == nil, growth.assignments[group]?.parent == nil
             else {

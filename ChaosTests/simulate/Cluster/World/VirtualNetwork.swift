@@ -27,6 +27,8 @@ public struct VirtualNetwork: Sendable {
     private var conditions: [LinkCondition]
     /// In the order of `conditions`. The end of a nemesis does not reset them.
     private var paths: [SlowPath]
+    /// When the last bytes arrive that a `SlowSpell` has delayed.
+    private var delayedUntil = WorldTime.start
     var connections: [VirtualConnection] = []
     /// Index of each endpoint's connection; only for lookups.
     private var numbers: [Endpoint: Int] = [:]
@@ -190,7 +192,8 @@ public struct VirtualNetwork: Sendable {
 
     /// A stall runs its course, also after the other faults have ended.
     func hasStall(at now: WorldTime) -> Bool {
-        connections.contains { $0.state == .open && $0.dialler.stalledUntil > now }
+        delayedUntil > now
+            || connections.contains { $0.state == .open && $0.dialler.stalledUntil > now }
     }
 
     /// The open connections, oldest first.
@@ -457,7 +460,11 @@ public struct VirtualNetwork: Sendable {
         let place = pathIndex(number, from: side)
         let usual =
             conditions[place].delayMinimum + random.delay(around: conditions[place].delayMean)
-        return now.advanced(by: usual + paths[place].transit(of: bytesCount, at: now, &random))
+        let extra = paths[place].transit(of: bytesCount, at: now, &random)
+        if extra > paths[place].distance {
+            delayedUntil = max(delayedUntil, now.advanced(by: extra))
+        }
+        return now.advanced(by: usual + extra)
     }
 
     private func schedule(

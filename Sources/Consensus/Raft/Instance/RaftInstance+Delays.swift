@@ -56,9 +56,17 @@ extension RaftInstance {
         guard let limit = delays.roundMaximum, let timed = leadership?.timedRound,
             now - timed.began > limit, confirmedRound < timed.round, !isPlanted(.lateLeaderStays)
         else { return false }
-        // The others must be able to elect a successor among themselves.
-        let own = electorate.ownPosition.map(Electorate.bit) ?? 0
-        return electorate.hasQuorum(respondingMembers(within: responseTimeout, at: now) & ~own)
+        // The others must be able to elect a successor among themselves. Without an entry of this
+        // term they may even lack the configuration, and would elect this node again and again.
+        guard let leadership else { return false }
+        var able = respondingMembers(within: responseTimeout, at: now)
+        for position in electorate.members.indices
+        where position == electorate.ownPosition
+            || leadership.followers[position].match < leadership.firstIndex
+        {
+            able &= ~Electorate.bit(position)
+        }
+        return electorate.hasQuorum(able)
     }
 
     /// Begins to time the newest round, unless an earlier one is still being timed.

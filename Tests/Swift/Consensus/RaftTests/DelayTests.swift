@@ -101,6 +101,18 @@ import Testing
         #expect(bench.instance.isLeader)
     }
 
+    @Test("a late leader stays until the others have an entry of its term")
+    func lateLeaderOfEmptyFollowers() {
+        var (bench, limited) = (Bench.leader(), RaftDelays())
+        limited.roundMaximum = .milliseconds(600)
+        bench.instance.setDelays(limited)
+        for _ in 0..<20 {
+            bench.wait(50)
+            for node: UInt16 in [2, 3] { bench.receive(heartbeatResponse(1, round: 0), from: node) }
+        }
+        #expect(bench.instance.isLeader)
+    }
+
     @Test("a late leader steps down only if the others can elect", arguments: [[2], [2, 3]])
     func lateLeader(responding: [UInt16]) {
         var limited = RaftDelays()
