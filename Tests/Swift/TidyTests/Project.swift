@@ -62,7 +62,7 @@ struct Project {
     var texts: [(path: String, lines: [String])] {
         let read = [
             "README.md", "CHANGELOG.md", "Sources/README.md", "Sources/Glossary.md",
-            "Sources/ChangeIt.md",
+            "Sources/ChangeIt.md", "Sources/Measurements.md",
         ]
         let folders = ["scripts", "cluster-configs"].flatMap { folder in
             Self.entries(folder).map { "\(folder)/\($0)" }

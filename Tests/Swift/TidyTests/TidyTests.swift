@@ -123,8 +123,9 @@ import Testing
     func readMe() {
         expectNone(PageRules.missingFiles(namedIn: "README.md"))
         expectNone(PageRules.missingFiles(namedIn: "Sources/README.md"))
+        expectNone(PageRules.missingFiles(namedIn: "Sources/Measurements.md"))
         expectNone(
-            (project.pages + ["Sources/ChangeIt.md"]).flatMap {
+            (project.pages + ["Sources/ChangeIt.md", "Sources/Measurements.md"]).flatMap {
                 PageRules.missingPlaces(namedIn: $0, modules: project.modules)
             })
         let overview = Project.text("Sources/README.md")
