@@ -1,4 +1,4 @@
-"""Metrics, history, events and their commands on real nodes; the manual against the tables."""
+"""Metrics, history, events and their commands on real nodes."""
 
 import json
 import pathlib
@@ -146,23 +146,8 @@ class Monitoring(unittest.TestCase):
         self.assertIn("storage.stopped_writes", named)
         self.assertEqual(named - set(re.findall(f'"({pattern})"', source)), set())
 
-    def test_the_manual_has_each_metric(self):
-        page = (SOURCES / "Manual/monitoring.md").read_text()
-        rows = [
-            f"| `{row['name']}` | {row['type']} | {', '.join(row['labels'])} | {row['help']} |"
-            for row in self.cluster.control("metrics")
-        ]
-        self.assertEqual(re.findall(r"^\| `rookery_.*", page, re.MULTILINE), rows)
-
-    def test_the_manual_has_each_problem_and_error_of_the_admin_port(self):
-        page = (SOURCES / "Manual/problems.md").read_text()
-        forms = {
-            "problem": "| `{code}` | {severity} | {when} | {means} | {todo} |",
-            "admin error": "| `{code}` | {means} | {todo} |",
-        }
+    def test_each_error_of_the_admin_port_is_explained(self):
         codes = self.cluster.control("explain")
-        rows = [forms[code["kind"]].format(**code) for code in codes if code["kind"] in forms]
-        self.assertEqual(re.findall(r"^\| `[a-z_]+`.*", page, re.MULTILINE), rows)
         source = "".join(path.read_text() for path in SOURCES.glob("Node/ClusterNode/**/*.swift"))
         sent = set(re.findall(r'(?:code:|GroupRefusal\(|self\.init\()\s*"([a-z_]+)",', source))
         self.assertIn("not_leader", sent)

@@ -87,7 +87,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .otherCluster:
             "A node with the cluster's name and secret, but another cluster id, was heard in the last 30 s."
         case .badlyPlaced:
-            "A group needs one node, host or zone, although other voters would not. Before format 4 it is a notice."
+            "A group needs one node, host or zone, although other voters would not. In older formats it is a notice."
         case .singlePoint:
             "A group or the clients need one of several nodes, hosts or zones, and no other choice of voters would help."
         case .groupLeaderless: "A group has had no leader for 2 s."

@@ -225,13 +225,6 @@ struct RoleTests {
         }
     }
 
-    /// The rows of a table in the reference.
-    static func rows(after prefix: String = "| `") throws -> [String] {
-        let file = URL(filePath: Repository.path("Sources/Manual/roles.md"))
-        return try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
-            .filter { $0.hasPrefix(prefix) }.map(String.init)
-    }
-
     @Test("each call has the result that the reference names for each role", .needsOptimizer)
     func table() throws {
         let scene = try Scene()
@@ -243,11 +236,9 @@ struct RoleTests {
             }
             found.append("| `\(endpoint)` | \(cells.joined(separator: " | ")) |")
         }
-        let rows = try Self.rows()
-        for row in found where !rows.contains(row) { Issue.record("\(row)") }
-        #expect(rows.count == found.count)
+        try RolesPage.expect(found, beginningWith: "| `")
         let heading = "| Call | \(Role.allCases.map(\.rawValue).joined(separator: " | ")) |"
-        #expect(try Self.rows(after: "| Call | nobody") == [heading])
+        try RolesPage.expect([heading], beginningWith: "| Call | nobody")
     }
 
     @Test("a server key makes each call for the owner with one right, and not with all others")
@@ -269,7 +260,7 @@ struct RoleTests {
         }
         // The owner has neither an identity nor an address, so these get 403 with the right too.
         let lacksState = ["DELETE /v1/users/me/password", "POST /v1/users/me/email"]
-        let rows = try Self.rows(after: "| on behalf: `")
+        var rows: [String] = []
         for endpoint in (OperationTable.endpoints + Self.dataChanges).sorted() {
             var cells = ["none", "403", "403"]
             for (right, key) in zip(all, keys) {
@@ -283,10 +274,9 @@ struct RoleTests {
                 let without = try call(endpoint, by: key.without).status
                 cells = ["`\(right.jsonName)`", with < 300 ? "yes" : "\(with)", "\(without)"]
             }
-            let row = "| on behalf: `\(endpoint)` | \(cells.joined(separator: " | ")) |"
-            if !rows.contains(row) { Issue.record("\(row)") }
+            rows.append("| on behalf: `\(endpoint)` | \(cells.joined(separator: " | ")) |")
         }
-        #expect(rows.count == OperationTable.endpoints.count + Self.dataChanges.count)
+        try RolesPage.expect(rows, beginningWith: "| on behalf: `")
     }
 
     @Test("a server key as itself has the results that the reference names for a group of others")
@@ -302,17 +292,16 @@ struct RoleTests {
             "DELETE /v1/attachments/{key}",
         ]
         let calls = (OperationTable.endpoints + Self.variants).filter { $0.contains("/chats/{id}") }
-        let rows = try Self.rows(after: "| as itself: `")
-        for endpoint in calls + others {
+        var rows: [String] = []
+        for endpoint in (calls + others).sorted() {
             let cells = try keys.map { key in
                 scene.persons[.outsider] = key
                 let status = try scene.call(endpoint, by: .outsider).status
                 return (200..<300).contains(status) ? "yes" : String(status)
             }
-            let row = "| as itself: `\(endpoint)` | \(cells.joined(separator: " | ")) |"
-            if !rows.contains(row) { Issue.record("\(row)") }
+            rows.append("| as itself: `\(endpoint)` | \(cells.joined(separator: " | ")) |")
         }
-        #expect(rows.count == calls.count + others.count)
+        try RolesPage.expect(rows, beginningWith: "| as itself: `")
     }
 
     @Test("a chat of others cannot be told from one that does not exist")

@@ -96,8 +96,8 @@ struct ShownToRolesTests {
             let cells = columns.map { $0.contains(sign) ? "yes" : "no" }
             return "| her \(sign.rawValue) | \(cells.joined(separator: " | ")) |"
         }
-        #expect(try RoleTests.rows(after: "| her ") == found)
+        try RolesPage.expect(found, beginningWith: "| her ")
         let heading = "| Of Rita | \(Viewer.allCases.map(\.rawValue).joined(separator: " | ")) |"
-        #expect(try RoleTests.rows(after: "| Of Rita") == [heading])
+        try RolesPage.expect([heading], beginningWith: "| Of Rita")
     }
 }
