@@ -9,7 +9,7 @@ import PackagePlugin
 /// array, which compiles slowly.
 @main
 struct EmbedFiles: BuildToolPlugin {
-    private static let endings = ["css", "html", "js", "json", "md", "png", "svg"]
+    private static let endings = ["css", "html", "js", "json", "md", "png", "svg", "txt"]
     private static let script = #"""
         exec >"$1"
         folder="$2" hashes='########'

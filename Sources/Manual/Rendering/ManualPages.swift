@@ -6,17 +6,17 @@ public import Base
 /// All links are relative, because a proxy may serve the node below a path.
 public struct ManualPages {
     private let index: MarkdownPage
+    private let movedAnchors = MovedAnchor.all()
 
     public init() { index = MarkdownPage(Self.source(of: "index")) }
 
     /// By the paths under which nodes serve them.
     public var files: [String: Bytes] {
         var files = ["/docs/": page("index"), "/docs": page("index", base: "docs/")]
-        for file in embeddedTexts.keys.sorted() {
-            guard file.hasSuffix(".md") else {
-                files["/docs/\(file)"] = Self.picture(file)
-                continue
-            }
+        for (file, text) in embeddedTexts.sorted(by: { $0.key < $1.key }) {
+            if file.hasSuffix(".png") { files["/docs/\(file)"] = Self.picture(file) }
+            if file.hasSuffix(".svg") { files["/docs/\(file)"] = Bytes(text) }
+            guard file.hasSuffix(".md") else { continue }
             let name = String(file.dropLast(".md".count))
             files["/docs/\(name)"] = page(name)
             files["/docs/\(file)"] = Bytes(Self.source(of: name))
@@ -40,6 +40,7 @@ public struct ManualPages {
 
     private func page(_ name: String, base: String = "./") -> Bytes {
         let page = MarkdownPage(Self.source(of: name), base: base)
+        let moved = movedAnchors.filter { $0.page == name }.map { $0.link(base: base) }
         let html = """
             <!doctype html>
             <html lang="en">
@@ -60,6 +61,7 @@ public struct ManualPages {
             </header>
             <main>
             \(page.html)</main>
+            <div class="moved">\(moved.joined())</div>
             <nav id="all.pages" aria-label="Pages">\(navigation(from: name, page, base: base))</nav>
             </html>
 
@@ -67,14 +69,17 @@ public struct ManualPages {
         return Bytes(html)
     }
 
-    /// The pages in the order of the index, and the sections of the current one.
+    /// The headings and pages of the index, and the sections of the current page.
     private func navigation(from name: String, _ page: MarkdownPage, base: String) -> String {
-        index.links.map { link in
-            let opening = "<a href=\"\(base)\(link.target)\""
-            guard link.target == name else { return "\(opening)>\(link.label)</a>" }
-            let sections = page.sections.map(Self.navigation)
-            return "\(opening) aria-current=\"page\">\(link.label)</a>"
-                + "<div>\(sections.joined())</div>"
+        index.sections.flatMap { section in
+            let links = section.pages.map { link in
+                let opening = "<a href=\"\(base)\(link.target)\""
+                guard link.target == name else { return "\(opening)>\(link.label)</a>" }
+                let sections = page.sections.map { Self.navigation(to: $0.headings) }
+                return "\(opening) aria-current=\"page\">\(link.label)</a>"
+                    + "<div>\(sections.joined())</div>"
+            }
+            return ["<h2>\(section.headings[0].label)</h2>"] + links
         }.joined(separator: "\n")
     }
 

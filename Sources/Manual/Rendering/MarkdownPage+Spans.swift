@@ -10,8 +10,6 @@ extension MarkdownPage {
                 html += "<strong>\(spans(bold))</strong>"
             } else if rest.begins("<http"), let url = rest.take(between: "<", and: ">") {
                 html += link(url.escaped, to: url)
-            } else if let id = rest.take(between: "<a id=\"", and: "\"></a>") {
-                html += "<a id=\"\(id.escaped)\"></a>"
             } else if let (label, file) = rest.takeLink(opening: "![") {
                 html += "<img src=\"\(base)\(file.escaped)\" alt=\"\(label.escaped)\">"
             } else if let (label, target) = rest.takeLink(opening: "[") {
@@ -39,7 +37,9 @@ extension MarkdownPage {
             return "<a href=\"\(target.escaped)\">\(label)</a>"
         }
         let name = String(file.dropLast(".md".count))
-        links.append(Link(label: label, target: name))
+        if let last = sections.indices.last {
+            sections[last].pages.append(Link(label: label, target: name))
+        }
         return "<a href=\"\(base)\(name)\(fragment.escaped)\">\(label)</a>"
     }
 }

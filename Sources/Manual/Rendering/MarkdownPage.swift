@@ -1,5 +1,5 @@
-/// The Markdown of the manual as HTML: headings, paragraphs, lists, tables, code, links, pictures,
-/// bold text, and anchors of the form `<a id="name"></a>`. All other markup and HTML stays text.
+/// The Markdown of the manual as HTML: headings, paragraphs, lists, tables, code, links, pictures
+/// and bold text. All other markup and HTML stays text.
 public struct MarkdownPage {
     typealias Text = ArraySlice<UInt8>
 
@@ -9,12 +9,16 @@ public struct MarkdownPage {
         let target: String
     }
 
+    struct Section {
+        /// A heading of the second level, followed by the lower ones in its section.
+        var headings: [Link] = []
+        /// Its links to other pages of the manual.
+        var pages: [Link] = []
+    }
+
     public private(set) var html = ""
     private(set) var title = ""
-    /// Each heading of the second level, followed by the lower ones in its section.
-    private(set) var sections: [[Link]] = []
-    /// To other pages of the manual.
-    var links: [Link] = []
+    var sections: [Section] = []
     let base: String
 
     /// - Parameter base: a link to `NAME.md` leads to this and `NAME`.
@@ -89,9 +93,9 @@ public struct MarkdownPage {
                 .filter { $0.isLetter || $0.isNumber || $0 == "-" || $0 == "_" })
         let label = spans(text)
         if level == 1 { title = text.escaped }
-        if level == 2 { sections.append([]) }
+        if level == 2 { sections.append(Section()) }
         if level >= 2, !sections.isEmpty {
-            sections[sections.count - 1].append(Link(label: label, target: id))
+            sections[sections.count - 1].headings.append(Link(label: label, target: id))
         }
         return "<h\(level) id=\"\(id)\">\(label)</h\(level)>\n"
     }

@@ -1,5 +1,7 @@
 import Base
+import Foundation
 import Manual
+import TestSupport
 import Testing
 
 @Suite struct ManualPagesTests {
@@ -9,43 +11,74 @@ import Testing
         try #require(Self.files["/docs/\(page)"]?.text, "there is no page \(page)")
     }
 
-    /// The text after each `opening`, up to the next `closing`.
-    private func parts(of text: String, between opening: String, and closing: Character) -> [String]
-    {
-        text.split(separator: opening, omittingEmptySubsequences: false).dropFirst()
-            .map { String($0.prefix { $0 != closing }) }
-    }
-
     private func anchors(of page: some StringProtocol) throws -> [String] {
-        parts(of: try html(of: page), between: " id=\"", and: "\"")
+        try html(of: page).values(of: "id")
     }
 
-    /// Until release 0.5 the calls were on the protocol page, and links to them must keep working.
-    @Test func `the protocol page has an anchor for each section of the calls`() throws {
-        let (kept, calls) = (try anchors(of: "protocol"), try anchors(of: "calls"))
-        #expect(calls.count > 80)
-        #expect((calls + ["errors", "limits", "digests"]).filter { !kept.contains($0) } == [])
-        #expect(Set(kept).count == kept.count)
+    /// The lines of a file, without its comments.
+    private func lines(of path: String) throws -> [String] {
+        try String(contentsOfFile: Repository.path(path), encoding: .utf8)
+            .split(separator: "\n").filter { !$0.hasPrefix("#") }.map(String.init)
     }
 
-    /// The manual's script follows the link that comes directly after an anchor.
-    @Test func `each moved anchor stands before a link to its section`() throws {
-        let moved = try html(of: "protocol").split(separator: "<a id=\"").dropFirst()
-        #expect(moved.count > 80)
-        for text in moved {
-            let anchor = text.prefix { $0 != "\"" }
-            let opening = "\(anchor)\"></a><a href=\"./"
-            try #require(text.hasPrefix(opening), "\(anchor)")
-            let target = text.dropFirst(opening.count).prefix { $0 != "\"" }
-            let wholePages: [Substring: Substring] = ["http-calls": "calls", "digests": "digests"]
-            #expect(target == wholePages[anchor] || target.hasSuffix("#\(anchor)"))
+    private var pages: [String] {
+        Self.files.keys.filter { $0.hasSuffix(".md") }
+            .map { String($0.dropFirst("/docs/".count).dropLast(".md".count)) }
+    }
+
+    /// The anchors of all pages, as `page#anchor`.
+    private func addresses() throws -> [String] {
+        try pages.flatMap { page in try anchors(of: page).map { "\(page)#\($0)" } }
+    }
+
+    @Test func `each released anchor is still on its page, or is forwarded`() throws {
+        let released = try lines(of: "Tests/Manual/released-anchors.txt")
+        #expect(released.count > 600)
+        let lost = Set(released).subtracting(try addresses()).sorted()
+        #expect(lost == [], "add them to Sources/Manual/moved-anchors.txt")
+    }
+
+    @Test func `each moved anchor is a link that leads directly to a heading`() throws {
+        let moves = try lines(of: "Sources/Manual/moved-anchors.txt")
+            .map { $0.components(separatedBy: " ") }
+        #expect(moves.count > 80)
+        let all = try addresses()
+        let headings = Set(all).subtracting(moves.map { $0[0] })
+        #expect(moves.filter { !headings.contains($0[1]) } == [])
+        #expect(moves.filter { move in all.count { $0 == move[0] } != 1 } == [])
+        let link = #"<a id="put-v1blocksid" href="./calls#put-v1blocksid">"#
+        #expect(try html(of: "protocol").contains(link))
+    }
+
+    @Test func `the side bar has the headings of the index, and each page once`() throws {
+        let bar = try #require(try html(of: "backup").components(separatedBy: "<nav ").last)
+        let headings = [
+            "Start", "Build an app", "Run a cluster", "Reference for apps",
+            "Reference for operators",
+        ]
+        #expect(bar.parts(between: "<h2>", and: "<") == headings)
+        let listed = bar.parts(between: "href=\"./", and: "\"")
+        #expect((listed + ["index"]).sorted() == pages.sorted())
+    }
+
+    @Test(arguments: ["cluster.svg", "message.svg", "failover.svg", "web-client.png"])
+    func `a picture is served as it is in the repository`(name: String) throws {
+        let data = try Data(contentsOf: URL(filePath: Repository.path("Sources/Manual/\(name)")))
+        #expect(Self.files["/docs/\(name)"] == Bytes(Array(data)))
+    }
+
+    /// Nodes and packages have only the manual, and not the rest of the repository.
+    @Test func `no page links to a file outside the manual`() throws {
+        for page in pages {
+            let outside = try html(of: page).values(of: "href").filter { $0.hasPrefix("../") }
+            #expect(outside == [], "\(page)")
         }
     }
 
     @Test func `the links in the OpenAPI description lead to headings`() throws {
         let text = ProtocolSections.ofCalls().values.map(\.text).joined()
         let links = Set(
-            parts(of: text, between: "](docs/", and: ")").map { $0.split(separator: "#") })
+            text.parts(between: "](docs/", and: ")").map { $0.split(separator: "#") })
         #expect(links.count > 10)
         for (page, links) in Dictionary(grouping: links, by: { $0[0] }) {
             let known = try anchors(of: page)

@@ -9,8 +9,11 @@ import Testing
         (#"<b c="&">ü"#, "<p>&lt;b c=&quot;&amp;&quot;>ü</p>"),
         ("` ** [a] [b]( <http", "<p>` ** [a] [b]( &lt;http</p>"),
         ("[a](b.md#c)", #"<p><a href="docs/b#c">a</a></p>"#),
-        (#"<a id="a"></a>[b](c.md)"#, #"<p><a id="a"></a><a href="docs/c">b</a></p>"#),
-        (#"<a id="a" b="c"></a>"#, #"<p><a id="a&quot; b=&quot;c"></a></p>"#),
+        (
+            #"<a id="a"></a>[b](c.md)"#,
+            #"<p>&lt;a id=&quot;a&quot;>&lt;/a><a href="docs/c">b</a></p>"#
+        ),
+        (#"<a id="a" b="c"></a>"#, #"<p>&lt;a id=&quot;a&quot; b=&quot;c&quot;>&lt;/a></p>"#),
         ("<http://a/b.md>", #"<p><a href="http://a/b.md">http://a/b.md</a></p>"#),
         (#"a! !["b"](c.png)"#, #"<p>a! <img src="docs/c.png" alt="&quot;b&quot;"></p>"#),
         (

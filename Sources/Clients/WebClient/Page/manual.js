@@ -160,10 +160,9 @@ function followAttention({ target }) {
   panel.hidden = !isInside || field.value.trim() === "";
 }
 
-/** A section that has moved leaves its anchor before a link to its new place. */
+/** The old anchor of a section that has moved is a link to its new place. */
 function followMovedSection() {
-  const anchor = document.getElementById(location.hash.slice(1));
-  const link = anchor instanceof HTMLAnchorElement ? anchor.nextElementSibling : null;
+  const link = document.getElementById(location.hash.slice(1));
   if (link instanceof HTMLAnchorElement) location.replace(link.href);
 }
 
