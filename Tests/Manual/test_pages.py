@@ -1,6 +1,7 @@
 """Nodes serve the manual, its links lead somewhere, and its programs and recipes work."""
 
 import functools
+import json
 import re
 import shutil
 import unittest
@@ -70,12 +71,30 @@ class Pages(unittest.TestCase):
 
 
 class Recipes(unittest.TestCase):
+    @needs("curl", "jq")
+    def test_the_guides_for_a_back_end_and_a_page_print_what_they_show(self):
+        def blocks(language):
+            return "".join(re.findall(f"```{language}\n(.*?)```", guides, re.DOTALL))
+
+        def stable(output):
+            # A node leaves `offline` out while it does not know who is connected.
+            return re.sub(r'(?<="time":)\d+|,"offline":\[.*?\]', "", output)
+
+        guides = (PAGES / "back-end.md").read_text() + (PAGES / "embedding.md").read_text()
+        settings = re.sub(r"(\w+): ", r'"\1": ', blocks("json5")).rstrip(",\n")
+        cluster = self.enterContext(Cluster(**json.loads(f"{{{settings}}}")))
+        cluster.start()
+        export = f"```sh\nexport SECRETS='{cluster.secrets}'\n```\n"
+        output = follow(export + page("back-end", cluster) + page("embedding", cluster), cluster)
+        self.assertEqual(stable(output), stable(blocks("text")))
+        self.assertIn('assertion="eyJ', (cluster.folder / "site/index.html").read_text())
+
     @needs("curl", "openssl")
     def test_the_commands_for_accounts_work(self):
         cluster = self.enterContext(Cluster())
         cluster.start()
         anna = User(cluster, "anna")
-        self.assertIn(f'"chat":"{anna.chat}"', follow(page("back-end", cluster), cluster))
+        self.assertIn(f'"chat":"{anna.chat}"', follow(page("server-keys", cluster), cluster))
         log_in(anna, "anna")
         follow(page("import", cluster), cluster)
         log_in(anna, "ida")
