@@ -265,7 +265,7 @@ extension Observation: Loggable {
         let consequence =
             standsAside
             ? ". This node may be the only one with what was forgotten, so it takes no part: delete"
-                + " its data directory to follow the cluster, see backup.md in the manual"
+                + " its data directory to follow the cluster, see recovery.md in the manual"
             : ""
         return .error(
             "storage.detected_peer_rollback",
