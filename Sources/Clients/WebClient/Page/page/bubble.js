@@ -6,7 +6,7 @@ import { fileViews, shapeFrame } from "./files.js";
 import { actionButton, button } from "./forms.js";
 import { deliveryIcon, icon, iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
-import { describeMissingText, filesOf, fullName, messageExcerpt } from "./names.js";
+import { describeMissingText, filesOf, fullName } from "./names.js";
 import { isPicture, isolated, nameList } from "./names.js";
 import { menuListeners } from "./presses.js";
 import { Reactions } from "./reactions.js";
@@ -15,7 +15,7 @@ import { linkTo } from "./routes.js";
 import { t } from "./texts.js";
 import { clockTime, dateAndTime, exactTime } from "./times.js";
 import { uploadRefusals } from "./uploads.js";
-import { formatText, mentionedNames, plainText } from "./words.js";
+import { formatText, mentionedNames, messageExcerpt, plainText } from "./words.js";
 
 const FOLDED_LENGTH = 2000;
 const SEND_REFUSALS = { not_allowed: t("You cannot write in this chat.") };

@@ -6,12 +6,11 @@ import { button, problem } from "./forms.js";
 import { iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
 import { changedMentions, mentionFields } from "./mentions.js";
-import { messageExcerpt } from "./names.js";
 import { explain } from "./refusals.js";
 import { perClient } from "./surface.js";
 import { t } from "./texts.js";
 import { fileInput } from "./uploads.js";
-import { RIGHT_TO_LEFT_AFTER_MENTIONS } from "./words.js";
+import { RIGHT_TO_LEFT_AFTER_MENTIONS, messageExcerpt } from "./words.js";
 
 /** Browsers insert an undoable text line by line, which is slow for a long one. */
 const UNDOABLE_LENGTH_MAXIMUM = 2000;

@@ -3,8 +3,9 @@ import { countBadges } from "./counts.js";
 import { element } from "./elements.js";
 import { button } from "./forms.js";
 import { icon } from "./icons.js";
-import { firstName, messageExcerpt } from "./names.js";
+import { firstName } from "./names.js";
 import { t } from "./texts.js";
+import { messageExcerpt } from "./words.js";
 
 /** @typedef {{seq: number} & Record<string, any>} LogEntry */
 

@@ -1,7 +1,6 @@
 // Words for people, chats and entries.
 import { pageDirection, pageLanguage, pageLocale, t } from "./texts.js";
 import { calendarDate, clockTime, dateAndTime, daysAgo, duration } from "./times.js";
-import { plainText } from "./words.js";
 
 /** A text without any such character is blank. */
 const VISIBLE_CHARACTER = /[^\s\p{Cc}\p{M}\p{DI}\u2800]/u;
@@ -192,12 +191,8 @@ export function fileSize(bytes) {
   return `${(Math.round(bytes / 1e5) / 10).toLocaleString(pageLocale)} MB`;
 }
 
-export function messageExcerpt(client, message) {
-  return describeMissingText(message) ?? plainText(client, message, 200);
-}
-
 /** One line about an entry, for the chat list and notifications. It ends with `text`, if any. */
-export function describeEntry(client, entry, text = messageExcerpt(client, entry)) {
+export function describeEntry(client, entry, text) {
   const actor = actorName(client, entry);
   switch (entry.kind) {
     case "message": {

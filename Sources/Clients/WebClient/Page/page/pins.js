@@ -1,8 +1,8 @@
 import { element, fillIfChanged, setAttributes } from "./elements.js";
 import { icon } from "./icons.js";
-import { messageExcerpt } from "./names.js";
 import { addressOf, goTo } from "./routes.js";
 import { t } from "./texts.js";
+import { messageExcerpt } from "./words.js";
 
 /** The line above the messages. It leads to a pinned message, and then shows the one before. */
 export class PinnedLine {

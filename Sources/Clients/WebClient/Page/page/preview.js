@@ -3,11 +3,12 @@ import { avatar, chatLook, nameLine } from "./avatars.js";
 import { countBadge, countBadges, shownCounts } from "./counts.js";
 import { element, fillIfChanged, setClasses } from "./elements.js";
 import { deliveryIcon, icon } from "./icons.js";
-import { describeEntry, describeTyping, fullName, messageExcerpt } from "./names.js";
+import { describeEntry, describeTyping, fullName } from "./names.js";
 import { describeExpiry } from "./names.js";
 import { isMarkedUnread } from "./reminders.js";
 import { t } from "./texts.js";
 import { briefTime } from "./times.js";
+import { messageExcerpt } from "./words.js";
 
 /** A text after a lead such as "Mara: ". It has its own direction, so it is cut at its end. */
 export function excerptLine(selector, lead, text) {

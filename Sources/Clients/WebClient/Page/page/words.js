@@ -2,7 +2,7 @@
 import { element } from "./elements.js";
 import { LOOKAROUND_LENGTH, parseText } from "./markup.js";
 import { EVERYBODY, mentionTargets } from "./mentions.js";
-import { fullName, handleOf } from "./names.js";
+import { describeMissingText, fullName, handleOf } from "./names.js";
 import { fullAddress, linkTo, routeOf } from "./routes.js";
 import { isEmbedded } from "./surface.js";
 
@@ -97,4 +97,8 @@ export function plainText(client, message, limit) {
   };
   const words = parseMessage(client, message, limit).map(plain).join("").trim();
   return RIGHT_TO_LEFT_AFTER_MENTIONS.test(message.text?.slice(0, 200)) ? `\u200f${words}` : words;
+}
+
+export function messageExcerpt(client, message) {
+  return describeMissingText(message) ?? plainText(client, message, 200);
 }

@@ -5,6 +5,7 @@ import { chatTitle, describeEntry, fullName } from "../page/names.js";
 import { NOTICE_CACHE, canNotify, withNotifications } from "../page/notifications.js";
 import { currentRoute } from "../page/routes.js";
 import { t } from "../page/texts.js";
+import { messageExcerpt } from "../page/words.js";
 import { chime, prepareSound, wantsSound } from "./sound.js";
 import { isSubscribed, updateSubscription, wantsNotifications } from "./subscription.js";
 
@@ -74,7 +75,7 @@ async function announceMessage(client, entry) {
   if (!wantsNotifications()) return chime();
   const row = client.chats.get(chat);
   const title = row ? chatTitle(client, row) : fullName(client, entry.from);
-  const body = describeEntry(client, entry);
+  const body = describeEntry(client, entry, messageExcerpt(client, entry));
   const close = () => closeNotifications(({ tag, data }) => tag === chat && data === seq);
   noticeExpiries.get(chat)?.();
   noticeExpiries.set(chat, client.messages.onExpiry(entry, close));

@@ -2,13 +2,13 @@
 import { avatar, chatLook, nameLine, userCard, userLook } from "../page/avatars.js";
 import { element } from "../page/elements.js";
 import { actionButton, problem } from "../page/forms.js";
-import { describeEntry, filesOf, messageExcerpt } from "../page/names.js";
+import { describeEntry, filesOf } from "../page/names.js";
 import { includesText } from "../page/picker.js";
 import { excerptLine } from "../page/preview.js";
 import { linkTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { briefTime } from "../page/times.js";
-import { plainText } from "../page/words.js";
+import { messageExcerpt, plainText } from "../page/words.js";
 import { firstMessageSince } from "./date-jump.js";
 import { markedExcerpt } from "./matches.js";
 import { REACH_REFUSALS } from "./reach.js";

@@ -3,10 +3,10 @@ import { card, chatLook } from "../page/avatars.js";
 import { countBadges, threadCounts } from "../page/counts.js";
 import { beforeNextFrame, element, fill, fillIfChanged, listen } from "../page/elements.js";
 import { actionButton, loading } from "../page/forms.js";
-import { messageExcerpt } from "../page/names.js";
 import { linkTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { briefTime } from "../page/times.js";
+import { messageExcerpt } from "../page/words.js";
 import { toggle } from "./controls.js";
 import { openDialog } from "./modals.js";
 

@@ -5,11 +5,12 @@ import { element, fillIfChanged, isTouchScreen, listen } from "../page/elements.
 import { button } from "../page/forms.js";
 import { iconButton } from "../page/icons.js";
 import { MessageLog } from "../page/log.js";
-import { chatTitle, messageExcerpt } from "../page/names.js";
+import { chatTitle } from "../page/names.js";
 import { excerptLine } from "../page/preview.js";
 import { writingLimit } from "../page/rules.js";
 import { addLayer } from "../page/steps.js";
 import { t } from "../page/texts.js";
+import { messageExcerpt } from "../page/words.js";
 
 /** The newest page of a thread has at least so many replies. */
 const NEWEST_REPLIES = 40;
