@@ -347,6 +347,8 @@ let built: [Module] = {
         guard !omitted.contains(name), names.insert(name).inserted else { return }
         module(name, for: "ROOKERY_MODULE").module.uses.forEach(add)
     }
+    // `TestSupport` uses it.
+    add("Base")
     for name in only where name != "Tidy" {
         add(name)
         module(name, for: "ROOKERY_MODULE").module.testUses.forEach(add)
@@ -440,7 +442,8 @@ let preloadedTargets: [Target] = preloaded.map {
 
 /// What the tests of all modules share.
 let testSupport: Target = .testTarget(
-    name: "TestSupport", path: "Tests/Swift/TestSupport", swiftSettings: common)
+    name: "TestSupport", dependencies: ["Base"], path: "Tests/Swift/TestSupport",
+    swiftSettings: common)
 let tidyTests: Target = .testTarget(
     name: "TidyTests", dependencies: ["TestSupport"], path: "Tests/Swift/TidyTests",
     swiftSettings: common)

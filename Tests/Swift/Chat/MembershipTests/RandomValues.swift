@@ -1,10 +1,11 @@
 import Base
 import ChatTypes
 import MembershipWire
+import TestSupport
 
 /// Random values of all shapes. Most ids are small, so that they refer to each other; a few are
 /// huge.
-struct RandomValues {
+struct RandomValues: RandomBytes {
     var random: SeededRandom
     /// If it is set, most ids come from here.
     var known: KnownIDs?
@@ -308,21 +309,5 @@ struct RandomValues {
         account.isDisabled = flag()
         account.isDeleted = flag()
         return account
-    }
-
-    mutating func bytes() -> Bytes {
-        Bytes((0..<random.below(120)).map { _ in UInt8(truncatingIfNeeded: random.next()) })
-    }
-
-    /// `bytes` with some removed, one added or one bit flipped.
-    mutating func damaged(_ bytes: Bytes) -> Bytes {
-        var array = bytes.array
-        guard !array.isEmpty else { return [0xFF] }
-        switch random.below(4) {
-        case 0: array.removeLast(random.below(array.count) + 1)
-        case 1: array.append(UInt8(truncatingIfNeeded: random.next()))
-        default: array[random.below(array.count)] ^= 1 << UInt8(random.below(8))
-        }
-        return Bytes(array)
     }
 }

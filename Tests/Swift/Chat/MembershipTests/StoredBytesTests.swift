@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import Membership
 import MembershipWire
+import TestSupport
 import Testing
 
 /// Bytes that commit 66b1e09 writes. They are in snapshots, logs and frames, so they must never
@@ -12,11 +13,6 @@ struct StoredBytesTests {
         ChatMember(user: UserID(1), role: .owner), ChatMember(user: UserID(2), role: .admin),
         ChatMember(user: UserID(3), role: .member),
     ]
-
-    static func check<Value: ByteCodable & Equatable>(_ value: Value, _ hex: String) throws {
-        #expect(HexDigits.encode(value.encoded()) == hex)
-        #expect(try Value(decoding: #require(HexDigits.decode(hex))) == value)
-    }
 
     /// The bytes of changes in the outbox, without the tag of the answer.
     static let changes: [(MembershipChange.Action, String)] = [
@@ -60,27 +56,27 @@ struct StoredBytesTests {
         for (action, hex) in Self.changes {
             let change = MembershipChange(
                 chat: ChatID(7), version: 2, actor: UserID(1), action: action)
-            try Self.check(MembershipAnswer.outbox([change]), "0301000000" + hex)
+            try CodecCheck.storedBytes(MembershipAnswer.outbox([change]), "0301000000" + hex)
         }
     }
 
     @Test("have booleans in answers and commands")
     func answers() throws {
-        try Self.check(
+        try CodecCheck.storedBytes(
             MembershipAnswer.chat(
                 kind: .direct, title: "T", version: 3, pending: false, Self.members),
             """
             020101000000540300000000000000000300000001000000000000000202000000000000000103000000000\
             0000000
             """)
-        try Self.check(
+        try CodecCheck.storedBytes(
             MembershipAnswer.chat(
                 kind: .group, title: "T", version: 3, pending: true, Self.members),
             """
             020001000000540300000000000000010300000001000000000000000202000000000000000103000000000\
             0000000
             """)
-        try Self.check(
+        try CodecCheck.storedBytes(
             MembershipAnswer.chats(
                 position: 5,
                 [
@@ -92,16 +88,16 @@ struct StoredBytesTests {
             0010000005400
             """)
         var group = CreateGroup(actor: UserID(1), title: "T", members: [UserID(2)], key: "k")
-        try Self.check(
+        try CodecCheck.storedBytes(
             MembershipCommand.createGroup(group),
             "03010000000000000001000000540100000002000000000000000100010000006b")
         group.history = .joined
         group.reuses = true
         group.key = ""
-        try Self.check(
+        try CodecCheck.storedBytes(
             MembershipCommand.createGroup(group),
             "0301000000000000000100000054010000000200000000000000000100000000")
-        try Self.check(
+        try CodecCheck.storedBytes(
             MembershipCommand.setMember(
                 actor: UserID(1), chat: ChatID(7), user: UserID(2), role: .admin),
             "040100000000000000070000000000000002000000000000000101")

@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import MessageWire
 import Messages
+import TestSupport
 import Testing
 
 /// Bytes that commit 66b1e09 writes. They are in snapshots, logs and frames, so they must never
@@ -12,11 +13,6 @@ struct StoredBytesTests {
         ChatMember(user: UserID(1), role: .owner), ChatMember(user: UserID(2), role: .admin),
         ChatMember(user: UserID(3), role: .member),
     ]
-
-    static func check<Value: ByteCodable & Equatable>(_ value: Value, _ hex: String) throws {
-        #expect(HexDigits.encode(value.encoded()) == hex)
-        #expect(try Value(decoding: #require(HexDigits.decode(hex))) == value)
-    }
 
     static let changes: [(MembershipChange.Action, String)] = [
         (
@@ -61,16 +57,16 @@ struct StoredBytesTests {
         for (action, hex) in Self.changes {
             let change = MembershipChange(
                 chat: ChatID(7), version: 2, actor: UserID(1), action: action)
-            try Self.check(MessageCommand.change(change), hex)
+            try CodecCheck.storedBytes(MessageCommand.change(change), hex)
         }
     }
 
     @Test("have raw values in answers")
     func answers() throws {
-        try Self.check(
+        try CodecCheck.storedBytes(
             MessageAnswer.members(version: 3, Self.members),
             "02030000000000000003000000010000000000000002020000000000000001030000000000000000")
-        try Self.check(
+        try CodecCheck.storedBytes(
             MessageAnswer.description(
                 ChatDescription(
                     chat: ChatID(7), kind: .group, title: "T", head: SequenceNumber(2), ord: 1,

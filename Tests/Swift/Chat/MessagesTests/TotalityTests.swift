@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import MessageWire
 import Messages
+import TestSupport
 import Testing
 
 @Suite("Any bytes")
