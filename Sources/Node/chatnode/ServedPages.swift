@@ -17,14 +17,26 @@ enum ServedPages {
         pages(WebFiles.forClients()) + pages(ManualPages().files) + [openAPI]
     static let forOperators: [StaticPage] = pages(WebFiles.forOperators())
 
+    // Without the optimiser, gzip would be the largest part of a node's start.
+    #if DEBUG
+        private static let isCompressed = false
+    #else
+        private static let isCompressed = true
+    #endif
+
     private static var openAPI: StaticPage {
         let document = OpenAPIDocument(OperationTable.calls, sections: ProtocolSections.ofCalls())
         return StaticPage(
-            path: "/openapi.json", contentType: "application/json", body: document.encoded())
+            path: "/openapi.json", contentType: "application/json", body: document.encoded(),
+            isCompressed: isCompressed)
     }
 
     private static func pages(_ files: [String: Bytes]) -> [StaticPage] {
-        files.map { StaticPage(path: $0.key, contentType: contentType(of: $0.key), body: $0.value) }
+        files.map {
+            StaticPage(
+                path: $0.key, contentType: contentType(of: $0.key), body: $0.value,
+                isCompressed: isCompressed)
+        }
     }
 
     private static func contentType(of path: String) -> String {

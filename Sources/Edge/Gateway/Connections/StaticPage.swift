@@ -8,15 +8,15 @@ public struct StaticPage: Hashable, Sendable {
     /// A media type, such as `text/html; charset=utf-8`.
     public let contentType: String
     public let body: Bytes
-    let compressedBody: Bytes
+    let compressedBody: Bytes?
     /// The `ETag`. It is weak because both encodings share it.
     let entityTag: String
 
-    public init(path: String, contentType: String, body: Bytes) {
+    public init(path: String, contentType: String, body: Bytes, isCompressed: Bool = true) {
         self.path = path
         self.contentType = contentType
         self.body = body
-        compressedBody = Gzip.compress(body)
+        compressedBody = isCompressed ? Gzip.compress(body) : nil
         entityTag = "W/\"\(String(XXH64.hash(body), radix: 16))\""
     }
 }

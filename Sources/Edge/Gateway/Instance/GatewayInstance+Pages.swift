@@ -21,11 +21,13 @@ extension GatewayInstance {
         if HTTPConditions(request.headers).hasCopy(of: page.entityTag) {
             return HTTPResponse(status: 304, headers: headers)
         }
-        guard request.headers.list("Accept-Encoding", contains: "gzip") else {
+        guard let compressed = page.compressedBody,
+            request.headers.list("Accept-Encoding", contains: "gzip")
+        else {
             return HTTPResponse(status: 200, headers: headers, body: page.body)
         }
         headers.append("Content-Encoding", "gzip")
-        return HTTPResponse(status: 200, headers: headers, body: page.compressedBody)
+        return HTTPResponse(status: 200, headers: headers, body: compressed)
     }
 
     /// Tells the operator, with the first page that is served, which nodes pages cannot move to.

@@ -473,6 +473,17 @@ import Testing
         #expect(try rig.response(on: client)?.body == "<p>hello</p>")
     }
 
+    @Test func `an uncompressed page is sent as it is to a client that accepts gzip`() throws {
+        var rig = Rig()
+        let page = StaticPage(path: "/", contentType: "text/html", body: "<p>", isCompressed: false)
+        rig.gateway.serve([page])
+        let client = rig.connect()
+        try rig.request(.get, "/", headers: [("Accept-Encoding", "gzip")], on: client)
+        let response = try #require(try rig.response(on: client))
+        #expect(response.headers["Content-Encoding"] == nil)
+        #expect(response.body == "<p>")
+    }
+
     @Test func `an idle connection is closed, and a late request gets an error first`() throws {
         var rig = Rig()
         let (idle, late, later) = (rig.connect(), rig.connect(), rig.connect())
