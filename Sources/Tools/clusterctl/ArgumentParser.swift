@@ -132,7 +132,8 @@ public struct ArgumentParser: Sendable {
 
     private func unknownCommand(_ word: String) -> ArgumentFailure {
         let full = (path + [word]).joined(separator: " ")
-        return failure("unknown command \"\(full)\"", word, among: nextWords)
+        let hint = CommandHints.hint(for: word, after: path, expected: nextWords, among: commands)
+        return failure("unknown command \"\(full)\"" + hint)
     }
 
     private func failure(_ message: String) -> ArgumentFailure {

@@ -11,11 +11,13 @@ struct ClusterAccess {
     /// Nil for plain text.
     let trust: TLSTrust?
     let hasFile: Bool
+    private let file: String
     private let tokenFile: String?
     private let tokenInEnvironment: String?
 
     init(_ options: GlobalOptions) throws(ControlFailure) {
         (hasFile, tokenFile) = (options.hasFile, options.tokenFile)
+        file = options.config
         configuration = hasFile ? try Self.file(of: options) : .withoutFile
         addresses = try options.address.map { address throws(ControlFailure) in
             try AdminAddresses(address.text, from: address.source)
@@ -58,6 +60,13 @@ struct ClusterAccess {
         // The message about a missing file would show the token.
         if let tokenFile, tokenFile.count == 64, tokenFile.allSatisfy(\.isHexDigit) {
             throw .usage("--token-file takes a path; put the token itself into ROOKERY_TOKEN")
+        }
+        if tokenFile == nil, hasFile, !Checkout.exists(configuration.secretDirectory),
+            let sample = Checkout.sampleName(of: file)
+        {
+            throw .usage(
+                "\(sample) has no secrets, because it was never started: scripts/cluster up \(sample)"
+            )
         }
         do throws(SecretsFailure) {
             if let tokenFile { return try Secrets.adminToken(file: tokenFile) }

@@ -47,8 +47,23 @@ public enum ClusterControl {
             console.write(help(for: path))
             return .good
         case .run(let arguments):
-            return run(arguments, &console)
+            let status = run(arguments, &console)
+            let command =
+                arguments.path.joined(separator: " ") + (arguments.path == words ? "" : " ...")
+            if status != .good, asksDefaultCluster(arguments),
+                let hint = Checkout.hint(for: command)
+            {
+                console.writeError("warning: \(hint)")
+            }
+            return status
         }
+    }
+
+    private static func asksDefaultCluster(_ arguments: CommandArguments) -> Bool {
+        let offline = ["backups", "cluster", "completions", "config", "explain", "plan", "restore"]
+        return !arguments.has("--config") && !arguments.has("--address")
+            && GlobalOptions.variable("ROOKERY_ADDRESS") == nil
+            && !offline.contains(arguments.path[0])
     }
 
     private static func help(for path: [String]) -> String {

@@ -19,7 +19,7 @@ struct GlobalOptions {
     ]
     /// The example in a checkout; elsewhere the installed cluster, if there is one.
     static let defaultConfig = {
-        let example = "cluster-configs/three-nodes.json5"
+        let example = Checkout.defaultSample
         let isInstalled =
             access(example, F_OK) != 0 && access(NewCluster.installedFolder, F_OK) == 0
         return isInstalled ? "\(NewCluster.installedFolder)/\(NewCluster.fileName)" : example
@@ -39,7 +39,7 @@ struct GlobalOptions {
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         let named = arguments.options["--config"]
-        config = named ?? Self.defaultConfig
+        config = named.map(Checkout.file(named:)) ?? Self.defaultConfig
         let inEnvironment = named == nil ? Self.variable("ROOKERY_ADDRESS") : nil
         address =
             arguments.options["--address"].map { ($0, "--address") }

@@ -86,6 +86,7 @@ enum HelpTopics {
                 ("node undrain", ["n4"]),
                 ("node remove", ["n5 --wait 1h"]),
                 ("group list", ["", "--digests"]),
+                ("groups", ["", "--digests"]),
                 ("group move", ["g100 n3 n4 --wait 10m"]),
                 ("group cancel", ["g100"]),
                 ("group split", ["g100 --wait 10m"]),
@@ -152,7 +153,6 @@ enum HelpTopics {
     /// Commands that another one covers. They keep working, but lists show only the other one.
     private static let replaced: [(entry: Entry, by: String)] = [
         (("nodes", [""]), by: "status"),
-        (("groups", ["--digests"]), by: "group list"),
         (("user", ["anna"]), by: "user show"),
     ]
 

@@ -20,7 +20,7 @@ struct ConfigCheckCommand: Command {
 
     private let file: String
 
-    init(_ arguments: CommandArguments) { file = arguments.operands[0] }
+    init(_ arguments: CommandArguments) { file = Checkout.file(named: arguments.operands[0]) }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console

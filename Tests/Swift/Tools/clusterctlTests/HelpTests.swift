@@ -59,11 +59,27 @@ struct HelpTests {
     func arranges() {
         let overview = output(of: ["help"])
         #expect(overview.contains("\n\nCommon commands:\n  status "))
-        #expect(overview.contains("\n  group list ") && !overview.contains("\n  groups "))
-        #expect(output(of: ["help", "groups"]).contains("\"clusterctl group list\" in its place"))
+        #expect(overview.contains("\n  group list ") && overview.contains("\n  groups "))
+        #expect(!overview.contains("\n  nodes "))
+        #expect(output(of: ["help", "nodes"]).contains("\"clusterctl status\" in its place"))
         let script = output(of: ["completions", "fish"])
-        #expect(script.contains(" -a help ") && !script.contains(" -a groups "))
+        #expect(script.contains(" -a help ") && !script.contains(" -a nodes "))
+        #expect(script.contains(" -a groups "))
         #expect(script.contains("'__clusterctl_at /groups' -l digests"))
+    }
+
+    static let hints: [(String, String)] = [
+        ("leader", "\"groups\"?"), ("members", "\"node list\"?"), ("health", "\"status\"?"),
+        ("logs", "\"events\"?"), ("drain", "\"node drain\"?"), ("cluster status", "\"status\"?"),
+        ("cluster health", "\"status\"?"), ("key everything", "use one of: "),
+    ]
+
+    @Test("an unknown command gets a hint at the right one", arguments: hints)
+    func suggests(_ line: String, _ hint: String) {
+        var console = RecordingConsole()
+        let words = line.split(separator: " ").map(String.init)
+        #expect(ClusterControl.run(words, &console) == .usage)
+        #expect(console.errors.contains(hint))
     }
 
     private func output(of words: [String]) -> String {

@@ -1,0 +1,84 @@
+import Glibc
+import SystemIO
+
+/// The sample clusters, and those that run, if the working directory is a checkout.
+enum Checkout {
+    private struct RunningNode {
+        let program: String
+        /// The real path of its configuration.
+        let file: String
+        /// Whether `scripts/cluster` started it with a file of the user.
+        let isFromScript: Bool
+    }
+
+    static let defaultSample = "cluster-configs/three-nodes.json5"
+
+    /// The file of the sample `name`, unless `name` is a file itself.
+    static func file(named name: String) -> String {
+        let sample = "cluster-configs/\(name).json5"
+        let isFile = exists(name) && !exists(name + "/")
+        return !isFile && exists(sample) ? sample : name
+    }
+
+    /// The reverse of `file(named:)`; nil if the path is not that of a sample.
+    static func sampleName(of path: String) -> String? {
+        guard let file = realPath(path), let last = file.split(separator: "/").last else {
+            return nil
+        }
+        let name = String(last.dropLast(".json5".count))
+        return realPath("cluster-configs/\(name).json5") == file ? name : nil
+    }
+
+    /// Names the clusters that run in place of the default one; nil if there are none.
+    static func hint(for command: String) -> String? {
+        guard let usual = realPath(defaultSample), let root = realPath(".") else { return nil }
+        let nodes = runningNodes()
+        guard !nodes.contains(where: { $0.file == usual }) else { return nil }
+        let names = nodes.compactMap { node in
+            sampleName(of: node.file)
+                ?? (node.isFromScript && node.program.hasPrefix(root + "/.build") ? node.file : nil)
+        }
+        guard !names.isEmpty else { return nil }
+        return "the default cluster three-nodes is not running"
+            + Set(names).sorted().map { "\n\($0) is running: clusterctl --config \($0) \(command)" }
+            .joined()
+    }
+
+    private static func runningNodes() -> [RunningNode] {
+        do throws(SystemCallFailure) {
+            return try Folder("/proc").names().filter { Int($0) != nil }
+                .compactMap { node(in: Folder("/proc/\($0)")) }
+        } catch {
+            // Without /proc, the command's own error stands alone.
+            return []
+        }
+    }
+
+    private static func node(in process: Folder) -> RunningNode? {
+        let words: [String]
+        do throws(SystemCallFailure) {
+            words = try ProcessUsage.text(of: "cmdline", in: process).split(separator: "\0").map(
+                String.init)
+        } catch {
+            // The process has ended since it was listed.
+            return nil
+        }
+        guard let program = words.first, program.split(separator: "/").last == "chatnode",
+            let path = words.drop(while: { $0 != "--config" }).dropFirst().first,
+            let file = realPath(path.hasPrefix("/") ? path : process.path(of: "cwd/\(path)"))
+        else { return nil }
+        // The script keeps n1.pid beside n1.log, and n1.added if it wrote the node's file itself.
+        let stem = (realPath(process.path(of: "fd/2")) ?? "").dropLast(".log".count)
+        return RunningNode(
+            program: program, file: file,
+            isFromScript: exists("\(stem).pid") && !exists("\(stem).added"))
+    }
+
+    static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+
+    private static func realPath(_ path: String) -> String? {
+        guard let resolved = realpath(path, nil) else { return nil }
+        defer { free(resolved) }
+        return String(cString: resolved)
+    }
+}
