@@ -29,7 +29,7 @@ struct RevokedStaysOut {
         checker.checkSends()
         checker.checkReadings()
         return Finding(
-            name,
+            name, isExercised: checker.answersCount > 0,
             lookedAt: "\(checker.answersCount) answers, of which \(checker.refusalsCount) had to be"
                 + " refusals", checker.violations)
     }

@@ -28,7 +28,9 @@ public enum HistoryChecker {
                 findings[known].violations.append(violation)
             } else {
                 findings.append(
-                    Finding(violation.checker, lookedAt: "the running cluster", [violation]))
+                    Finding(
+                        violation.checker, isExercised: true, lookedAt: "the running cluster",
+                        [violation]))
             }
         }
         return findings
@@ -38,23 +40,25 @@ public enum HistoryChecker {
         var logs = Logs()
         let pages = history.readings + history.finalReadings
         let seen = pages.reduce(history.showings.count) { $0 + ($1.entries?.count ?? 0) }
-        let digests = run("DigestsAgree", "\(seen) entries as clients saw them") {
+        let digests = run("DigestsAgree", seen, "entries as clients saw them") {
             DigestsAgree.check(history, logs: &logs, into: &$0)
         }
-        let accepted = "\(history.sends.count { $0.acceptedAt != nil }) accepted messages"
-        let entries = "\(logs.values.reduce(0) { $0 + $1.entries.count }) entries"
+        let accepted = history.sends.count { $0.acceptedAt != nil }
+        let entries = logs.values.reduce(0) { $0 + $1.entries.count }
         return [
             digests,
-            run("AcceptedIsNeverLost", accepted) {
+            run("AcceptedIsNeverLost", accepted, "accepted messages") {
                 AcceptedIsNeverLost.check(history, logs: logs, into: &$0)
             },
-            run("NoDuplicate", entries) { NoDuplicate.check(history, logs: logs, into: &$0) },
-            run("SequenceIsGapless", "\(entries) of \(logs.count) chats", atEndOf: history) {
+            run("NoDuplicate", entries, "entries") {
+                NoDuplicate.check(history, logs: logs, into: &$0)
+            },
+            run("SequenceIsGapless", entries, "entries of \(logs.count) chats", atEndOf: history) {
                 SequenceIsGapless.check(logs: logs, into: &$0)
             },
         ] + ofUsers(history, logs) + [
             Linearizable.finding(history, logs: logs, stepsMaximum: stepsMaximum),
-            run("OrderIsReal", "\(accepted), \(pages.count) reads") {
+            run("OrderIsReal", accepted, "accepted messages, \(pages.count) reads") {
                 OrderIsReal.check(history, into: &$0)
             },
         ] + ofContents(history, logs) + ofDeliveries(history)
@@ -65,35 +69,39 @@ public enum HistoryChecker {
             if case .remove = $0.kind { $0.seq != nil } else { false }
         }
         return [
-            run("RemovedMemberReadsNothing", "\(removals) removals", atEndOf: history) {
+            run("RemovedMemberReadsNothing", removals, "removals", atEndOf: history) {
                 RemovedMemberReadsNothing.check(history, logs: logs, into: &$0)
             },
-            run("BlockedUsersAreSilent", "\(history.blocks.count(where: \.isBlocked)) blocks") {
+            run("BlockedUsersAreSilent", history.blocks.count(where: \.isBlocked), "blocks") {
                 BlockedUsersAreSilent.check(history, into: &$0)
             },
-            run("UserStreamsAreWhole", "\(history.ownData.count) users") {
+            run("UserStreamsAreWhole", history.ownData.count, "users") {
                 UserStreamsAreWhole.check(history, into: &$0)
             },
         ]
     }
 
     private static func ofContents(_ history: History, _ logs: Logs) -> [Finding] {
-        let amendments = "\(history.amendments.count) amendments, \(history.pages.count) pages"
+        var current = run(
+            "MessagesAreCurrent", history.amendments.count,
+            "amendments, \(history.pages.count) pages"
+        ) {
+            MessagesAreCurrent.check(history, logs: logs, into: &$0)
+        }
+        current.isExercised = !history.amendments.isEmpty || !history.pages.isEmpty
         let creations = history.changes.count { $0.attemptsCount == 1 }
         return [
-            run("CountsAreExact", "\(history.counts.count) counts") {
+            run("CountsAreExact", history.counts.count, "counts") {
                 CountsAreExact.check(history, logs: logs, into: &$0)
             },
-            run("MessagesAreCurrent", amendments) {
-                MessagesAreCurrent.check(history, logs: logs, into: &$0)
-            },
-            run("FilesAreWhole", "\(history.files.count) files") {
+            current,
+            run("FilesAreWhole", history.files.count, "files") {
                 FilesAreWhole.check(history, into: &$0)
             },
-            run("ListsAreWhole", "\(history.finalLists.count) chat lists", atEndOf: history) {
+            run("ListsAreWhole", history.finalLists.count, "chat lists", atEndOf: history) {
                 ListsAreWhole.check(history, into: &$0)
             },
-            run("GroupsAreCreatedOnce", "\(creations) creations") {
+            run("GroupsAreCreatedOnce", creations, "creations") {
                 GroupsAreCreatedOnce.check(history, into: &$0)
             },
         ]
@@ -101,13 +109,13 @@ public enum HistoryChecker {
 
     private static func ofDeliveries(_ history: History) -> [Finding] {
         [
-            run("PushesBeginAtWelcome", "\(history.firstPushes.count) first pushes") {
+            run("PushesBeginAtWelcome", history.firstPushes.count, "first pushes") {
                 PushesBeginAtWelcome.check(history, into: &$0)
             },
-            run("MessagesArriveInTime", "\(history.arrivals.count) pushes", atEndOf: history) {
+            run("MessagesArriveInTime", history.arrivals.count, "pushes", atEndOf: history) {
                 MessagesArriveInTime.check(history, into: &$0)
             },
-            run("HooksGetEverything", "\(history.hook.accepted.count) events", atEndOf: history) {
+            run("HooksGetEverything", history.hook.accepted.count, "events", atEndOf: history) {
                 HooksGetEverything.check(history, into: &$0)
             },
         ]
@@ -116,32 +124,44 @@ public enum HistoryChecker {
     /// The checkers that the clients apply to each answer. Their violations are in the history.
     private static func live(_ history: History) -> [Finding] {
         let answers = "\(history.attempts.count { $0.status != nil }) answers"
+        let hasAnswers = history.attempts.contains { $0.status != nil }
         let messages = "\(history.sends.count) messages"
         let clients = Set(history.attempts.lazy.map(\.client)).count
         var completion = Finding(
-            "WorkCompletes", lookedAt: "\(history.sends.count + history.changes.count) writes")
+            "WorkCompletes", isExercised: history.sends.count + history.changes.count > 0,
+            lookedAt: "\(history.sends.count + history.changes.count) writes")
         if !history.isReadToEnd { completion.doubts = ["the clients did not read everything"] }
         return [
-            Finding("PushesAreWhole", lookedAt: "the pushes of \(history.showings.count) entries"),
-            Finding("AnswersAreWellFormed", lookedAt: "\(answers), and all frames"),
-            Finding("NothingIsRefusedWrongly", lookedAt: answers),
-            Finding("DuplicatesAreRepeats", lookedAt: messages),
-            Finding("RightClocksMayWrite", lookedAt: messages),
-            Finding("NamesAreUnique", lookedAt: "the logins of \(clients) clients"),
-            Finding("RevokedTokensAreRefused", lookedAt: "\(history.probesCount) requests"),
+            Finding(
+                "PushesAreWhole", isExercised: !history.showings.isEmpty,
+                lookedAt: "the pushes of \(history.showings.count) entries"),
+            Finding(
+                "AnswersAreWellFormed", isExercised: hasAnswers,
+                lookedAt: "\(answers), and all frames"),
+            Finding("NothingIsRefusedWrongly", isExercised: hasAnswers, lookedAt: answers),
+            Finding(
+                "DuplicatesAreRepeats", isExercised: !history.sends.isEmpty, lookedAt: messages),
+            Finding("RightClocksMayWrite", isExercised: !history.sends.isEmpty, lookedAt: messages),
+            Finding(
+                "NamesAreUnique", isExercised: clients > 0,
+                lookedAt: "the logins of \(clients) clients"),
+            Finding(
+                "RevokedTokensAreRefused", isExercised: history.probesCount > 0,
+                lookedAt: "\(history.probesCount) requests"),
             completion,
         ]
     }
 
     /// - Parameter history: for a checker that would take what is not read yet for lost.
     private static func run(
-        _ checker: String, _ lookedAt: String, atEndOf history: History? = nil,
+        _ checker: String, _ count: Int, _ things: String, atEndOf history: History? = nil,
         _ check: (inout [Violation]) -> Void
     ) -> Finding {
         guard history?.isReadToEnd ?? true else {
-            return Finding(checker, lookedAt: "nothing, since the run ended early")
+            return Finding(
+                checker, isExercised: false, lookedAt: "nothing, since the run ended early")
         }
-        var finding = Finding(checker, lookedAt: lookedAt)
+        var finding = Finding(checker, isExercised: count > 0, lookedAt: "\(count) \(things)")
         check(&finding.violations)
         return finding
     }

@@ -51,7 +51,7 @@ public enum CorrespondentsRecord {
         return checkers.map { name, cases, what in
             // The counts come from a file, so they may be any numbers.
             let count = cases.reduce(Int64(0)) { $0 &+ (counts[$1.rawValue]?.integer ?? 0) }
-            return Finding(name, lookedAt: "\(count) \(what)")
+            return Finding(name, isExercised: count > 0, lookedAt: "\(count) \(what)")
         }
     }
 }

@@ -18,7 +18,8 @@ enum BackupsComplete {
         }.map { Violation(name, "the backup cannot be restored: \($0.output.json)", in: $0) }
         let count = backups.count { $0.outcome == .ok }
         return Finding(
-            name, lookedAt: "\(backups.count) backups, \(count) complete", failed + refused)
+            name, isExercised: !backups.isEmpty,
+            lookedAt: "\(backups.count) backups, \(count) complete", failed + refused)
     }
 
     /// Whether a majority of each group's voters was unharmed for the whole call.

@@ -90,7 +90,9 @@ public struct NotificationsAreRight {
 
     public var finding: Finding {
         let totals = Kind.all.map { "\(counts[$0, default: 0]) \($0.text)" }
-        var finding = Finding(Self.name, lookedAt: totals.joined(separator: ", "), violations)
+        var finding = Finding(
+            Self.name, isExercised: !counts.isEmpty, lookedAt: totals.joined(separator: ", "),
+            violations)
         finding.doubts = Kind.all.filter { counts[$0] == nil }.map { "the run had no \($0.text)" }
         return finding
     }

@@ -24,6 +24,8 @@ public enum GreenSurvives {
             return violation
         }
         let lookedAt = trials.map { "\($0.input.integer ?? 0) chats without \($0.key)" }
-        return Finding(name, lookedAt: lookedAt.joined(separator: ", "), violations)
+        return Finding(
+            name, isExercised: trials.contains { $0.input.integer ?? 0 > 0 },
+            lookedAt: lookedAt.joined(separator: ", "), violations)
     }
 }

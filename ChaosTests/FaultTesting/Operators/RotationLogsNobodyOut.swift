@@ -41,7 +41,8 @@ public enum RotationLogsNobodyOut {
             violation.times = call.invoked...call.invoked
             return violation
         }
-        var finding = Finding(name, lookedAt: "\(calls.count) requests", violations)
+        var finding = Finding(
+            name, isExercised: !calls.isEmpty, lookedAt: "\(calls.count) requests", violations)
         for key in [Key.old, .new, .retired].map(\.rawValue) {
             let statuses = calls.filter { $0.input.string == key }.map(\.output.integer)
             if !statuses.isEmpty, !statuses.contains(200), !statuses.contains(401) {

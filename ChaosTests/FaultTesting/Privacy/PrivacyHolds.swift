@@ -59,7 +59,7 @@ public struct PrivacyHolds {
             (kind: kind, count: checkers.reduce(0) { $0 + $1.counts[kind, default: 0] })
         }
         var finding = Finding(
-            name,
+            name, isExercised: totals.contains { $0.count > 0 },
             lookedAt: totals.map { "\($0.count) \($0.kind.rawValue)" }.joined(separator: ", "),
             checkers.flatMap(\.violations))
         finding.doubts = totals.filter { $0.count == 0 }.map {

@@ -58,7 +58,8 @@ struct MajorityServes {
         let (probes, requests, sends) = (checker.probes, checker.requests, checker.sends)
         let sent = record.history.calls.filter { $0.op == Probe.op }
         let limit = record.plan.pauseSecondsMaximum * Nanoseconds.second
-        var finding = Finding(name, lookedAt: "")
+        var finding = Finding(
+            name, isExercised: sent.count + requests.count + sends.count > 0, lookedAt: "")
         var longest: Int64 = 0
         for wait in probes + requests + sends {
             guard let part = checker.longestPart(of: wait, above: min(longest, limit)) else {

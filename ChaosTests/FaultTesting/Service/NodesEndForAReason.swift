@@ -48,7 +48,8 @@ enum NodesEndForAReason {
         }
         let count = log.ends.count
         return Finding(
-            name, lookedAt: count == 1 ? "1 end of a process" : "\(count) ends of processes",
+            name, isExercised: count > 0,
+            lookedAt: count == 1 ? "1 end of a process" : "\(count) ends of processes",
             violations)
     }
 

@@ -43,7 +43,7 @@ public enum OperatorIsTold {
                 && !$0.harmed.isEmpty
         }
         var finding = Finding(
-            name,
+            name, isExercised: !record.log.listings.isEmpty,
             lookedAt: "\(record.log.listings.count.groupedDigits) lists of problems, \(long.count)"
                 + (long.count == 1 ? " fault" : " faults") + " of 90 s or more")
         for fault in long { check(fault, record.log, into: &finding) }

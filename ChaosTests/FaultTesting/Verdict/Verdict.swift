@@ -16,12 +16,17 @@ public struct Finding: Sendable {
     public let checker: String
     /// How much it looked at, such as `412 messages`.
     public var lookedAt: String
+    /// False if the run gave it nothing to check. That does not change the outcome.
+    public var isExercised: Bool
     public var violations: [Violation]
     /// Why it could not decide.
     public var doubts: [String] = []
 
-    public init(_ checker: String, lookedAt: String, _ violations: [Violation] = []) {
+    public init(
+        _ checker: String, isExercised: Bool, lookedAt: String, _ violations: [Violation] = []
+    ) {
         self.checker = checker
+        self.isExercised = isExercised
         self.lookedAt = lookedAt
         self.violations = violations
     }

@@ -128,10 +128,11 @@ public struct RunReport {
             columns: [.init(name: "checker"), .init(name: "result"), .init(name: "looked at")],
             rows: verdict.findings.map { finding in
                 let isBad = !finding.violations.isEmpty
+                let agreement = finding.isExercised ? "ok" : "not exercised"
                 let result =
                     isBad
                     ? RunFigures.text(finding.violations.count, "violation")
-                    : finding.doubts.isEmpty ? "ok" : "undecided"
+                    : finding.doubts.isEmpty ? agreement : "undecided"
                 return .init([finding.checker, result, finding.lookedAt], isBad: isBad)
             })
     }

@@ -107,6 +107,20 @@ struct RunReportTests {
         #expect(report.text.split(separator: "\n").count < 80)
     }
 
+    @Test("A checker that looked at nothing is not exercised")
+    func idleCheckers() throws {
+        let lines = Self.report(Self.record(faultsCount: 0)).text.split(separator: "\n")
+        let idle = try #require(lines.first { $0.contains("FilesAreWhole") })
+        let busy = try #require(lines.first { $0.contains("RightClocksMayWrite") })
+        #expect(idle.contains(" not exercised "))
+        #expect(busy.contains(" ok "))
+
+        var nothing = RunRecord(
+            plan: FaultPlan(name: "test"), history: FaultTesting.History(), log: FaultLog())
+        nothing.log.loadBegan = Self.at(0)
+        #expect(!Self.report(nothing).text.contains(" ok "))
+    }
+
     @Test("A run that never began has a report")
     func empty() {
         var record = RunRecord(
