@@ -82,7 +82,7 @@ struct Options {
           --keep-going       continue after a failure
           --no-invariants    skip checkInvariants of state machines, history stores and tables, to
                              see what the other checkers make of a seed
-          --regressions      run every seed of ChaosTests/Regressions; each has failed before
+          --regressions      run every seed of ChaosTests/Regressions once; each has failed before
           --plant FAULT      break a rule on purpose and print the seed that finds it
           --planted-faults   do so for every planted fault and print a table; --seeds limits the
                              search (default: 2,000 seeds for logs, 1,000 for clusters)

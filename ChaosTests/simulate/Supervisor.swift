@@ -17,6 +17,8 @@ struct Supervisor {
         }
     }
 
+    static let processorsCount = UInt64(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
+
     let options: Options
     private var workers: [WorkerProcess] = []
     private(set) var findings: [Finding] = []
@@ -36,34 +38,46 @@ struct Supervisor {
     init(_ options: Options) {
         self.options = options
         began = Self.now()
-        let processorsCount = UInt64(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
         // Each worker needs a seed. The number of all seeds may not fit into 64 bits.
         let furtherSeedsCount = options.seeds.upperBound - options.seeds.lowerBound
-        workersCount = 1 + min(processorsCount - 1, furtherSeedsCount)
+        workersCount = 1 + min(Self.processorsCount - 1, furtherSeedsCount)
     }
 
     /// - Returns: whether no seed failed.
     mutating func run() throws(OptionsFailure) -> Bool {
+        try start()
+        while isRunning { try read(from: Self.awaitOutput(of: [self])) }
+        return findings.isEmpty
+    }
+
+    var isRunning: Bool { !workers.isEmpty }
+
+    mutating func start() throws(OptionsFailure) {
         for worker in 0..<workersCount {
             workers.append(
                 try WorkerProcess.start(
                     options, from: options.seeds.lowerBound + worker, stride: workersCount))
         }
-        while !workers.isEmpty {
-            var waits = workers.map {
-                pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0)
-            }
-            poll(&waits, nfds_t(waits.count), -1)
-            for index in waits.indices.reversed() where waits[index].revents != 0 {
-                if let lines = workers[index].readLines() {
-                    for line in lines { take(line, from: index) }
-                } else {
-                    try end(index)
-                }
-            }
-            if !findings.isEmpty, !options.keepsGoing, hasEnded { stopAll() }
+    }
+
+    /// Returns the descriptors of the workers that have written something or have ended.
+    static func awaitOutput(of supervisors: [Supervisor]) -> [Int32] {
+        var waits = supervisors.flatMap(\.workers).map {
+            pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0)
         }
-        return findings.isEmpty
+        poll(&waits, nfds_t(waits.count), -1)
+        return waits.filter { $0.revents != 0 }.map(\.fd)
+    }
+
+    mutating func read(from ready: [Int32]) throws(OptionsFailure) {
+        for index in workers.indices.reversed() where ready.contains(workers[index].descriptor) {
+            if let lines = workers[index].readLines() {
+                for line in lines { take(line, from: index) }
+            } else {
+                try end(index)
+            }
+        }
+        if !findings.isEmpty, !options.keepsGoing, hasEnded { stopAll() }
     }
 
     /// Whether the lowest failing seed is known and fully reported: no worker is still before it.
@@ -132,8 +146,8 @@ struct Supervisor {
         let worker = workers.remove(at: index)
         guard let signal = worker.reap() else { return }
         let problem =
-            signal == SIGALRM
-            ? "RunEnds: the run did not end within \(Worker.runSecondsMaximum) s of real time"
+            signal == SIGPROF
+            ? "RunEnds: the run did not end within \(Worker.runSecondsMaximum) s of CPU time"
             : "the process ended by signal \(signal); see its output above"
         note(worker.seed, problem)
         let (next, hasOverflowed) = worker.seed.addingReportingOverflow(workersCount)
@@ -145,11 +159,13 @@ struct Supervisor {
     // MARK: Reporting
 
     func report() {
+        // The script passes on the flags that chose this build.
+        let launcher = getenv("ROOKERY_LAUNCHER").map { String(cString: $0) } ?? "scripts/simulate"
         for finding in findings {
             print("seed \(finding.seed) failed:")
             for line in finding.lines { print("  \(line)") }
             let kind = options.subject.options(plan: options.plan).joined(separator: " ")
-            var hint = "REPRODUCE  scripts/simulate \(kind) --seed 0x"
+            var hint = "REPRODUCE  \(launcher) \(kind) --seed 0x"
             hint += String(finding.seed, radix: 16, uppercase: true)
             if let planted = options.planted { hint += " --plant \(planted)" }
             if options.skipsInvariants { hint += " --no-invariants" }

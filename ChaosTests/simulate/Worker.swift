@@ -1,11 +1,13 @@
+import Base
 import FaultTesting
 import Glibc
 import Settings
 
 /// Runs seeds one after the other and prints a line for each result, which the supervisor reads.
 struct Worker {
-    /// A run that takes longer is in an endless loop. `SIGALRM` then ends the process.
-    static let runSecondsMaximum: UInt32 = 900
+    /// A run that takes more CPU time is in an endless loop. `SIGPROF` then ends the process.
+    /// A limit on real time would fail good seeds on a busy machine.
+    static let runSecondsMaximum = 900
 
     let options: Options
     let plan: FaultPlan
@@ -58,10 +60,18 @@ struct Worker {
     }
 
     private func simulate(_ seed: UInt64, _ detail: Transcript.Detail) -> SeedReport {
-        // A reader of all events may hold up the output.
-        if !options.isVerbose { alarm(Self.runSecondsMaximum) }
-        defer { alarm(0) }
+        // Printing all events can cost more than the run.
+        if !options.isVerbose { limitProcessorTime(seconds: Self.runSecondsMaximum) }
+        defer { limitProcessorTime(seconds: 0) }
         return PlantedFault.plant(options.planted) { runSubject(seed, detail) }
+    }
+
+    /// Zero removes the limit.
+    private func limitProcessorTime(seconds: Int) {
+        var timer = itimerval(
+            it_interval: timeval(), it_value: timeval(tv_sec: seconds, tv_usec: 0))
+        let status = setitimer(__itimer_which_t(ITIMER_PROF.rawValue), &timer, nil)
+        invariant(status == 0, "setitimer failed with errno \(errno)")
     }
 
     private func runSubject(_ seed: UInt64, _ detail: Transcript.Detail) -> SeedReport {

@@ -49,20 +49,40 @@ enum Program {
         print("planted faults: " + PlantedFault.allCases.map(\.rawValue).joined(separator: " "))
     }
 
+    /// Runs one regression on each processor.
     private static func regressions(_ options: Options) throws(OptionsFailure) -> Int32 {
+        var waiting = try PlanFiles.regressions()[...]
+        var running: [(file: String, supervisor: Supervisor)] = []
         var isGood = true
-        for regression in try PlanFiles.regressions() {
-            var own = options
-            own.subject = regression.plan == nil ? .raft : .cluster
-            if let plan = regression.plan { own.plan = plan }
-            own.seeds = regression.seed...regression.seed
-            var supervisor = Supervisor(own)
-            let hasPassed = try supervisor.run()
-            print("\(regression.file): \(hasPassed ? "passes" : "fails again")")
-            if !hasPassed { supervisor.report() }
-            isGood = isGood && hasPassed
+        while !waiting.isEmpty || !running.isEmpty {
+            while running.count < Supervisor.processorsCount, let next = waiting.popFirst() {
+                running.append((next.file, try start(next, options)))
+            }
+            let ready = Supervisor.awaitOutput(of: running.map(\.supervisor))
+            for index in running.indices { try running[index].supervisor.read(from: ready) }
+            for (file, supervisor) in running where !supervisor.isRunning {
+                let hasPassed = supervisor.findings.isEmpty
+                print("\(file): \(hasPassed ? "passes" : "fails again")")
+                if !hasPassed { supervisor.report() }
+                isGood = isGood && hasPassed
+            }
+            running.removeAll { !$0.supervisor.isRunning }
         }
         return isGood ? 0 : 1
+    }
+
+    private static func start(
+        _ regression: PlanFiles.Regression, _ options: Options
+    ) throws(OptionsFailure) -> Supervisor {
+        var own = options
+        own.subject = regression.plan == nil ? .raft : .cluster
+        if let plan = regression.plan { own.plan = plan }
+        own.seeds = regression.seed...regression.seed
+        // The first seed of each plan already checks that two runs are equal.
+        own.isOnce = true
+        var supervisor = Supervisor(own)
+        try supervisor.start()
+        return supervisor
     }
 }
 
