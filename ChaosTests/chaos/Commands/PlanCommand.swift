@@ -124,7 +124,8 @@ struct PlanCommand {
             options.planted.map { "--plant \($0)" },
         ]
         run.log.command =
-            (["chaos", quoted(folder.path(of: "plan.json5"))] + flags.compactMap(\.self))
+            ([Launcher.command ?? "chaos", quoted(folder.path(of: "plan.json5"))]
+            + flags.compactMap(\.self))
             .joined(separator: " ")
         let isWhole = run.run()
         let text = repetition(of: run.plan, with: run.schedule.doneSteps).text

@@ -25,7 +25,7 @@ public struct ChurnPlan: Hashable, Sendable {
 
     /// The command that repeats the run.
     public var reproduction: String {
-        "REPRODUCE  scripts/chaos ring --seed \(seed) --connections \(connectionsCount)"
+        Launcher.reproduction(of: "ring") + " --seed \(seed) --connections \(connectionsCount)"
             + " --rate \(sendsPerSecond) --pace \(departuresPerSecond)"
     }
 }

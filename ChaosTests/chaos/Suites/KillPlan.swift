@@ -38,6 +38,6 @@ public struct KillPlan: Hashable, Sendable {
         let kills = killsCount.map { " --kills \($0)" } ?? ""
         let seconds = absence.nanoseconds / 1_000_000_000
         let away = seconds == 0 ? "" : " --stay-away \(seconds)"
-        return "REPRODUCE  scripts/chaos kills --seed \(seed)\(how)\(kills)\(away)"
+        return Launcher.reproduction(of: "kills") + " --seed \(seed)\(how)\(kills)\(away)"
     }
 }

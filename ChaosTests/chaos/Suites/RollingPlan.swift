@@ -12,5 +12,5 @@ public struct RollingPlan: Hashable, Sendable {
     public init(seed: UInt64) { self.seed = seed }
 
     /// The command that repeats the run.
-    public var reproduction: String { "REPRODUCE  scripts/chaos rolling --seed \(seed)" }
+    public var reproduction: String { Launcher.reproduction(of: "rolling") + " --seed \(seed)" }
 }

@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# Chooses the build for scripts/chaos and scripts/simulate. Example: source scripts/fault-suite.sh
+set -euo pipefail
+root="$(dirname "$(dirname "$(realpath "${BASH_SOURCE[0]}")")")"
+suite="$(basename "$(realpath "$0")")"
+
+fail() {
+    echo "scripts/$suite: $1" >&2
+    exit 2
+}
+
+# Sets is_quick, is_built, and arguments: those that are left for the program.
+read_arguments() {
+    local argument wants_help=""
+    is_quick="" is_built="" arguments=()
+    for argument in "$@"; do
+        case "$argument" in
+        --quick) is_quick=1 ;;
+        --built) is_built=1 ;;
+        --help | -h) wants_help=1 ;;
+        *) arguments+=("$argument") ;;
+        esac
+    done
+    [[ -z "$wants_help" ]] || show_help
+    # The program begins with this when it prints a command that repeats a run.
+    export ROOKERY_LAUNCHER="scripts/$suite${is_quick:+ --quick}${is_built:+ --built}"
+    if [[ -n "$is_built" && -n "${ROOKERY_PROGRAMS:-}" ]]; then
+        ROOKERY_LAUNCHER="ROOKERY_PROGRAMS=$(printf %q "$ROOKERY_PROGRAMS") $ROOKERY_LAUNCHER"
+    fi
+}
+
+# Help never waits for a build.
+show_help() {
+    sed --quiet '2,/^set /{/^#/s/^# \{0,1\}//p}' "$root/scripts/$suite"
+    echo
+    is_built=1
+    choose_folder
+    [[ ! -x "$folder/$suite" ]] || exec "$folder/$suite" "${arguments[@]}" --help
+    echo "After the first build, this help also lists the options of $suite itself."
+    exit
+}
+
+# Sets folder, and build_flag for scripts/build. $1 may be --planted-faults.
+choose_folder() {
+    build_flag="${1:-${is_quick:+--quick}}"
+    if [[ -n "$is_built" && -z "$build_flag" && ! -x "$root/.build/release/$suite" ]]; then
+        [[ ! -x "$root/.build-quick/debug/$suite" ]] || build_flag=--quick
+    fi
+    case "$build_flag" in
+    --planted-faults)
+        [[ -z "$is_quick" ]] || fail "planted faults have a build of their own: leave out --quick"
+        folder=.build-planted/release
+        ;;
+    --quick) folder=.build-quick/debug ;;
+    *) folder=.build/release ;;
+    esac
+    [[ -z "$is_built" ]] || folder="${ROOKERY_PROGRAMS:-$folder}"
+    [[ "$folder" == /* ]] || folder="$root/$folder"
+}
+
+# Sets folder to one with these programs. Usage: provide [--planted-faults] PROGRAM...
+provide() {
+    local program flag=""
+    if [[ "$1" == --planted-faults ]]; then
+        flag="$1"
+        shift
+    fi
+    choose_folder "$flag"
+    [[ -n "$is_built" ]] || "$root/scripts/build" ${build_flag:+"$build_flag"} "$@"
+    for program in "$@"; do
+        [[ -x "$folder/$program" ]] || fail "${folder#"$root/"} has no $program: leave out --built"
+    done
+}
