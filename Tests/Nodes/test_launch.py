@@ -1,0 +1,138 @@
+"""What the scripts and clusterctl tell a newcomer, in a checkout with samples on free ports."""
+
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness import nodes
+
+
+class Checkout(unittest.TestCase):
+    """It has no scripts/build, so a command that tries to build fails."""
+
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        for folder in ["scripts", "cluster-configs", ".build"]:
+            (self.root / folder).mkdir()
+        for name in ["cluster", "chaos", "simulate", "fault-suite.sh"]:
+            shutil.copy(nodes.ROOT / "scripts" / name, self.root / "scripts")
+
+    def say(self, line, status=0, **variables):
+        own = {key: value for key, value in os.environ.items() if not key.startswith("ROOKERY_")}
+        result = subprocess.run(
+            line.split(),
+            cwd=self.root,
+            env=own | variables,
+            capture_output=True,
+            text=True,
+            timeout=300,
+            check=False,
+        )
+        output = result.stdout + result.stderr
+        self.assertEqual(result.returncode, status, output)
+        self.assertNotIn("/proc/", output)
+        return output
+
+
+class Clusters(Checkout):
+    def setUp(self):
+        super().setUp()
+        (self.root / ".build/release").symlink_to(nodes.PROGRAMS)
+        self.default = self.configure("cluster-configs/three-nodes", "three-nodes", [1, 2, 3])
+
+    def configure(self, path, cluster, ids, **keys):
+        ports = nodes.free_ports()
+        members = [{"id": n} | {f"{name}Port": next(ports) for name in nodes.PORTS} for n in ids]
+        state = str(self.root / "state" / cluster)
+        settings = {"cluster": cluster, "stateDirectory": state, "nodes": members} | keys
+        (self.root / f"{path}.json5").write_text(json.dumps(settings))
+        self.addCleanup(self.say, f"scripts/cluster down {path}.json5")
+        return members
+
+    def test_the_running_cluster_is_named_in_place_of_the_default(self):
+        own = str(self.root / "own.json5")
+        for path, name, full in [("cluster-configs/one", "one", "one"), ("own", "own.json5", own)]:
+            self.configure(path, path[-3:], [1])
+            down = f"scripts/cluster down {name}\n"
+            self.assertIn(down, self.say(f"scripts/cluster up --built {name}"))
+            said = self.say(".build/release/clusterctl status", 2)
+            self.assertIn(f"clusterctl --config {full} status", said)
+            self.assertNotIn("secrets create", said)
+            said = self.say(".build/release/clusterctl status --json", 2)
+            self.assertEqual(json.loads(said.splitlines()[-1])["error"]["code"], "usage")
+            for words, status in [("status", 3), ("logs", 1), ("stop-node 1", 0), ("down", 0)]:
+                said = self.say(f"scripts/cluster {words}", status)
+                self.assertIn(f"scripts/cluster {words} {name}\n", said)
+            self.say(f".build/release/clusterctl --config {full} status --wait 60")
+            self.assertIn("n1 is down", self.say(down))
+            self.assertNotIn("is running", self.say("scripts/cluster down"))
+
+    def test_a_node_that_joined_by_hand_is_named_and_not_waited_for(self):
+        seeds = [f"127.0.0.1:{node['peerPort']}" for node in self.default]
+        self.configure("cluster-configs/joining", "three-nodes", [4], seeds=seeds)
+        self.say("scripts/cluster up --built")
+        line = ".build/release/chatnode --node 4 --config cluster-configs/joining.json5"
+        node = subprocess.Popen(line.split(), cwd=self.root, stderr=subprocess.DEVNULL)
+        self.enterContext(node)
+        self.addCleanup(node.kill)
+        self.assertIn("up already", self.say("scripts/cluster start-node 4 joining"))
+
+        self.assertRegex(self.say("scripts/cluster down"), "n4 .*: scripts/cluster down joining\n")
+        self.assertIn("n4 is down", self.say("scripts/cluster down joining"))
+        self.assertEqual(node.wait(60), 0)
+        start = "scripts/cluster start-node 4 joining\n"
+        self.assertIn(start, self.say("scripts/cluster up --built"))
+        self.assertIn("n4 is up", self.say(start))
+
+    def test_down_needs_no_programs_and_only_up_builds(self):
+        self.configure("cluster-configs/one", "one", [1])
+        self.say("scripts/cluster up --built one")
+        (self.root / ".build/release").unlink()
+        self.assertIn("scripts/cluster down one", self.say("scripts/cluster down"))
+        self.assertEqual(self.say("scripts/cluster down one"), "n1 is down\n")
+        self.assertEqual(self.say("scripts/cluster down one"), "one is not running\n")
+        for words in ["status", "logs", "stop-node 1", "start-node 1", "add-node", "up --built"]:
+            self.assertIn("not built", self.say(f"scripts/cluster {words}", 2))
+
+    def test_the_pid_file_of_an_ended_node_is_ignored(self):
+        state = self.root / "state/three-nodes"
+        state.mkdir(parents=True)
+        # No process has such a high number.
+        (state / "n1.pid").write_text("99999999\n")
+        self.assertIn("n1 is not running", self.say("scripts/cluster down"))
+
+
+class FaultSuites(Checkout):
+    def add_echo(self, path):
+        file = self.root / path
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(f'#!/bin/sh\necho "{path} $* ($ROOKERY_LAUNCHER)"\n')
+        file.chmod(0o700)
+
+    def test_help_and_refusals_need_no_build(self):
+        for suite in ["chaos", "simulate"]:
+            self.assertIn("[--quick] [--built]", self.say(f"scripts/{suite} --help"))
+            self.assertIn("leave out --built", self.say(f"scripts/{suite} --built", 2))
+            self.assertIn("leave out --quick", self.say(f"scripts/{suite} --quick --plant a", 2))
+
+    def test_the_flags_choose_the_build(self):
+        self.add_echo("scripts/build")
+        for folder in [".build/release", ".build-quick/debug", "other"]:
+            for program in ["chatnode", "clusterctl", "chaos", "simulate"]:
+                self.add_echo(f"{folder}/{program}")
+        for suite in ["chaos", "simulate"]:
+            script = f"scripts/{suite}"
+            self.assertRegex(self.say(f"{script} a"), r"^scripts/build \w.*\n.build/release/")
+            self.assertRegex(self.say(f"{script} a --quick"), "build --quick .*\n.build-quick/")
+            self.assertEqual(
+                self.say(f"{script} --built a --quick"),
+                f".build-quick/debug/{suite} a ({script} --quick --built)\n",
+            )
+            self.assertEqual(
+                self.say(f"{script} --built a", ROOKERY_PROGRAMS="other"),
+                f"other/{suite} a (ROOKERY_PROGRAMS=other {script} --built)\n",
+            )
