@@ -65,7 +65,7 @@ struct ClusterAccess {
             let sample = Checkout.sampleName(of: file)
         {
             throw .usage(
-                "\(sample) has no secrets, because it was never started: scripts/cluster up \(sample)"
+                "\(sample) has never been started: scripts/cluster up \(sample)"
             )
         }
         do throws(SecretsFailure) {
