@@ -80,6 +80,8 @@ enum Program {
         own.seeds = regression.seed...regression.seed
         // The first seed of each plan already checks that two runs are equal.
         own.isOnce = true
+        // A worker that cannot read its plan reports no seed, which would count as a pass.
+        _ = try PlanFiles.plan(own.plan)
         var supervisor = Supervisor(own)
         try supervisor.start()
         return supervisor
