@@ -16,7 +16,7 @@ part_mark="ROOKERY_PARTS_$$_$RANDOM=1"
 part_logs="${part_logs:-.build/logs}"
 mkdir --parents "$part_logs"
 
-# Each part writes one line to this pipe when it ends: its exit status, seconds, CPU seconds and name.
+# Each part writes a line to this pipe when it ends: exit status, seconds, CPU seconds and name.
 part_pipe="$(mktemp --dry-run)"
 mkfifo "$part_pipe"
 exec {part_results}<>"$part_pipe"
@@ -91,7 +91,8 @@ report_next_part() {
     [[ ! -t 1 ]] || printf '\r\e[K'
     if ((status != 0)); then
         [[ ! -f "$log" ]] || show_failed_log "$log"
-        echo "== $name: FAILED after $(wall_and_cpu "$seconds" "$cpu_seconds"), with exit status $status" >&2
+        echo "== $name: FAILED after $(wall_and_cpu "$seconds" "$cpu_seconds")," \
+            "with exit status $status" >&2
         exit 1
     fi
     echo "== $name: passed in $(wall_and_cpu "$seconds" "$cpu_seconds")"

@@ -375,6 +375,7 @@ def main(wanted):
         if name not in names:
             print(f"{name:8} skipped: it is not installed; on Debian: apt-get install {name}")
     if not names:
+        print("skipped: no proxy is installed")
         return 0
     with Cluster(5, shards=4, gateway={"proxiesCount": 1, "goawayPerSecondMaximum": 0}) as cluster:
         for node in cluster.nodes:

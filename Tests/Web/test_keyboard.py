@@ -88,7 +88,7 @@ class Keyboard(Check):
     def test_the_accessibility_tree_is_the_kept_one(self):
         question = self.mara.send(self.chat, "Who has the map?")
         self.anna.send(self.chat, "I do", reply_to=question, seen=question)
-        tab = self.log_in(self.anna)
+        tab = self.log_in(self.anna, device=self.new_device(full_browser=True))
         tab.page.mouse.move(0, 0)
         tab.open(self.chat)
         expect(tab.page.locator(".quote")).to_contain_text("Who has the map?")

@@ -9,7 +9,7 @@ struct DemoBot {
         "Log in as somebody else in a private window, and watch yourself type.",
         "Search for _ferry_.",
         "Turn your browser offline and write to me. I get the message when you are back.",
-        "My code is in `Sources/Clients/chatdemo`. The page `/docs` shows how to write a bot like me.",
+        "My code is in `Sources/Clients/chatdemo`. `/docs` shows how to write a bot like me.",
     ]
 
     let client: RookeryClient

@@ -1,5 +1,5 @@
-import TestSupport
 import Foundation
+import TestSupport
 
 /// The project as it lies on disk and as `Package.swift` describes it.
 struct Project {

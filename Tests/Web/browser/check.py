@@ -42,9 +42,9 @@ def launched_browser(program):
     return shared_playwright().chromium.launch(**LAUNCH | {"executable_path": program})
 
 
-def shared_browser(grants_permissions=False):
-    """The headless shell is cheaper, but only the full browser honours all permissions."""
-    return launched_browser(CHROMIUM if grants_permissions else HEADLESS_SHELL)
+def shared_browser(is_full=False):
+    """The headless shell is cheaper, but denies notifications, so the page never offers them."""
+    return launched_browser(CHROMIUM if is_full or RUNS_AXE else HEADLESS_SHELL)
 
 
 class Check(unittest.TestCase):
@@ -68,8 +68,8 @@ class Check(unittest.TestCase):
             tab.picture(self._testMethodName.removeprefix("test_"))
         self.assertEqual(self.errors, [])
 
-    def new_device(self, **options):
-        browser = shared_browser(grants_permissions="permissions" in options)
+    def new_device(self, full_browser=False, **options):
+        browser = shared_browser(is_full=full_browser or "permissions" in options)
         context = browser.new_context(**{**DESKTOP, **options})
         self.addCleanup(context.close)
         return context

@@ -1,6 +1,6 @@
-import TestSupport
 import Foundation
 import Placement
+import TestSupport
 import Testing
 import Base
 

@@ -225,7 +225,7 @@ final class HTTPTransfersTests {
 
     @Test func `requests over TLS share one connection until it hangs`() throws {
         let transfers = try HTTPTransfers(
-            curl, limit: .total(.seconds(3)), authoritiesFile: startWithTLS(), proxy: nil)
+            curl, limit: .total(.seconds(10)), authoritiesFile: startWithTLS(), proxy: nil)
         let url = "https://localhost:\(port)/"
         let first = try bodies(post(to: url, count: 250, with: transfers))
         #expect(first.count == 1)

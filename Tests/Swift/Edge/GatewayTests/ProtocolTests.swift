@@ -1,6 +1,6 @@
-import TestSupport
 import Foundation
 import Gateway
+import TestSupport
 import Testing
 
 /// The protocol reference must list exactly the calls that the gateway serves.

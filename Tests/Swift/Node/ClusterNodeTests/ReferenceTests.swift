@@ -1,4 +1,3 @@
-import TestSupport
 import AdminWire
 import Base
 import ChatTypes
@@ -7,6 +6,7 @@ import Credentials
 import Foundation
 import HTTPWire
 import Settings
+import TestSupport
 import Testing
 
 @Suite("The examples of the protocol reference")

@@ -1,4 +1,3 @@
-import TestSupport
 import AdminWire
 import Base
 import ChatTypes
@@ -8,6 +7,7 @@ import Foundation
 import HTTPWire
 import MembershipWire
 import Settings
+import TestSupport
 import Testing
 
 /// Walks through the refusals that reach a caller from the state machines.

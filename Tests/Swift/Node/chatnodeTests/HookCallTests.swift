@@ -1,9 +1,9 @@
-import TestSupport
 import Base
 import Foundation
 import Hooks
 import Settings
 import SystemIO
+import TestSupport
 import Testing
 import chatnode
 

@@ -1,4 +1,3 @@
-import TestSupport
 import Base
 import ClusterNode
 import Configuration
@@ -13,6 +12,7 @@ import NodeRoster
 import Peering
 import Raft
 import SystemIO
+import TestSupport
 import Testing
 import ZooKeeperWire
 import chatnode

@@ -1,7 +1,7 @@
-import TestSupport
 import ChatWire
 import Configuration
 import Foundation
+import TestSupport
 import Testing
 
 /// Compares the manual with the code's tables. `Tests/Manual` follows its links and runs its

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 @Suite(
-    "A signal to a node",
+    "A signal to a node", .needsOwnProcess,
     .enabled(if: LiveCluster.program != nil, "needs chatnode beside the tests"))
 struct NodeSignalTests {
     @Test("SIGHUP makes it read its configuration again, and ends nothing", .needsOptimizer)

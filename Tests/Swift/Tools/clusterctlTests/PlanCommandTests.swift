@@ -1,9 +1,9 @@
-import TestSupport
 import AdminWire
 import Base
 import clusterctl
 import Glibc
 import SystemIO
+import TestSupport
 import Testing
 
 struct PlanCommandTests {

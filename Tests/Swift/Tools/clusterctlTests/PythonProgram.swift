@@ -1,7 +1,7 @@
-import TestSupport
 import Base
 import Glibc
 import SystemIO
+import TestSupport
 import Testing
 
 /// The Python program from the page of `Placement`.

@@ -1,7 +1,7 @@
-import TestSupport
 import Base
 import Foundation
 import Membership
+import TestSupport
 import Testing
 
 /// A history of three groups, with the other recordings of format 3. Each line has a group and its

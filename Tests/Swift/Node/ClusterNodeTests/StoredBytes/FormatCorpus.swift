@@ -1,8 +1,8 @@
-import TestSupport
 import Base
 import Foundation
 import LogStorage
 import Settings
+import TestSupport
 
 /// Bytes that programs wrote in one format, in `Formats/<format>`.
 ///
