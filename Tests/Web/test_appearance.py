@@ -10,6 +10,10 @@ LIGHT, DARK = "rgb(233, 237, 233)", "rgb(13, 18, 16)"
 
 
 class Appearance(Check):
+    def new_device(self, **options):
+        """The screens include the offer of notifications."""
+        return super().new_device(full_browser=True, **options)
+
     def test_desktop_screens(self):
         walk = create_chats(self.anna, self.mara, self.chat)
         tab, mara = self.log_in(self.anna, walk), self.log_in(self.mara, walk)

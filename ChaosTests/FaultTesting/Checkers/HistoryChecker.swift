@@ -58,9 +58,7 @@ public enum HistoryChecker {
             },
         ] + ofUsers(history, logs) + [
             Linearizable.finding(history, logs: logs, stepsMaximum: stepsMaximum),
-            run("OrderIsReal", accepted, "accepted messages, \(pages.count) reads") {
-                OrderIsReal.check(history, into: &$0)
-            },
+            orderIsReal(history, acceptedCount: accepted),
         ] + ofContents(history, logs) + ofDeliveries(history)
     }
 
@@ -79,6 +77,15 @@ public enum HistoryChecker {
                 UserStreamsAreWhole.check(history, into: &$0)
             },
         ]
+    }
+
+    private static func orderIsReal(_ history: History, acceptedCount: Int) -> Finding {
+        let readCount = history.pages.count
+        var finding = run("OrderIsReal", acceptedCount, "accepted messages, \(readCount) reads") {
+            OrderIsReal.check(history, into: &$0)
+        }
+        finding.isExercised = acceptedCount + readCount > 0
+        return finding
     }
 
     private static func ofContents(_ history: History, _ logs: Logs) -> [Finding] {
