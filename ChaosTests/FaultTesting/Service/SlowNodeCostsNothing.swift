@@ -37,7 +37,7 @@ enum SlowNodeCostsNothing {
         }
         guard !figures.isEmpty else { return nil }
         return Finding(
-            name, lookedAt: (["median \(text(usual))"] + figures).joined(separator: ", "),
+            name, isExercised: true, lookedAt: (["median \(text(usual))"] + figures).joined(separator: ", "),
             violations)
     }
 
