@@ -395,7 +395,7 @@ extension PlantedFault {
         case .renewalsNeverOverlap:
             (.plan("slow_machines"), "a slow request does not fence its node")
         case .lateReadConfirmsSession:
-            (.plan("slow_and_failing"), "a session that may be expiring is attached again")
+            (.plan("slow_machines"), "a session that may be expiring is attached again")
         case .controllerNeedsLease: (.plan("slow_machines"), "the controller runs without a lease")
         case .slowNodeKeepsLeading: (.plan("slow_machines"), "a slow node gives its groups away")
         case .slowNodeTakesLeadership: (.plan("slow_machines"), "a slow node gets no group back")

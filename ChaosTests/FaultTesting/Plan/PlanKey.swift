@@ -97,7 +97,7 @@ public struct PlanKey: Sendable {
             "wideRanges", .flag(\.hasWideRanges),
             "slow disks and links take up to 8 s, and last long"),
         PlanKey(
-            "regions", .flag(\.hasRegions), "round trips of 70, 150 and 220 ms between three zones"),
+            "regions", .flag(\.hasRegions), "round trips of 70, 150 and 220 ms between zones"),
         PlanKey("goesBack", .flag(\.goesBack), "the run ends with a loss of data, and its repair"),
         PlanKey("swarm", .flag(\.isSwarm), "each run uses a random half of the nemeses"),
     ]

@@ -1,14 +1,14 @@
 import Base
 
-/// When one node's disk or link has been slow for 25 s, the median probe at the other nodes takes at
-/// most twice as long as without faults.
+/// When one node's disk or link has been slow for 25 s, the median probe at the other nodes takes
+/// at most twice as long as without faults.
 enum SlowNodeCostsNothing {
     private static let name = "SlowNodeCostsNothing"
     private static let settling = 25 * Nanoseconds.second
     /// Other work on the machine changes a median by about this much.
     private static let noise = 20 * Nanoseconds.millisecond
 
-    /// Nil if no such fault has lasted long enough without another one.
+    /// It looks only at faults that overlap no other one. Nil for plans without `wideRanges`.
     static func finding(in record: RunRecord) -> Finding? {
         guard record.plan.hasWideRanges, record.plan.nodes >= 3, !record.plan.hasRegions else {
             return nil
@@ -35,9 +35,10 @@ enum SlowNodeCostsNothing {
             violation.times = fault.times
             violations.append(violation)
         }
-        guard !figures.isEmpty else { return nil }
+
         return Finding(
-            name, isExercised: true, lookedAt: (["median \(text(usual))"] + figures).joined(separator: ", "),
+            name, isExercised: !figures.isEmpty,
+            lookedAt: (["median \(text(usual))"] + figures).joined(separator: ", "),
             violations)
     }
 

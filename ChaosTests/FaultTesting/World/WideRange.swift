@@ -12,7 +12,7 @@ public enum WideRange: Sendable {
     case turnMilliseconds
     /// From a throttled control group to a migrating virtual machine.
     case pauseMilliseconds
-    /// Leases allow for clocks whose rates differ by a quarter.
+    /// Far beyond real clocks, and within the bound that leases assume.
     case driftPartsPerMillion
     case faultMilliseconds
 
@@ -23,7 +23,7 @@ public enum WideRange: Sendable {
         case .lostPacketsPerThousand: 1...300
         case .turnMilliseconds: 1...1_000
         case .pauseMilliseconds: 10...10_000
-        case .driftPartsPerMillion: 1...50_000
+        case .driftPartsPerMillion: 100...50_000
         case .faultMilliseconds: 250...64_000
         }
     }

@@ -187,7 +187,8 @@ final class FaultSchedule {
             refusals[step.kind] = fault.detail
             return false
         }
-        // Several slow nodes must still serve. A single one is harmed, so the others must not need it.
+        // Several slow nodes must still serve. A single one is harmed, so the others must not need
+        // it.
         if run.plan.hasWideRanges, fault.step.isTolerated, !addsUp, fault.nodes.count > 1 {
             fault.harmed = []
         }

@@ -8,7 +8,7 @@ extension PeeringInstance {
 
     /// The peers that are connected and not silent, ascending. Both values are nil for a peer that
     /// sends no reports.
-    public var livelyPeers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] {
+    public var responsivePeers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] {
         let links = links.span
         var peers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] = []
         for index in links.indices where links[index].channel == .consensus {
@@ -24,7 +24,7 @@ extension PeeringInstance {
     /// Updates `ownDelays`, which the next reports carry. Call it about once a second.
     public mutating func updateDelays(sync: Duration) {
         var measured = SortedMap<NodeID, Duration>()
-        for peer in livelyPeers { measured[peer.node] = peer.roundTrip }
+        for peer in responsivePeers { measured[peer.node] = peer.roundTrip }
         ownDelays = NodeDelays()
         ownDelays.sync = sync
         for index in links.indices where links[index].channel == .consensus {
@@ -56,7 +56,9 @@ extension PeeringInstance {
         into directives: inout [PeeringDirective]
     ) {
         do throws(DecodeFailure) {
-            guard let report = try DelayReport.decode(frame.payload) else { return }
+            guard links[index].channel == .consensus,
+                let report = try DelayReport.decode(frame.payload)
+            else { return }
             meters.update(links[index].peer) { $0.receive(report, at: moment.monotonic) }
         } catch {
             reject(connection, .frame(.undecodable(error)), at: moment, into: &directives)

@@ -10,6 +10,7 @@ extension PeeringInstance {
             probes.removeValue(forKey: connection)
             directives.append(.close(connection))
         }
+        for node in meters.keys where !peers.contains(node) { meters[node] = nil }
         awaitsPeers = false
         let before = links
         links = Self.links(of: identity.node, to: peers, at: now)

@@ -6,7 +6,7 @@ public struct RaftDelays: Hashable, Sendable {
     /// The delays of one voter, or the longest ones among several.
     public struct Delay: Hashable, Sendable {
         /// No time-out grows by more than this.
-        private static let allowanceMaximum: Duration = .seconds(10)
+        static let allowanceMaximum: Duration = .seconds(10)
 
         public var sync: Duration
         public var roundTrip: Duration

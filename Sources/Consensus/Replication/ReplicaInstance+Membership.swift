@@ -1,5 +1,5 @@
-public import Raft
 public import Base
+public import Raft
 
 /// Changes of the group's configuration and leader.
 extension ReplicaInstance {

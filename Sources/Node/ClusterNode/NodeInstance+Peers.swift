@@ -81,7 +81,7 @@ extension NodeInstance {
     /// Passes the measured delays to the components whose time-outs must allow for them.
     mutating func followDelays(at now: Instant) {
         if isPlanted(.slownessIgnored) { return }
-        peers.updateDelays(sync: storage.syncs.read(at: now))
+        peers.updateDelays(sync: storage.syncs.value.read(at: now))
         let (table, settings) = (peers.delays.table, plan.settings.replica.raft)
         for group in replicas.groups {
             let delays = table.raftDelays(of: group, voters: router.voters(of: group), settings)

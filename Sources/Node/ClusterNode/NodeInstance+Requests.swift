@@ -235,6 +235,7 @@ extension NodeInstance {
         case .renewal(let sentAt, let epoch):
             coordination?.renewalAnswered(
                 sentAt: sentAt, epoch: epoch, index: response.treeIndex, at: moment.monotonic)
+            coordination?.countRenewals(replicas, at: moment.monotonic)
         case .treeRead(let connection, let subject):
             treeReadBarrierEnded(subject, for: connection, response, at: moment)
         case .unawaited: break

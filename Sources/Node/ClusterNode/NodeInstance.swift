@@ -141,7 +141,7 @@ public struct NodeInstance: Sendable {
             history.isLogSlow = storage.isSlow(at: moment.monotonic)
             history.completed(token, at: moment.monotonic)
         case .storageCompleted(let token):
-            if token.purpose == .log { storage.syncs.batchEnded(at: moment.monotonic) }
+            if token.purpose == .log { storage.syncs.value.batchEnded(at: moment.monotonic) }
             storage.completed(token)
         case .storageOutOfSpace(let token):
             storage.ranOutOfSpace(token, at: moment.monotonic)
@@ -245,7 +245,7 @@ public struct NodeInstance: Sendable {
         peers.require(storage.format, at: moment)
         peers.flush(durableFrame: storage.durableFrame, at: moment)
         dispatch(at: moment, into: &directives)
-        if storage.flush() { storage.syncs.batchBegan(at: moment.monotonic) }
+        if storage.flush() { storage.syncs.value.batchBegan(at: moment.monotonic) }
         storage.maintain()
         if !repairs.pending.isEmpty { finishRepairs() }
         storage.areSealsRefused =

@@ -14,7 +14,7 @@ package struct PeerLinks: Sendable {
     private(set) var nodes: [NodeID]
     private var instance: PeeringInstance
     private var clocks = PeerClocks()
-    private(set) var delays: DelayWatch
+    private var watch: Boxed<DelayWatch>
     private var outgoing: OutgoingFrames
     /// For the bodies of requests and results.
     private var arena = ByteArena(blockBytes: 16 << 10)
@@ -26,7 +26,7 @@ package struct PeerLinks: Sendable {
     ) {
         self.instance = instance
         self.own = own
-        delays = DelayWatch(own: own)
+        watch = Boxed(DelayWatch(own: own))
         self.nodes = nodes
         outgoing = OutgoingFrames(
             frameBytesMaximum: frameBytesMaximum, deferralMaximum: RoutedRequest.deferralMaximum)
@@ -222,18 +222,20 @@ package struct PeerLinks: Sendable {
 
     // MARK: Delays
 
+    var delays: DelayWatch { watch.value }
+
     /// Brings `delays` up to date, with the time that this node's syncs take.
     mutating func updateDelays(sync: Duration) {
         instance.updateDelays(sync: sync)
         var measured = SortedMap<NodeID, NodeDelays?>()
-        for peer in instance.livelyPeers { measured[peer.node] = .some(peer.reported) }
+        for peer in instance.responsivePeers { measured[peer.node] = .some(peer.reported) }
         measured[own] = .some(instance.ownDelays)
-        delays.update(DelayTable(own: own, nodes: measured))
+        watch.value.update(DelayTable(own: own, nodes: measured))
     }
 
     /// To each peer that is measured, however short.
     var roundTrips: [(node: NodeID, time: Duration)] {
-        instance.livelyPeers.compactMap { peer in peer.roundTrip.map { (peer.node, $0) } }
+        instance.responsivePeers.compactMap { peer in peer.roundTrip.map { (peer.node, $0) } }
     }
 
     // MARK: Clocks

@@ -1,11 +1,11 @@
-import Placement
-import ClusterNode
 import AdminWire
 import Base
 import ChatTypes
 import ChatWire
+import ClusterNode
 import FaultTesting
 import HTTPWire
+import Placement
 import Settings
 
 /// What must hold once a constant delay has lasted for half a minute.
@@ -21,7 +21,7 @@ extension SlowService {
     private static let evidentMilliseconds: Int64 = 250
     private static let soundSendMaximum = 150 * Nanoseconds.millisecond
 
-    private var isEvident: Bool {
+    var isEvident: Bool {
         spell.map { $0.isDelay && $0.value >= Self.evidentMilliseconds } ?? false
     }
     /// The only slow node, if it is evidently slow.
@@ -64,6 +64,18 @@ extension SlowService {
         try checkProblems(at: random.choice(of: sound))
     }
 
+    /// Under faults that come at random, an election may make a few sends fail.
+    mutating func checkShareOfSends() throws(Violation) {
+        var failures: [String] = []
+        for _ in 0..<20 {
+            if let failure = try sendEverywhere(through: servers).failure {
+                failures.append(failure)
+            }
+        }
+        guard isTolerated, failures.count > 1 else { return }
+        throw violation("MajorityServes", "\(failures.count) of 20 rounds failed: \(failures[0])")
+    }
+
     func expectNoFence(of nodes: [Int], since: WorldTime) throws(Violation) {
         for node in nodes {
             guard let time = cluster.slow.fencedAt[node], time > since else { continue }
@@ -101,6 +113,13 @@ extension SlowService {
             throw violation("OperatorIsTold", "a sound part is blamed: \(problem.what)")
         }
         guard isTolerated else { return }
+        if spell?.value ?? 0 < 900,
+            standing.problems.contains(where: {
+                $0.severity == "critical" && $0.code == code.rawValue
+            })
+        {
+            throw violation("OperatorIsTold", "a mild delay is critical: \(standing.summary)")
+        }
         let answer = attempt([(Request("GET", "/admin/v1/overview").toAdminPort(), node)])[0]
         do throws(AdminFailure) {
             if try Overview.decode(answer?.body ?? Bytes()).survey.silent.isEmpty { return }

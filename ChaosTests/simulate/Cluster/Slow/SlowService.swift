@@ -11,9 +11,9 @@ import Settings
 
 /// Checks a cluster while one `SlowSpell` lasts, or while its zones are far apart.
 ///
-/// - *MajorityServes*: within the limits, each node acknowledges sends to each message group. Beside
-///   a single slow node the others do so, however slow it is. Beyond that, a send still gets its
-///   error.
+/// - *MajorityServes*: within the limits, each node acknowledges sends to each message group.
+///   Beside a single slow node the others do so, however slow it is. Beyond that, a send still gets
+///   its error.
 /// - *GreenSurvives*: the cluster also serves without a node that `status` lets go.
 /// - *ChangesEnd*: within the limits, a leadership can be transferred and a disk replaced.
 struct SlowService: Caller {
@@ -57,10 +57,14 @@ struct SlowService: Caller {
         }
         if isTolerated || spell?.nodes.count == 1 {
             try awaitService("MajorityServes")
-            if isSteady { try checkSteadyState() }
+            if isSteady { try checkSteadyState() } else { try checkShareOfSends() }
             cluster.count(.servedWhileSlow)
-            if isTolerated, isSteady, random.chance(0.3) { try transferLeadership() }
-            if isTolerated || isSteady { try loseNode() }
+            if isTolerated, isSteady, random.chance(0.6) { try transferLeadership() }
+            if isTolerated, spell?.quantity == .syncMilliseconds, random.chance(0.3) {
+                try pauseDuringConfirmation()
+            } else if isTolerated || isSteady {
+                try loseNode()
+            }
         } else {
             cluster.count(.tooSlowToServe)
         }
@@ -159,14 +163,52 @@ struct SlowService: Caller {
             let target = cluster.voters(of: group)?.first(where: { $0.index != leader })
         else { return }
         let order = Request(AdminRoutes.changeGroup(group, GroupChange(.transfer, target)))
-        // The transfer may outlast the answer's time-out.
-        _ = attempt([(order, leader)])
+        let answer = attempt([(order, leader)])[0]
+        // With longer syncs, the transfer may outlast the answer's time-out.
+        if answer?.status ?? 500 >= 300, spell?.value ?? 0 <= 1_000 {
+            throw violation("ChangesEnd", "a transfer gets \(answer?.body.text ?? "no answer")")
+        }
+        guard answer?.status != 200 else { return try finishTransfer() }
         try wait(seconds: 15) {
             $0.cluster.leads(target.index, group)
                 ? nil : $0.violation("ChangesEnd", "\(target) has not got \(group)")
         }
+        try finishTransfer()
+    }
+
+    private mutating func finishTransfer() throws(Violation) {
         try awaitService("MajorityServes")
         cluster.count(.slowTransfers)
+    }
+
+    /// A node pauses with a confirmation under way, and resumes while a slow disk writes the expiry
+    /// of its session. `RingChecker` sees whether it serves without a registration.
+    private mutating func pauseDuringConfirmation() throws(Violation) {
+        cluster.slow.treeReader = nil
+        while cluster.slow.treeReader == nil, step() {}
+        guard let node = cluster.slow.treeReader else { return }
+        cluster.pause(node)
+        pass(
+            nanoseconds: random.within(6_000...8_000 as ClosedRange<Int64>)
+                * Nanoseconds.millisecond)
+        cluster.resume(node)
+        pass(seconds: 5)
+        try awaitService("MajorityServes")
+    }
+
+    /// With the delays known, rivals do not abort each other's elections.
+    private mutating func expectOneElection(after term: Term) throws(Violation) {
+        let group = GroupNumbers.coordination
+        try wait(seconds: Self.outageSecondsMaximum) {
+            $0.leader(of: group) == nil ? $0.violation("MajorityServes", "g0 has no leader") : nil
+        }
+        guard let new = coordinationTerm, new > term.next else { return }
+        throw violation("ElectionsAreRare", "g0 went from \(term) to \(new) to elect a leader")
+    }
+
+    private var coordinationTerm: Term? {
+        let group = GroupNumbers.coordination
+        return leader(of: group).flatMap { cluster.nodes[$0].process[0].consensus(of: group)?.term }
     }
 
     private mutating func loseNode() throws(Violation) {
@@ -178,7 +220,12 @@ struct SlowService: Caller {
         guard !allowed.isEmpty else { return }
         let node = random.choice(of: leaders.isEmpty ? allowed : leaders)
         let (lostAt, ledTree) = (cluster.now, cluster.leads(node, GroupNumbers.coordination))
+        let term = coordinationTerm
         stop([node])
+        // With more voters, two rivals can each get a majority of pre-votes.
+        if let term, ledTree, isEvident, cluster.nodes.count == 3, spell?.nodes.count == 3 {
+            try expectOneElection(after: term)
+        }
         try awaitService(leftOut.contains(node) ? "GreenSurvives" : "MajorityServes")
         try wait(seconds: Self.outageSecondsMaximum) {
             let ring = $0.cluster.nodes[$0.servers[0]].process[0].ring

@@ -44,7 +44,7 @@ struct SlowSpell: Sendable, CustomStringConvertible {
     var isDelay: Bool { quantity == .syncMilliseconds || quantity == .roundTripMilliseconds }
 
     var description: String {
-        "\(quantity) \(value) on \(nodes.map { "n\($0 + 1)" }.joined(separator: " ")) (\(direction),"
+        "\(quantity) \(value) on \(nodes.map { NodeID(index: $0) }) (\(direction),"
             + " rising for \(rise / Nanoseconds.second) s) since \(began)"
     }
 
@@ -68,6 +68,8 @@ struct SlowLedger: Sendable {
     /// When each node was last fenced.
     var fencedAt = SortedMap<Int, WorldTime>()
     var subscriptionsCount = 0
+    /// The node that has last sent a request to the coordination group.
+    var treeReader: Int?
 }
 
 extension SimulatedCluster {

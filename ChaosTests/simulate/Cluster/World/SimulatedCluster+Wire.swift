@@ -2,6 +2,7 @@ import Base
 import ClusterNode
 import FaultTesting
 import Peering
+import Placement
 import Raft
 import Replication
 
@@ -39,6 +40,7 @@ extension SimulatedCluster {
                     let sent = request(routed.request, group, from: node, to: other)
                     replies.sent(sent, by: nodes[node].processNumber, into: &violations)
                     try checkHandOver(of: routed, as: sent)
+                    if group == GroupNumbers.coordination { slow.treeReader = node }
                 case .reply:
                     let (id, result) = try RequestResult.decode(section.body)
                     let answered = request(id, group, from: other, to: node)

@@ -1,4 +1,3 @@
-import Raft
 import Base
 import FaultTesting
 
@@ -64,8 +63,8 @@ extension RaftNemesis {
     }
 
     mutating func slowLinks(_ host: Int, _ world: inout RaftWorld) {
-        let mean = random.within(5...100 as ClosedRange<Int64>) * Nanoseconds.millisecond
-        world.reportDelays(.init(roundTrip: .nanoseconds(4 * mean)))
+        let mild = random.within(5...100 as ClosedRange<Int64>) * Nanoseconds.millisecond
+        let mean = hasWideRanges ? drawWideMean(.roundTripMilliseconds, &world) : mild
         change(&world) { from, to, link in
             if from == host || to == host { link.delayMean = mean }
         }

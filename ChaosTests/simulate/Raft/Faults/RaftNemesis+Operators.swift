@@ -1,6 +1,6 @@
+import Base
 import FaultTesting
 import Raft
-import Base
 import Settings
 
 /// Actions of operators, at any time, in any order, and during other faults.
@@ -88,16 +88,6 @@ extension RaftWorld {
             to: hosts[target].node, at: moment, into: &directives)
         transcript.note(now, "n\(host + 1) is asked to transfer to n\(target + 1): \(outcome)")
         finishStep(host)
-    }
-
-    /// Tells all replicas delays that are wrong, since safety must not depend on them.
-    mutating func reportDelays(_ delay: RaftDelays.Delay?) {
-        var delays = RaftDelays()
-        if let delay {
-            (delays.quorum, delays.slowest) = (delay, delay)
-            delays.roundMaximum = layout.settings.electionTimeoutMinimum
-        }
-        for host in hosts.indices { hosts[host].raft.setDelays(delays) }
     }
 
     mutating func setPriority(_ host: Int, _ priority: UInt8) {

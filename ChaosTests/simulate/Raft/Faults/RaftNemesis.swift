@@ -1,6 +1,6 @@
-import Raft
 import Base
 import FaultTesting
+import Raft
 
 /// A fault that waits for its trigger.
 enum ArmedFault: Hashable, Sendable {
@@ -23,6 +23,8 @@ struct RaftNemesis: Sendable {
     }
 
     let kinds: [RaftFaultKind]
+    /// Whether slow disks and links reach seconds, and replicas are told of delays.
+    let hasWideRanges: Bool
     private let meanInterval: Int64
     private let endsAt: WorldTime
     var random: SeededRandom
@@ -31,6 +33,8 @@ struct RaftNemesis: Sendable {
 
     init(layout: RaftLayout, random: SeededRandom) {
         self.random = random
+        var own = random.stream(1)
+        hasWideRanges = own.chance(0.25)
         kinds = layout.faults
         meanInterval = layout.faultInterval
         endsAt = WorldTime.start.advanced(by: layout.faultSeconds * Nanoseconds.second)
@@ -113,7 +117,7 @@ struct RaftNemesis: Sendable {
         world.transcript.note(world.now, "all faults end")
         world.links.clear()
         world.armedFaults = []
-        world.reportDelays(nil)
+        for host in world.hosts.indices { world.hosts[host].raft.setDelays(RaftDelays()) }
         for host in world.hosts.indices {
             world.hosts[host].disk.syncMean = world.layout.syncMean
             world.hosts[host].disk.stalledUntil = 0
@@ -160,8 +164,23 @@ struct RaftNemesis: Sendable {
     private mutating func slowDisk(_ host: Int, _ world: inout RaftWorld) {
         world.hosts[host].disk.syncMean =
             random.within(2...60 as ClosedRange<Int64>) * Nanoseconds.millisecond
-        world.reportDelays(.init(sync: .nanoseconds(10 * world.hosts[host].disk.syncMean)))
+        if hasWideRanges {
+            world.hosts[host].disk.syncMean = drawWideMean(.syncMilliseconds, &world)
+        }
         last(.slowDisk(host), milliseconds: 500...8_000, &world)
+    }
+
+    /// Returns a mean in nanoseconds; single delays are up to ten times as long. It also tells each
+    /// replica other, wrong delays, since safety must not depend on them.
+    mutating func drawWideMean(_ quantity: WideRange, _ world: inout RaftWorld) -> Int64 {
+        for host in world.hosts.indices {
+            var delays = RaftDelays()
+            delays.quorum.sync = .milliseconds(quantity.draw(&random) / 8)
+            delays.slowest.roundTrip = .milliseconds(quantity.draw(&random))
+            delays.roundMaximum = .milliseconds(quantity.draw(&random))
+            world.hosts[host].raft.setDelays(delays)
+        }
+        return quantity.draw(&random) * Nanoseconds.millisecond / 8
     }
 
     private mutating func burst(_ world: inout RaftWorld) {

@@ -85,6 +85,7 @@ public struct Diagnosis {
             let worst = all.contains(where: \.isCritical) ? all.filter(\.isCritical) : all
             let symptom = worst.first(where: own.contains) ?? worst[0]
             var found = ofOneNode(code, symptom)
+            // A disk that is as slow as such a link is reported as soon.
             if symptom.milliseconds != nil, symptom.seconds >= ProblemCode.linkSlow.delaySeconds {
                 found?.isPending = false
             }
@@ -255,29 +256,32 @@ public struct Diagnosis {
         let needed = survey.silent.filter { node in
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
         }
-        if stopped.allSatisfy(isOnlyDelayed), !isPlanted(.slowGroupToldToRecover) {
-            found.todo =
-                "A majority of the voters runs and has the data, but their disks or links are slow"
-                + " or broken. Repair those, and wait for the election."
-        } else if stopped.contains(where: { $0.kind == .coordination }) {
+        let whole =
+            isPlanted(.slowGroupToldToRecover) ? [] : stopped.filter(hasMajority).map(\.group)
+        if stopped.contains(where: { $0.kind == .coordination && !whole.contains($0.group) }) {
             found.todo += " In that case g0 comes first, with `chatnode --recover-coordination`."
+        }
+        if whole == ids {
+            found.todo =
+                "A majority of the voters runs and has the data. Repair any slow disks and slow or"
+                + " broken links, and wait for the election."
+        } else if !whole.isEmpty {
+            found.todo += " Do not recover \(Self.names(whole)): a majority has the data."
         }
         if !needed.isEmpty { found.todo = "Missing: \(Self.names(needed)). \(found.todo)" }
         return [found]
     }
 
-    /// Whether a majority has its data, and a disk or link explains why it elects no leader.
-    private func isOnlyDelayed(_ group: GroupSummary) -> Bool {
+    /// Whether a majority of the voters runs with its data, so that a recovery could only do harm.
+    private func hasMajority(_ group: GroupSummary) -> Bool {
         let hindered = nodes.filter { !$0.obstacles.isEmpty }.map(\.node)
-        let holders = group.replicas.filter { replica in
-            !hindered.contains(replica.node)
-                && replica.members.contains {
-                    $0.replica == replica.replica && $0.standing != .learner
-                }
+        let running = group.replicas.filter { !hindered.contains($0.node) }
+        return group.electorates.allSatisfy { voters in
+            let count = voters.count { voter in
+                running.contains { $0.node == voter.node && $0.replica == voter.replica }
+            }
+            return count > voters.count / 2
         }
-        let isSlow = symptoms.contains { $0.milliseconds != nil } || !seen(.diskStalled).isEmpty
-        return holders.count > group.voters.count / 2
-            && (isSlow || !BrokenLink.all(in: survey).isEmpty)
     }
 
     private func consequence(of stopped: [GroupSummary]) -> String {
@@ -455,9 +459,10 @@ extension ProblemCode {
         case .changeStuck, .nodeDraining: "clusterctl node list"
         case .diskFull, .diskFullSoon: "df -h; df -i"
         case .diskStalled: "journalctl -k"
+        case .linkSlow: "ss -ti; uptime"
         case .historyUnreadable: "clusterctl storage"
         case .restartBlocked: "clusterctl config check"
-        case .diskSlow, .linkSlow, .clientsRefused: "clusterctl top"
+        case .diskSlow, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .mailFailing, .checkFailing, .linkBroken, .otherCluster:

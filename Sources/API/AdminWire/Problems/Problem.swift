@@ -1,5 +1,5 @@
-import Settings
 public import Base
+import Settings
 
 /// Something that an operator should know, in sentences. They are text, never markup.
 public struct Problem: AdminShape {

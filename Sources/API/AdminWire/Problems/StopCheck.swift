@@ -71,7 +71,8 @@ public struct StopCheck {
         voter.isInStep ?? voter.match.map { $0 >= group.commit } ?? false
     }
 
-    /// A voter that answers heartbeats is in step, even if it could not store or send a vote in time.
+    /// A voter that answers heartbeats is in step, even if it could not store or send a vote in
+    /// time.
     private func trouble(of voter: NodeID) -> String? {
         (found(.diskFull, .diskStalled)
             + problems.filter { $0.isNearlyFullDisk || $0.isTooSlowToElect })

@@ -8,6 +8,8 @@ import Base
 struct DelayReport: Sendable {
     /// Tells a report from the padding that answers a ping.
     private static let marker: UInt32 = 0x594C_4544
+    /// Far more than a cluster has.
+    private static let peersMaximum: UInt32 = 4_096
 
     /// The sender's monotonic clock. The receiver only sends it back.
     var stamp: Int64
@@ -40,14 +42,20 @@ struct DelayReport: Sendable {
         let echo = (try reader.read(Int64.self), try duration(in: &reader))
         if hasEcho { report.echo = echo }
         report.delays.sync = try duration(in: &reader)
-        for _ in 0..<(try reader.read(UInt32.self)) {
+        for _ in 0..<(try count(in: &reader)) {
             let node = NodeID(try reader.read())
             report.delays.roundTrips[node] = try duration(in: &reader)
         }
-        for _ in 0..<(try reader.read(UInt32.self)) {
+        for _ in 0..<(try count(in: &reader)) {
             report.delays.unmeasured.append(NodeID(try reader.read()))
         }
         return report
+    }
+
+    private static func count(in reader: inout ByteReader) throws(DecodeFailure) -> UInt32 {
+        let count = try reader.read(UInt32.self)
+        try reader.expect(count <= peersMaximum, "delays of \(count) peers")
+        return count
     }
 
     private static func microseconds(_ time: Duration) -> UInt32 {

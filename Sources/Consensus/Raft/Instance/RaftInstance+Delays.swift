@@ -41,7 +41,8 @@ extension RaftInstance {
     /// The time in which the target of a transfer must catch up and request votes.
     var transferTimeout: Duration {
         if isPlanted(.transferTimeoutFixed) { return settings.electionTimeoutMinimum }
-        return settings.electionTimeoutMinimum + delays.quorum.writeAllowance * 2
+        return settings.electionTimeoutMinimum
+            + min(delays.quorum.writeAllowance * 2, RaftDelays.Delay.allowanceMaximum)
     }
 
     /// A learner has caught up when it gets the end of the log within this time.

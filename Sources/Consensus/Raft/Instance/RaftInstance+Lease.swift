@@ -59,7 +59,8 @@ extension RaftInstance {
     }
 
     /// Whether a quorum of other voters has stored the oldest incomplete write several times as
-    /// fast. Among equally slow disks the leader is often the last, and no successor would do better.
+    /// fast. Among equally slow disks the leader is often the last, and no successor would do
+    /// better.
     private func areOtherDisksFaster(at now: Instant) -> Bool {
         if isPlanted(.slowDiskSilencesLeader) || isPlanted(.slownessIgnored) { return true }
         guard let since = barrier.waitingSince, let others = barrier.othersTook else {

@@ -40,7 +40,8 @@ extension RaftInstance {
             follow(nil, because: .quorumSilent, at: now, into: &directives)
             return
         }
-        guard overslept || !isTooLateToLead(at: now) else {
+        if overslept { leadership?.timedRound = nil }
+        guard !isTooLateToLead(at: now) else {
             return follow(nil, because: .quorumLate, at: now, into: &directives)
         }
         let next = nextHeartbeat(after: now)

@@ -1,8 +1,9 @@
-import Settings
 import AdminWire
 import Base
 import Controller
+import Coordination
 import Placement
+import Settings
 import ZooKeeperWire
 
 /// What a change of the cluster's tables is for.
@@ -43,9 +44,10 @@ struct ClusterSession: Sendable {
         case connect(ConnectionID)
         case send(Bytes)
         case disconnect(ConnectionID)
-        /// Tell the leader that the session is active, ask it for a read index, and report that to
-        /// `renewalAnswered`.
-        case renew(CoordinationSessionID)
+        /// Tell the leader at once that the session is active.
+        case touch(CoordinationSessionID)
+        /// Ask the leader for a read index, and report that to `renewalAnswered`.
+        case renew
         /// The tree accepted or refused a change. `connectionLoss`: nobody knows what became of it.
         case finished(TableChange, ZooKeeperError?)
     }
@@ -82,7 +84,7 @@ struct ClusterSession: Sendable {
     private static let persistentPaths: [ZnodePath] = ["/rookery", "/rookery/nodes"]
 
     private let path: ZnodePath
-    private var registration: NodeRegistration
+    private var registration: Boxed<NodeRegistration>
     /// Whether others can see that the node is about to stop.
     private var isAnnounced = false
     private(set) var stage = Stage.away
@@ -92,8 +94,8 @@ struct ClusterSession: Sendable {
     private var lastXid: Int32 = 0
     private var pending: PendingRequest?
     private var renewals = SessionRenewals()
-    /// When the session was attached to this connection. Earlier renewals are void.
-    private var attachedAt: Instant?
+    /// When this connection asked for the session. The leader's timeout began later.
+    private var connectedAt: Instant?
     /// Changes without an answer, by xid.
     private var changes: SortedMap<Int32, TableChange> = SortedMap()
     /// Until then the registration is certain; nil if it is not confirmed at all.
@@ -106,7 +108,7 @@ struct ClusterSession: Sendable {
 
     init(node: NodeID, registration: NodeRegistration, at now: Instant) {
         path = ZnodePath(Bytes("/rookery/nodes/\(node.rawValue)"))
-        self.registration = registration
+        self.registration = Boxed(registration)
         lastReceivedAt = now
         nextRequest = now
         retryAt = now
@@ -143,18 +145,30 @@ struct ClusterSession: Sendable {
                 return [mustAnnounce ? announce(at: now) : inspect(at: now)]
             }
             let isOff = isPlanted(.renewalsNeverOverlap) || isPlanted(.slownessIgnored)
-            return isOff ? [] : [.renew(session.session)]
+            return isOff ? [] : [.touch(session.session), .renew]
         }
     }
 
-    mutating func renewalAnswered(sentAt: Instant, index: LogIndex, at now: Instant) {
-        guard let attachedAt, attachedAt <= sentAt else { return }
-        renewals.answered(sentAt: sentAt, index: index, at: now)
+    mutating func renewalAnswered(sentAt: Instant, in term: Term, index: LogIndex, at now: Instant)
+    {
+        guard let connectedAt, connectedAt <= sentAt else { return }
+        renewals.answered(sentAt: sentAt, in: term, index: index, at: now)
     }
 
-    /// Extends the confirmation by the renewals whose index the tree has reached.
-    mutating func countRenewals(applied: LogIndex, at now: Instant) {
-        guard !renewals.isEmpty, stage == .registered else { return }
+    var hasRenewals: Bool { !renewals.isEmpty }
+
+    /// Extends the confirmation by the renewals, if the tree still has this session's registration.
+    mutating func countRenewals(
+        in tree: CoordinationMachine, applied: (index: LogIndex, term: Term), at now: Instant
+    ) {
+        guard stage == .registered else { return }
+        do throws(ZooKeeperError) {
+            guard try tree.stat(at: path, for: [Self.identity]).ephemeralOwner == session?.session
+            else { return }
+        } catch {
+            // The registration is gone. The next inspection creates it again.
+            return
+        }
         confirmedUntil = renewals.extend(confirmedUntil, applied: applied, at: now)
     }
 
@@ -175,12 +189,12 @@ struct ClusterSession: Sendable {
     ///
     /// If there is no leader now, the session announces it again to the next one.
     mutating func drain(at now: Instant) -> [Directive] {
-        registration.isDraining = true
+        registration.value.isDraining = true
         return mustAnnounce ? [announce(at: now)] : []
     }
 
     private var mustAnnounce: Bool {
-        registration.isDraining && !isAnnounced && stage == .registered
+        registration.value.isDraining && !isAnnounced && stage == .registered
     }
 
     /// Closes the session, and with it the registration.
@@ -202,7 +216,7 @@ struct ClusterSession: Sendable {
         connectionsCount += 1
         // Above all ids of sockets.
         let id = ConnectionID(Self.mark | connectionsCount)
-        connection = id
+        (connection, connectedAt) = (id, now)
         stage = .greeting
         decoder = ZooKeeperReplyDecoder()
         nextRequest = now + Self.requestInterval
@@ -222,7 +236,7 @@ struct ClusterSession: Sendable {
     mutating func closed(at now: Instant) -> [Directive] {
         connection = nil
         pending = nil
-        (renewals, attachedAt) = (SessionRenewals(), nil)
+        (renewals, connectedAt) = (SessionRenewals(), nil)
         stage = stage == .leaving || stage == .left ? .left : .away
         retryAt = now + Self.retryInterval
         let lost = changes.values
@@ -264,7 +278,11 @@ struct ClusterSession: Sendable {
             session = nil
             confirmedUntil = nil
         case .connected(let response):
-            (session, attachedAt) = (response, now)
+            session = response
+            // After a slow answer, the service's next report of active sessions may be too late.
+            if now - (connectedAt ?? now) > Self.retryInterval {
+                directives.append(.touch(response.session))
+            }
             stage = .registering
             directives.append(inspect(at: now))
         case .event: break
@@ -288,7 +306,7 @@ struct ClusterSession: Sendable {
             stage = .left
             confirmedUntil = nil
         case (.creation, nil):
-            isAnnounced = registration.isDraining
+            isAnnounced = registration.value.isDraining
             confirm(request)
         case (.announcement, nil): isAnnounced = true
         case (.announcement, _?): nextRequest = now + Self.announcementInterval
@@ -321,9 +339,9 @@ struct ClusterSession: Sendable {
     /// it is committed, which takes seconds on slow disks. So the node attaches the session again:
     /// that is a write, and the log orders it with the expiry.
     private func mayBeExpiring(at now: Instant) -> Bool {
-        guard let attachedAt, !isPlanted(.lateReadConfirmsSession), !isPlanted(.slownessIgnored)
+        guard let connectedAt, !isPlanted(.lateReadConfirmsSession), !isPlanted(.slownessIgnored)
         else { return false }
-        let known = max(attachedAt + Self.fenceDelay, confirmedUntil ?? attachedAt)
+        let known = max(connectedAt + Self.fenceDelay, confirmedUntil ?? connectedAt)
         return now > known + Self.requestInterval
     }
 
@@ -367,12 +385,12 @@ struct ClusterSession: Sendable {
     }
 
     private mutating func announce(at now: Instant) -> Directive {
-        let data = registration.encoded()
+        let data = registration.value.encoded()
         return ask(.setData(SetDataRequest(path: path, data: data)), .announcement, at: now)
     }
 
     private mutating func create(at now: Instant) -> Directive {
-        let create = CreateRequest(path: path, data: registration.encoded(), mode: .ephemeral)
+        let create = CreateRequest(path: path, data: registration.value.encoded(), mode: .ephemeral)
         return ask(.create(create), .creation, at: now)
     }
 

@@ -147,9 +147,7 @@ struct CoordinationServer: Sendable {
     mutating func sessionReceived(
         _ bytes: Bytes, on connection: ConnectionID, at now: Instant
     ) -> [ClusterSession.Directive]? {
-        guard session.connection == connection else { return nil }
-        defer { session.countRenewals(applied: appliedThrough, at: now) }
-        return session.received(bytes, at: now)
+        session.connection == connection ? session.received(bytes, at: now) : nil
     }
 
     /// Tells the leader at once that this node's session is active.
@@ -162,9 +160,15 @@ struct CoordinationServer: Sendable {
     /// - Parameter epoch: `leadershipEpoch` when the renewal was sent.
     mutating func renewalAnswered(sentAt: Instant, epoch: Int, index: LogIndex?, at now: Instant) {
         // After a change of the leader or of the link, the index says nothing about the touch.
-        guard let index, epoch == leadershipEpoch else { return }
-        session.renewalAnswered(sentAt: sentAt, index: index, at: now)
-        session.countRenewals(applied: appliedThrough, at: now)
+        guard let index, let term = leadership.term, epoch == leadershipEpoch else { return }
+        session.renewalAnswered(sentAt: sentAt, in: term, index: index, at: now)
+    }
+
+    @inline(never) mutating func countRenewals(_ replicas: ReplicaSet, at now: Instant) {
+        guard session.hasRenewals, let tree = replicas.tree,
+            let term = replicas.readCoordination({ $0.appliedTerm })
+        else { return }
+        session.countRenewals(in: tree, applied: (appliedThrough, term), at: now)
     }
 
     /// Tells the session that the service has closed it; nil if the connection is a client's.
@@ -212,7 +216,7 @@ struct CoordinationServer: Sendable {
         _ effects: [CoordinationEffect], by replicas: ReplicaSet, at moment: Moment
     ) {
         noteProgress(of: replicas)
-        session.countRenewals(applied: appliedThrough, at: moment.monotonic)
+        if session.hasRenewals { countRenewals(replicas, at: moment.monotonic) }
         guard let machine = replicas.tree else { return }
         service[0].applied(
             effects, through: appliedThrough, machine: machine, at: moment,

@@ -1,4 +1,3 @@
-import ZooKeeperWire
 import Base
 import ClusterRequests
 import Coordination
@@ -9,6 +8,7 @@ import Placement
 import Raft
 import Replication
 import Settings
+import ZooKeeperWire
 
 /// What happens to the coordination server, and what it wants from the rest of the node.
 extension NodeInstance {
@@ -139,12 +139,15 @@ extension NodeInstance {
         if let barrier = coordination?.takeBarrier() { askBarrier(barrier, at: moment) }
     }
 
+    mutating func touch(_ session: CoordinationSessionID, at moment: Moment) {
+        carryOut(coordination?.touch(session, at: moment), at: moment)
+    }
+
     /// See `SessionRenewals`.
-    mutating func renew(_ session: CoordinationSessionID, at moment: Moment) {
+    mutating func renewSession(at moment: Moment) {
         guard coordination?.leadership.term != nil, let epoch = coordination?.leadershipEpoch else {
             return
         }
-        carryOut(coordination?.touch(session, at: moment), at: moment)
         submit(.treeIndex, for: .renewal(sentAt: moment.monotonic, epoch: epoch), at: moment)
     }
 
@@ -174,6 +177,7 @@ extension NodeInstance {
             switch directive {
             case .send(let connection, let bytes):
                 if let own = coordination?.sessionReceived(bytes, on: connection, at: now) {
+                    coordination?.countRenewals(replicas, at: now)
                     carryOutSession(own, at: moment)
                 } else {
                     directives.append(.sendToClient(connection, bytes))

@@ -41,7 +41,8 @@ extension NodeInstance {
                 coordination?.received(
                     bytes, on: connection, machine: replicas.tree, at: moment)
             case .disconnect(let connection): coordination?.closed(connection)
-            case .renew(let session): renew(session, at: moment)
+            case .touch(let session): touch(session, at: moment)
+            case .renew: renewSession(at: moment)
             case .finished(let change, let error): tableChangeFinished(change, error, at: moment)
             }
         }

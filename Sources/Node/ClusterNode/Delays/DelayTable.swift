@@ -1,10 +1,10 @@
-import Placement
 import Base
 import Peering
+import Placement
 import Raft
 import Settings
 
-/// What this node and its lively peers have measured, and what that means for a group's voters.
+/// What this node and its responsive peers have measured, and what that means for a group's voters.
 package struct DelayTable: Sendable {
     package typealias Delay = RaftDelays.Delay
 
@@ -46,7 +46,9 @@ package struct DelayTable: Sendable {
         delays.slowest = delay(ofFastest: voters.count, among: voters)
         // A late leader of the coordination group gets sound nodes fenced, so it goes early. Other
         // leaders have the time for a transfer, and a burst of writes should not depose them.
-        let limit = settings.quorumTimeout * (group == GroupNumbers.coordination ? 1 : 2)
+        let isUrgent = group == GroupNumbers.coordination
+        guard isUrgent || isSlow(own, among: voters) else { return delays }
+        let limit = settings.quorumTimeout * (isUrgent ? 1 : 2)
         delays.roundMaximum = delay(of: voters, without: own).map { limit + $0.answerAllowance }
         return delays
     }
@@ -63,7 +65,8 @@ package struct DelayTable: Sendable {
 
     // MARK: Comparing voters
 
-    /// Whether a majority of `voters` would be much faster without `node` than it is as their leader.
+    /// Whether a majority of `voters` would be much faster without `node` than it is as their
+    /// leader.
     package func isSlow(_ node: NodeID, among voters: [NodeID]) -> Bool {
         guard let measured = self[node], measured.sync > .zero || !measured.roundTrips.isEmpty,
             let others = delay(of: voters, without: node)

@@ -8,7 +8,13 @@ package struct DelayWatch: Sendable {
     /// Elections and sends are sure to succeed while a sync and two round trips take no longer.
     private static let toleratedMaximum: Duration = .seconds(2)
 
+    /// A delay is reported once so many readings in a row have shown it. One long sync, or one
+    /// pause of the process, shows in fewer.
+    private static let readingsMinimum = 4
+
     package private(set) var table: DelayTable
+    /// This node's last readings, the oldest first.
+    private var readings = [NodeDelays](repeating: NodeDelays(), count: readingsMinimum)
     /// The shortest round trip to each peer since this process started.
     private var shortest = SortedMap<NodeID, Duration>()
 
@@ -16,6 +22,7 @@ package struct DelayWatch: Sendable {
 
     package mutating func update(_ table: DelayTable) {
         self.table = table
+        readings = readings.dropFirst() + [table[table.own] ?? NodeDelays()]
         for node in table.measuredNodes {
             guard let time = table[table.own]?.roundTrip(to: node) else { continue }
             shortest[node] = min(time, shortest[node] ?? time)
@@ -24,7 +31,7 @@ package struct DelayWatch: Sendable {
 
     /// Nil unless this node's disk is slow enough to lose its leaderships.
     package var diskSymptom: Symptom? {
-        guard let sync = table[table.own]?.sync, sync > DelayTable.margin,
+        guard let sync = readings.map(\.sync).min(), sync > DelayTable.margin,
             !isPlanted(.slownessNotReported)
         else { return nil }
         var symptom = symptom(.diskSlow, on: table.own, "syncs", taking: sync)
@@ -36,9 +43,11 @@ package struct DelayWatch: Sendable {
     package func linkSymptoms(places: [NodeDescription]) -> [Symptom] {
         guard let measured = table[table.own], !isPlanted(.slownessNotReported) else { return [] }
         var blamed = SortedMap<NodeID, [(end: NodeID, time: Duration, isCritical: Bool)]>()
-        for (peer, time) in measured.roundTrips {
+        for peer in measured.roundTrips.keys {
+            guard let time = readings.map({ $0.roundTrips[peer] ?? .zero }).min(), time > .zero
+            else { continue }
             // A disk that is beyond the limit by itself has its own symptom.
-            let sync = max(measured.sync, table[peer]?.sync ?? .zero)
+            let sync = readings.map(\.sync).min() ?? .zero
             let isCritical =
                 time * 2 + (sync > Self.toleratedMaximum ? .zero : sync) > Self.toleratedMaximum
             guard isCritical || DelayTable.isSlow(time, usual: usualRoundTrip(to: peer, places))

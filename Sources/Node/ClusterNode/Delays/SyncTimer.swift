@@ -5,7 +5,8 @@ import Settings
 package struct SyncTimer: Sendable {
     /// Shorter syncs count as zero: the configured time-outs allow for them.
     private static let timeMinimum: Duration = .milliseconds(100)
-    /// A slow disk that has been idle for this long gets an empty batch, to see if it is still slow.
+    /// A slow disk that has been idle for this long gets an empty batch, to see if it is still
+    /// slow.
     private static let probeInterval: Duration = .seconds(1)
 
     private var beganAt: Instant?

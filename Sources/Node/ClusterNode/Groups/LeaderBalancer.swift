@@ -21,12 +21,8 @@ package struct LeaderBalancer: Sendable {
     private static let orderedLeaderInterval: Duration = .seconds(600)
     /// A node may lack this many entries and still become the leader.
     private static let transferLagMaximum = 1_024
-    /// A node gives a group away after it was slower than the other voters in so many checks in a row.
-    private static let slowChecksMinimum = 5
-    /// It then takes the group back only after this time without a slow check.
-    private static let recoveryInterval: Duration = .seconds(20)
-    /// A transfer stops a group for several syncs and round trips. Beyond this time for one of each,
-    /// an even load is not worth that.
+    /// A transfer stops a group for several syncs and round trips. Beyond this time for one of
+    /// each, an even load is not worth that.
     private static let balancedDelayMaximum: Duration = .milliseconds(400)
 
     /// Whether this node's clock was far from the others at the last check.
@@ -36,31 +32,24 @@ package struct LeaderBalancer: Sendable {
 
     /// Nil before the first measurement.
     var delays: DelayTable?
-    private var slowChecks: SortedMap<ReplicaGroupID, Int> = SortedMap()
-    /// The groups in which this node counts as slow.
-    private var slowUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
+    private var verdicts: SortedMap<ReplicaGroupID, SlowVerdict> = SortedMap()
 
     // MARK: Slow nodes
 
     /// Compares this node with the group's other voters. Call it once a second.
     mutating func compare(with voters: [NodeID], of group: ReplicaGroupID, at now: Instant) {
-        guard let delays, delays.isSlow(delays.own, among: voters) else {
-            slowChecks[group] = nil
-            if let until = slowUntil[group], until <= now { slowUntil[group] = nil }
-            return
-        }
-        let count = (slowChecks[group] ?? 0) + 1
-        slowChecks[group] = count
-        if count >= Self.slowChecksMinimum || slowUntil[group] != nil {
-            slowUntil[group] = now + Self.recoveryInterval
-        }
+        guard let delays else { return }
+        verdicts[group, default: SlowVerdict()].note(
+            wasSlow: delays.isSlow(delays.own, among: voters), at: now)
     }
+
+    private func isJudgedSlow(in group: GroupFacts) -> Bool { verdicts[group.id]?.isSlow == true }
 
     /// Whether the node should not get the group, by the latest measurements.
     private func isSlow(_ node: NodeID, in group: GroupFacts) -> Bool {
         if isPlanted(.slowNodeTakesLeadership) { return false }
         return delays?.isSlow(node, among: group.voterNodes) == true
-            || node == group.node.id && slowUntil[group.id] != nil
+            || node == group.node.id && verdicts[group.id]?.isSuspect == true
     }
 
     private func isWorthBalancing(_ group: GroupFacts) -> Bool {
@@ -130,7 +119,7 @@ package struct LeaderBalancer: Sendable {
     func stepBack(in group: GroupFacts, at now: Instant) -> [GroupDirective] {
         var directives: [GroupDirective] = []
         let campaignsLast =
-            group.node.isStalled || group.node.isDrained || slowUntil[group.id] != nil
+            group.node.isStalled || group.node.isDrained || isJudgedSlow(in: group)
         if campaignsLast || group.leader != nil {
             directives.append(.setPriority(group.id, campaignsLast ? 0 : .max))
         }
@@ -147,7 +136,7 @@ package struct LeaderBalancer: Sendable {
         let node = group.node
         return isClockOff || node.isDrained || node.space > .ample
             || node.isStalled && !isPlanted(.stalledNodeKeepsLeading)
-            || slowUntil[group.id] != nil && !isPlanted(.slowNodeKeepsLeading)
+            || isJudgedSlow(in: group) && !isPlanted(.slowNodeKeepsLeading)
     }
 
     /// Whether the node that asks for the leadership gets it: the preferred leader, or one that was

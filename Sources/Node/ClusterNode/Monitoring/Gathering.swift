@@ -1,6 +1,6 @@
-import Settings
 import AdminWire
 import Base
+import Settings
 
 /// An operator's request that waits for the partial answers of all nodes.
 struct Gathering: Sendable {

@@ -113,7 +113,7 @@ package struct NodeStorage: Sendable {
     /// Pieces of snapshots for which the disk had no room.
     var waitingPieces: [ArrivedPiece] = []
     package var watch = DiskWatch()
-    var syncs = SyncTimer()
+    var syncs = Boxed(SyncTimer())
 
     package init(
         _ log: WriteAheadLog, startToken: StorageToken, cluster: UInt64, segmentBytes: Int,
@@ -263,7 +263,7 @@ package struct NodeStorage: Sendable {
 
     /// Writes an empty batch if a slow disk has had nothing else to show its speed with.
     mutating func probeIfIdle(at now: Instant) {
-        if syncs.wantsProbe(at: now), leaving == nil, level == .ample { log.requestBatch() }
+        if syncs.value.wantsProbe(at: now), leaving == nil, level == .ample { log.requestBatch() }
     }
 
     /// Recycles segments that no group needs, and asks groups that hold back the log for snapshots.

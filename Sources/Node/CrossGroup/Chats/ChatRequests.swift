@@ -159,8 +159,8 @@ public struct ChatRequests: Sendable {
             return directives.append(.answer(request, answer))
         }
         pending.update(request) { ($0.stream, $0.partitions) = (stream, partitions) }
-        deadlines.append(
-            ListDeadline(request: request, at: now + Self.answerTimeout + linkAllowance))
+        let end = now + Self.answerTimeout + linkAllowance
+        deadlines.append(ListDeadline(request: request, at: max(end, deadlines.last?.at ?? end)))
         ask(queries, for: request)
     }
 

@@ -97,6 +97,30 @@ struct BadDayTests {
         #expect(try cluster.obstacles(to: 2).isEmpty)
     }
 
+    @Test(
+        "a slow voter is one problem, and counts unless that is critical", arguments: [false, true])
+    func slowVoter(isCritical: Bool) throws {
+        var cluster = Cluster()
+        cluster.see(.linkSlow, at: 1, about: 2, "as n1 sees it", isCritical: isCritical)
+        cluster.see(.linkSlow, at: 2, "as n2 sees it", isCritical: isCritical)
+        #expect(
+            try cluster.problems() == [
+                "\(isCritical ? "critical" : "warning") link_slow: n2: as n2 sees it"
+            ])
+        #expect(try cluster.obstacles(to: 1).isEmpty == !isCritical)
+        #expect(try cluster.obstacles(to: 2).isEmpty)
+        #expect(Redundancy(Diagnosis.problems(in: cluster.survey)).isComplete == !isCritical)
+    }
+
+    @Test("only a very slow disk is a problem after 10 s", arguments: [nil, 700] as [UInt32?])
+    func slowDisk(milliseconds: UInt32?) throws {
+        var (cluster, symptom) = (Cluster(), Symptom(.diskSlow, node: NodeID(1)))
+        (symptom.seconds, symptom.milliseconds) = (10, milliseconds)
+        cluster.survey.reports[0].health?.symptoms = [symptom]
+        let problems = Diagnosis.problems(in: try ClusterSurvey.decode(cluster.survey.encoded()))
+        #expect(problems.map(\.isPending) == [milliseconds == nil])
+    }
+
     @Test("a broken link is one problem, and its bridge must stay")
     func bridge() throws {
         var cluster = Cluster()

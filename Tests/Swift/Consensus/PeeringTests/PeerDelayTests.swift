@@ -35,8 +35,8 @@ import Testing
         var pair = connected()
         pair.nodes[two]?.updateDelays(sync: .milliseconds(700))
         pair.pass(seconds: 1)
-        #expect(pair.nodes[one]?.livelyPeers.first?.reported?.sync == .milliseconds(700))
-        #expect(pair.nodes[one]?.livelyPeers.first?.roundTrip == .zero)
+        #expect(pair.nodes[one]?.responsivePeers.first?.reported?.sync == .milliseconds(700))
+        #expect(pair.nodes[one]?.responsivePeers.first?.roundTrip == .zero)
         pair.dead = [two]
         pair.pass(seconds: 3)
         pair.nodes[one]?.updateDelays(sync: .zero)
@@ -51,7 +51,7 @@ import Testing
             let stamp = pair.now.monotonic.nanoseconds
             pair.advance(.milliseconds(300))
             for _ in 0..<3 { try receive(report(echo: stamp), in: &pair) }
-            #expect(pair.nodes[one]?.livelyPeers.first?.roundTrip == expected)
+            #expect(pair.nodes[one]?.responsivePeers.first?.roundTrip == expected)
         }
     }
 
@@ -59,8 +59,8 @@ import Testing
     func bounds(echo: Int64) throws {
         var pair = connected()
         for _ in 0..<3 { try receive(report(echo: echo, syncMicroseconds: .max), in: &pair) }
-        #expect(pair.nodes[one]?.livelyPeers.first?.roundTrip == .zero)
-        #expect(pair.nodes[one]?.livelyPeers.first?.reported?.sync == NodeDelays.timeMaximum)
+        #expect(pair.nodes[one]?.responsivePeers.first?.roundTrip == .zero)
+        #expect(pair.nodes[one]?.responsivePeers.first?.reported?.sync == NodeDelays.timeMaximum)
     }
 
     @Test("a truncated report closes the connection", arguments: [4, 12, 25, 36])

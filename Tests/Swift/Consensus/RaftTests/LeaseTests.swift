@@ -1,7 +1,7 @@
+import Base
 import Raft
 import Settings
 import Testing
-import Base
 
 /// Lease reads (consensus checklist 6.9), and leaders with a stalled disk.
 @Suite struct LeaseTests {

@@ -339,3 +339,18 @@ private struct ServiceCheckerTests {
     @Test("A run without service proves nothing", arguments: loads)
     func load(_ scenario: Scenario) throws { try scenario.check("LoadIsServed") }
 }
+
+@Suite struct SlowNodeCheckerTests {
+    @Test("sends beside a slow node may take twice their usual time", arguments: [1.9, 2.1])
+    func median(seconds: Double) throws {
+        var run = Run()
+        run.record.plan.hasWideRanges = true
+        run.fault(.slowDisk, on: 1, from: 10, to: 60)
+        run.record.log.faults[0].step.value = 300
+        // Neither the slow node's own probes count, nor those before the others have taken over.
+        run.probe(0, 40...50, .ok)
+        run.probe(1, 11...21, .ok)
+        run.probe(1, 40...40 + seconds, .ok)
+        #expect(try run.finding("SlowNodeCostsNothing").violations.count == (seconds > 2 ? 1 : 0))
+    }
+}

@@ -1,7 +1,7 @@
+import Base
 import Raft
 import Settings
 import Testing
-import Base
 
 /// Lines of consensus checklist 6.1 and 6.9 on leases: reads without a round.
 @Suite struct LeaseChecklistTests {

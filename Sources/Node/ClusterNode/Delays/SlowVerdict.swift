@@ -1,0 +1,37 @@
+import Base
+
+/// Whether this node counts as slow in one group, from a comparison with the other voters each
+/// second. It changes far less often than the comparisons do, so that leadership does not flap.
+package struct SlowVerdict: Sendable {
+    /// A slow second adds this many points, and a fast one takes one away. So five slow seconds in
+    /// a row are enough, and so are short spells that keep coming.
+    private static let slowPoints = 4
+    private static let pointsMaximum = 20
+    /// The time without a slow second after which the node has recovered. It doubles with each
+    /// relapse, since a node may be slow only while it has a leader's work.
+    private static let recoveryMinimum: Duration = .seconds(20)
+    private static let recoveryMaximum: Duration = .seconds(640)
+    private static let relapseWindow: Duration = .seconds(60)
+
+    package private(set) var isSlow = false
+    private var points = 0
+    private var recovery = recoveryMinimum
+    private var recoversAt: Instant?
+
+    package init() {}
+
+    /// More than one recent second was slow. The node keeps its groups, but asks for none.
+    var isSuspect: Bool { isSlow || points > Self.slowPoints }
+
+    package mutating func note(wasSlow: Bool, at now: Instant) {
+        points = min(max(points + (wasSlow ? Self.slowPoints : -1), 0), Self.pointsMaximum)
+        if !isSlow, points == Self.pointsMaximum {
+            let isRelapse = recoversAt.map { now - $0 < Self.relapseWindow } ?? false
+            recovery = isRelapse ? min(recovery * 2, Self.recoveryMaximum) : Self.recoveryMinimum
+            isSlow = true
+        }
+        guard isSlow else { return }
+        if wasSlow { recoversAt = now + recovery }
+        isSlow = now < recoversAt ?? now
+    }
+}
