@@ -76,7 +76,9 @@ public struct Diagnosis {
     /// One problem for each node, although both ends of a link may report it.
     private func slowNodes(_ code: ProblemCode) -> [Problem] {
         var reports = SortedMap<NodeID, [Symptom]>()
-        for symptom in seen(code) {
+        // `disk_stalled` says more, but ends with each sync that returns.
+        let stalled = code == .diskSlow ? seen(.diskStalled).map(\.node) : []
+        for symptom in seen(code) where !stalled.contains(symptom.node) {
             if let node = symptom.node { reports[node, default: []].append(symptom) }
         }
         return reports.compactMap { node, all in

@@ -96,27 +96,30 @@ public struct OpenFile: ~Copyable {
     public func writeInPieces(
         _ bytes: Bytes, at offset: Int, afterPiece: () -> Void = {}
     ) throws(SystemCallFailure) {
-        var start = 0
+        var (start, size) = (0, PieceSize())
         while start < bytes.count {
-            let end = min(start + Self.pieceBytes, bytes.count)
+            let end = min(start + size.bytes, bytes.count)
             try write(bytes.slice(start..<end), at: offset + start)
-            try synchronizeData()
+            try synchronizePiece(&size)
             afterPiece()
             start = end
         }
     }
 
-    /// A disk writes this much in a few milliseconds.
-    private static let pieceBytes = 1 << 20
+    private func synchronizePiece(_ size: inout PieceSize) throws(SystemCallFailure) {
+        let start = SystemClock.instant()
+        try synchronizeData()
+        size.adapt(toSyncOf: SystemClock.instant() - start)
+    }
 
     /// Writes `count` zeros from the start of the file, also in synced pieces.
     public func writeZeros(_ count: Int, afterPiece: () -> Void = {}) throws(SystemCallFailure) {
         // Linux caches a file in units as large as the writes that made it. Each later write and
         // sync visits all blocks of its unit, so small units make the log's batches cheaper.
         let zeros = [UInt8](repeating: 0, count: 32 << 10)
-        var offset = 0
+        var (offset, size) = (0, PieceSize())
         while offset < count {
-            let piece = min(Self.pieceBytes, count - offset)
+            let piece = min(size.bytes, count - offset)
             for start in stride(from: 0, to: piece, by: zeros.count) {
                 let code = zeros.withUnsafeBytes {
                     let part = UnsafeRawBufferPointer(rebasing: $0.prefix(piece - start))
@@ -126,7 +129,7 @@ public struct OpenFile: ~Copyable {
                     throw SystemCallFailure("pwrite", code: code, subject: path)
                 }
             }
-            try synchronizeData()
+            try synchronizePiece(&size)
             afterPiece()
             offset += piece
         }

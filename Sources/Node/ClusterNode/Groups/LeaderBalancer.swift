@@ -37,10 +37,15 @@ package struct LeaderBalancer: Sendable {
     // MARK: Slow nodes
 
     /// Compares this node with the group's other voters. Call it once a second.
-    mutating func compare(with voters: [NodeID], of group: ReplicaGroupID, at now: Instant) {
+    ///
+    /// - Parameter isBackedUp: the replica's runs wait for the disk, so it would refuse commands as
+    ///   a leader. The times of the log's syncs do not show that.
+    mutating func compare(
+        with voters: [NodeID], of group: ReplicaGroupID, isBackedUp: Bool, at now: Instant
+    ) {
         guard let delays else { return }
         verdicts[group, default: SlowVerdict()].note(
-            wasSlow: delays.isSlow(delays.own, among: voters), at: now)
+            wasSlow: isBackedUp || delays.isSlow(delays.own, among: voters), at: now)
     }
 
     private func isJudgedSlow(in group: GroupFacts) -> Bool { verdicts[group.id]?.isSlow == true }

@@ -22,8 +22,8 @@ extension NodeInstance {
         }
         reconcile(tables.unfoundedGroups, by: GroupBootstrap.check, at: moment)
         for group in replicas.groups {
-            let voters = router.voters(of: group)
-            reconciler.leaders.compare(with: voters, of: group, at: now)
+            let (voters, isBackedUp) = (router.voters(of: group), replicas.isBackedUp(group))
+            reconciler.leaders.compare(with: voters, of: group, isBackedUp: isBackedUp, at: now)
         }
         reconciler.leaders.isClockOff = peers.isClockOff(at: moment)
         guard !reconciler.leaders.isClockOff else {

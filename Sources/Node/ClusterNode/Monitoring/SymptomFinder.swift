@@ -147,9 +147,7 @@ struct SymptomFinder {
                 seen.append(own(.diskFullSoon, "at this rate the disk is full within \(hours) h"))
             }
         }
-        if let symptom = readings.delays.diskSymptom {
-            return readings.stalls.contains { $0.work == .log } ? seen : seen + [symptom]
-        }
+        if let symptom = readings.delays.diskSymptom { return seen + [symptom] }
         let uptime = readings.moment.monotonic - readings.vitals.startedAt
         guard uptime > Threshold.startDuration else { return seen }
         if let seconds = recent.meanSyncSeconds, seconds > Threshold.syncSeconds {
