@@ -88,6 +88,12 @@ class Clusters(Checkout):
         self.assertIn(start, self.say("scripts/cluster up --built"))
         self.assertIn("n4 is up", self.say(start))
 
+    def test_down_does_not_read_the_pipe_of_another_clusters_node(self):
+        os.mkfifo(self.root / "pipe")
+        command = [nodes.PROGRAMS / "chatnode", "--node", "9", "--config", self.root / "pipe"]
+        self.addCleanup(self.enterContext(subprocess.Popen(command)).kill)
+        self.assertNotIn("n9", self.say("scripts/cluster down"))
+
     def test_down_needs_no_programs_and_only_up_builds(self):
         self.configure("cluster-configs/one", "one", [1])
         self.say("scripts/cluster up --built one")
