@@ -52,7 +52,7 @@ public struct OpenFile: ~Copyable {
             let count = retrying {
                 pread(
                     descriptor, buffer.baseAddress?.advanced(by: done),
-                    min(buffer.count - done, Self.pieceBytes), off_t(offset + done))
+                    min(buffer.count - done, PieceSize.bytesMinimum), off_t(offset + done))
             }
             guard count >= 0 else { throw .last("pread", path) }
             afterPiece()

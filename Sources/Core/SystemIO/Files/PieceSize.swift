@@ -5,7 +5,7 @@
 /// bandwidth they do get slower, and the pieces stay small.
 struct PieceSize {
     /// A sound disk writes this much in a few milliseconds.
-    private static let bytesMinimum = 1 << 20
+    static let bytesMinimum = 1 << 20
     private static let bytesMaximum = 32 << 20
     private static let slowSync: Duration = .milliseconds(100)
 
