@@ -52,7 +52,8 @@ class Elements(Check):
 
     def visit(self, body, language="en", script=None):
         nodes = " ".join(proxy.origin for proxy in self.cluster.proxies)
-        policy = POLICY.replace("https://chat.example", nodes)
+        # Only the page's own scripts may need 'self'. The elements must work without it.
+        policy = POLICY.replace(" 'self'", "").replace("https://chat.example", nodes)
         policy = policy.replace("wss://chat.example", nodes.replace("http", "ws"))
         if script is None:
             script = f'<script type="module" src="{self.cluster.url}/embed.js"></script>'

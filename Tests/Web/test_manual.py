@@ -46,6 +46,13 @@ class Manual(Check):
         expect(tab.page.locator("main img")).to_be_visible()
         tab.wait_until("document.querySelector('main img').naturalWidth > 600")
 
+    def test_the_diagrams_of_the_manual_load(self) -> None:
+        tab = self.new_tab(url=f"{self.cluster.url}/docs/concepts")
+        for name in ["cluster", "message", "failover"]:
+            selector = f'main img[src$="{name}.svg"]'
+            expect(tab.page.locator(selector)).to_be_visible()
+            tab.wait_until(f"document.querySelector('{selector}').naturalWidth > 0")
+
     def test_an_old_anchor_of_the_manual_leads_to_its_section(self) -> None:
         page = self.new_tab(url=f"{self.cluster.url}/docs/protocol#put-v1blocksid").page
         expect(page).to_have_url(f"{self.cluster.url}/docs/calls#put-v1blocksid")
