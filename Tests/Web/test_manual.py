@@ -32,7 +32,7 @@ class Manual(Check):
         tab = self.new_tab(device, f"{self.cluster.url}/docs/quick-start")
         source = tab.page.request.get(f"{self.cluster.url}/docs/quick-start.md").text()
         blocks = [block.split("\n", 1)[1].removesuffix("\n") for block in source.split("```")[1::2]]
-        expect(tab.page.locator("h2").first).to_have_text("JavaScript")
+        expect(tab.page.locator("h2").nth(1)).to_have_text("JavaScript")
         expect(tab.page.locator("pre .keyword").first).to_have_text("import")
         self.assertEqual(tab.page.locator("pre").all_text_contents(), blocks)
         tab.page.get_by_role("button", name="Copy").first.click()

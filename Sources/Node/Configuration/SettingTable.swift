@@ -107,8 +107,8 @@ public enum SettingTable {
         SettingKey(
             "history", "runBytesMaximum", .bytes(\.node.history.runBytesMaximum),
             1_024...1_099_511_627_776,
-            "Runs that would become larger are not merged. A merge needs this much free space."
-                + " Lower: more reads for a page."),
+            "Runs that would become larger are not merged. A merge needs twice this much free"
+                + " space. Lower: more reads for a page."),
         SettingKey(
             "history", "mergeBytesPerSecondMaximum",
             .bytes(\.node.history.mergeBytesPerSecondMaximum),

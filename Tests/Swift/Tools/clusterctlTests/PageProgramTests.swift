@@ -12,10 +12,8 @@ struct PageProgramTests {
         "names the same owners as clusterctl ring owner, by the same epoch",
         .enabled(
             if: PythonProgram.canRun && LiveCluster.program != nil,
-            """
-            needs chatnode beside the tests, and python3 with kazoo, such as: \
-            pip install --target DIR kazoo; PYTHONPATH=DIR scripts/test --quick
-            """))
+            "needs chatnode beside the tests, and kazoo: run scripts/test-packages and scripts/test"
+        ))
     func agrees() throws {
         let cluster = try LiveCluster(nodes: 3)
         try cluster.waitUntilReady()
