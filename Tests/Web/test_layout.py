@@ -155,6 +155,10 @@ class Layout(Check):
         tab = self.log_in(user, chat)
         in_parallel(lambda number: self.mara.send(chat, f"Wave {number}"), range(9999))
         self.mara.send(chat, "The last one")
+        # On a busy machine the page is far behind. The timeout starts again while it advances.
+        newest = tab.messages.last.locator(".text")
+        while (text := newest.text_content()) != "The last one":
+            expect(newest).not_to_have_text(text)
         tab.expect_newest("The last one")
         self.expect_few_rows(tab)
         self.assertLessEqual(tab.stored(f"store['entries/{chat}'].length"), 200)

@@ -279,6 +279,8 @@ export class Timeline {
   }
 
   #extend(entries) {
+    // Pushes may have moved the window past a page that was slow to load.
+    if (entries.at(-1)?.seq < this.#window[0]?.seq) return;
     this.#window = this.#fitting((this.#joined(entries) ?? entries).toReversed()).reverse();
   }
 

@@ -1,0 +1,21 @@
+"""Races in the library's timeline that real nodes show only on a very slow machine."""
+
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+LIBRARY = HERE.parents[1] / "Sources/Clients/WebClient/Page/client"
+
+
+@unittest.skipUnless(shutil.which("node"), "needs node")
+class Timeline(unittest.TestCase):
+    def test_a_late_page_does_not_replace_newer_entries(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(LIBRARY, folder / "client")
+        (folder / "package.json").write_text('{"type": "module"}')
+        command = ["node", shutil.copy(HERE / "timeline.mjs", folder)]
+        result = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+        self.assertEqual(result.returncode, 0, result.stderr)
