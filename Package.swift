@@ -28,7 +28,7 @@ enum Optimization {
     case speed
     /// No message passes through the module.
     case size
-    /// The module runs once, when a program starts.
+    /// The module runs once, when a program starts, or it mostly waits for nodes.
     case none
 }
 
@@ -243,7 +243,7 @@ let modules: [Module] = [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
             "Settings", "Placement", "Credentials", "ChatExports",
-        ], isProgram: true, optimization: .size),
+        ], isProgram: true, optimization: .none),
     Module(
         name: "chatbench", subject: .tools, kind: .io,
         uses: [
@@ -272,7 +272,7 @@ let modules: [Module] = [
         uses: [
             "FaultTesting", "Configuration", "ClientCore", "AdminWire", "ChatWire",
             "HTTPWire", "ZooKeeperWire", "Placement", "SystemIO", "ChatTypes", "Base", "Settings",
-        ], isProgram: true, optimization: .size),
+        ], isProgram: true, optimization: .none),
 ]
 
 func module(_ name: String, for user: String) -> (offset: Int, module: Module) {
