@@ -224,6 +224,7 @@ final class HTTPTransfersTests {
     }
 
     @Test func `requests over TLS share one connection until it hangs`() throws {
+        // The limit includes the wait behind 249 other requests, also on a busy machine.
         let transfers = try HTTPTransfers(
             curl, limit: .total(.seconds(10)), authoritiesFile: startWithTLS(), proxy: nil)
         let url = "https://localhost:\(port)/"
