@@ -32,7 +32,7 @@ class Manual(Check):
         tab = self.new_tab(device, f"{self.cluster.url}/docs/quick-start")
         source = tab.page.request.get(f"{self.cluster.url}/docs/quick-start.md").text()
         blocks = [block.split("\n", 1)[1].removesuffix("\n") for block in source.split("```")[1::2]]
-        expect(tab.page.locator("h2").first).to_have_text("JavaScript")
+        expect(tab.page.locator("h2").nth(1)).to_have_text("JavaScript")
         expect(tab.page.locator("pre .keyword").first).to_have_text("import")
         self.assertEqual(tab.page.locator("pre").all_text_contents(), blocks)
         tab.page.get_by_role("button", name="Copy").first.click()
@@ -45,6 +45,13 @@ class Manual(Check):
         tab.page.get_by_role("main").get_by_role("link", name="Web client").click()
         expect(tab.page.locator("main img")).to_be_visible()
         tab.wait_until("document.querySelector('main img').naturalWidth > 600")
+
+    def test_the_diagrams_of_the_manual_load(self) -> None:
+        tab = self.new_tab(url=f"{self.cluster.url}/docs/concepts")
+        for name in ["cluster", "message", "failover"]:
+            selector = f'main img[src$="{name}.svg"]'
+            expect(tab.page.locator(selector)).to_be_visible()
+            tab.wait_until(f"document.querySelector('{selector}').naturalWidth > 0")
 
     def test_an_old_anchor_of_the_manual_leads_to_its_section(self) -> None:
         page = self.new_tab(url=f"{self.cluster.url}/docs/protocol#put-v1blocksid").page
