@@ -410,6 +410,15 @@ extension PlantedFault {
         case .gatheringTimeoutFixed: (.plan("slow_machines"), "a slow node is not silent")
         case .slowGroupToldToRecover:
             (.plan("slow_machines"), "no advice discards the data of a slow group")
+        case .slownessIsForgotten:
+            (.plan("slow_machines"), "a node that is slow in spells leads nothing")
+        case .spellsNotReported:
+            (.plan("slow_machines"), "a problem names a node that is slow in spells")
+        case .transitIsClockOffset: (.plan("slow_machines"), "a slow link is no wrong clock")
+        case .lateRenewalCounts:
+            (.plan("slow_and_failing"), "a renewal counts only if it is answered in time")
+        case .callDeadlineFixed:
+            (.plan("slow_machines"), "each round trip of a call has its own deadline")
         case .subtreeSizeIgnoresWrites:
             (.plan("coordination"), "the size of a subtree is that of its znodes")
         case .settledChatStaysPending:

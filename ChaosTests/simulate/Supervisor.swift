@@ -144,7 +144,10 @@ struct Supervisor {
     /// Handles the end of a worker, which has finished or trapped.
     private mutating func end(_ index: Int) throws(OptionsFailure) {
         let worker = workers.remove(at: index)
-        guard let signal = worker.reap() else { return }
+        guard let signal = worker.reap() else {
+            if !worker.isSeedDone { note(worker.seed, "the process exited; see its output above") }
+            return
+        }
         let problem =
             signal == SIGPROF
             ? "RunEnds: the run did not end within \(Worker.runSecondsMaximum) s of CPU time"

@@ -36,6 +36,7 @@ struct Worker {
             if again.traceHash != result.traceHash {
                 let hashes = "\(result.traceHash) and \(again.traceHash)"
                 report("bad \(seed) RunsAreEqual: two runs of the seed have the traces \(hashes)")
+                report("end \(seed)")
                 return false
             }
         }

@@ -80,7 +80,7 @@ public enum HistoryChecker {
     }
 
     private static func orderIsReal(_ history: History, acceptedCount: Int) -> Finding {
-        let readCount = history.readings.count + history.finalReadings.count
+        let readCount = (history.readings + history.finalReadings).count { $0.entries != nil }
         var finding = run("OrderIsReal", acceptedCount, "accepted messages, \(readCount) reads") {
             OrderIsReal.check(history, into: &$0)
         }

@@ -32,8 +32,13 @@ extension PeeringInstance {
         return connection
     }
 
+    private func callDeadline(at now: Instant) -> Instant { now + settings.greetingTimeout * 2 }
+
     /// Each of a call's three round trips has a deadline of its own.
-    func callDeadline(at now: Instant) -> Instant { now + settings.greetingTimeout * 2 }
+    mutating func extendCall(at now: Instant) {
+        let deadline = callDeadline(at: now)
+        if !isPlanted(.callDeadlineFixed) { call?.deadline = deadline }
+    }
 
     /// Replies to `.call(.asked)`.
     public func answer(
@@ -99,8 +104,7 @@ extension PeeringInstance {
             dialerNonce: call.nonce, acceptorNonce: proof.nonce)
         guard isRight(proof, from: .acceptor, over: transcript) else { return .otherSecret }
         self.call?.acceptorID = proof.clusterID ?? .beforeFourthFormat
-        let deadline = callDeadline(at: moment.monotonic)
-        self.call?.deadline = deadline
+        extendCall(at: moment.monotonic)
         let own = self.proof(
             as: .dialer, over: transcript, in: proof.clusterID == nil ? .third : .fourth)
         var writer = ByteWriter(reserving: 64 + call.question.count)

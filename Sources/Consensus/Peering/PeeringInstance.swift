@@ -185,8 +185,7 @@ public struct PeeringInstance: Sendable {
             return probeLater(probe.peer, at: moment.monotonic)
         }
         if let call, call.connection == connection {
-            let deadline = callDeadline(at: moment.monotonic)
-            self.call?.deadline = deadline
+            extendCall(at: moment.monotonic)
             return directives.append(callConnected(call, at: moment))
         }
         if trialConnected(connection, at: moment, into: &directives) { return }

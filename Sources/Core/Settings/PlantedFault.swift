@@ -553,20 +553,30 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case leaseGrowsWithDelays
     /// Each step of a greeting gets only the configured time.
     case greetingTimeoutFixed
+    /// All round trips of a call to a seed share one deadline.
+    case callDeadlineFixed
     /// A node does not renew its registration while a request of its session is unanswered.
     case renewalsNeverOverlap
     /// A read confirms a session whose expiry may already be in the leader's log.
     case lateReadConfirmsSession
+    /// A renewal counts although it was answered after the confirmation had run out.
+    case lateRenewalCounts
     /// The controller starts only on a leader with a lease.
     case controllerNeedsLease
     /// A node that is slower than the other voters does not offer them its groups.
     case slowNodeKeepsLeading
     /// A slow node asks for the groups of which it is the preferred leader.
     case slowNodeTakesLeadership
+    /// A node that is slow in spells asks for its groups in each fast second.
+    case slownessIsForgotten
     /// `status` relies on a voter that is too slow for an election.
     case slowVoterCounts
     /// No problem names a slow disk or link.
     case slownessNotReported
+    /// No problem names a disk or link that is slow only in spells.
+    case spellsNotReported
+    /// The time that frames are under way is reported as a wrong clock.
+    case transitIsClockOffset
     /// The usual round trip to another zone is reported as a slow link.
     case distanceIsSlowness
     /// An idle disk is not measured again, so it counts as slow after it has recovered.

@@ -12,7 +12,7 @@ public struct MarkdownPage {
     struct Section {
         /// A heading of the second level, followed by the lower ones in its section.
         var headings: [Link] = []
-        /// Its links to other pages of the manual.
+        /// The links from this section to other pages of the manual.
         var pages: [Link] = []
     }
 

@@ -1,7 +1,8 @@
 import AdminWire
 import Base
 
-/// Rules for Prometheus: one for each problem code, and one for a cluster that cannot report.
+/// Rules for Prometheus: one for each problem code, one for a cluster that cannot report, and a
+/// critical one beside the warnings of slow disks and links.
 enum AlertRules {
     /// Each cluster is a job. A job counts as Rookery's if it has delivered Rookery's metrics in
     /// the last 30 days, so the jobs of other programs raise no alert here.
@@ -14,13 +15,17 @@ enum AlertRules {
             "metrics_absent", absentExpression, .critical,
             summary: "No node of a cluster delivers metrics.",
             description: "Check that the nodes run, and that Prometheus has the right token.")
+        let tooSlow = rule(
+            "node_too_slow", "max by (job) (\(Metric.nodesTooSlow.name)) > 0", .critical,
+            summary: "A node's disk or link is too slow for an election.",
+            description: "Stop no other node. `clusterctl problems` names the slow one.")
         let problems = ProblemCode.allCases.filter { $0.severity != .notice }.map { code in
             rule(
                 code.rawValue,
                 "max by (job, code) (\(Metric.problems.name){code=\"\(code.rawValue)\"}) > 0",
                 code.severity, summary: code.when, description: "\(code.means) \(code.todo)")
         }
-        return "groups:\n  - name: rookery\n    rules:\n" + absent + problems.joined()
+        return "groups:\n  - name: rookery\n    rules:\n" + absent + problems.joined() + tooSlow
     }
 
     /// It waits a minute, so that a restart raises no alert.

@@ -12,7 +12,7 @@ struct GlobalOptions {
         .init("--authority", "FILE", help: "use TLS, and trust the certificates in this file"),
         .init("--node", "ID", help: "query this node alone"),
         .init(
-            "--timeout", "SECONDS", help: "how long a node may take to answer (default: 5 or 12)"),
+            "--timeout", "SECONDS", help: "how long a node may take to answer (default: 5 to 60)"),
         .init("--json", help: "print JSON, also for an error"),
         .init("--watch", help: "repeat a command that only reads, every 2 seconds"),
         .init("--help", help: "print this help"),
@@ -34,7 +34,7 @@ struct GlobalOptions {
     let authority: String?
     let node: NodeID?
     /// Nil for the default, which depends on the request.
-    let timeout: Duration?
+    private(set) var timeout: Duration?
     let printsJSON: Bool
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
@@ -70,6 +70,13 @@ struct GlobalOptions {
         } catch {
             throw .usage("\(error)\nSet the cluster's configuration with --config FILE.")
         }
+    }
+
+    /// For a request that the node carries out in several writes, each of which may take 10 s.
+    var forSeveralWrites: GlobalOptions {
+        var options = self
+        options.timeout = timeout ?? .seconds(60)
+        return options
     }
 
     func endpoints() throws(ControlFailure) -> AdminEndpoints {

@@ -64,16 +64,26 @@ extension SlowService {
         try checkProblems(at: random.choice(of: sound))
     }
 
-    /// Under faults that come at random, an election may make a few sends fail.
-    mutating func checkShareOfSends() throws(Violation) {
+    /// Under faults that come and go, an election may make a few sends fail.
+    mutating func checkUnsteadyState(of spell: SlowSpell) throws(Violation) {
+        let sound = cluster.nodes.indices.filter { !spell.nodes.contains($0) }
+        let isEvidentlyLone = spell.nodes.count == 1 && spell.isIntermittent && spell.value >= 500
         var failures: [String] = []
         for _ in 0..<20 {
             if let failure = try sendEverywhere(through: servers).failure {
                 failures.append(failure)
             }
+            if isEvidentlyLone, cluster.leaders.contains(spell.nodes[0]) {
+                throw violation("SickNodeStepsBack", "it leads a group")
+            }
         }
-        guard isTolerated, failures.count > 1 else { return }
-        throw violation("MajorityServes", "\(failures.count) of 20 rounds failed: \(failures[0])")
+        guard failures.count <= 1 else {
+            throw violation("MajorityServes", "\(failures.count) of 20 rounds fail: \(failures[0])")
+        }
+        if spell.nodes.count == 1, let onset { try expectNoFence(of: sound, since: onset) }
+        if isEvidentlyLone, isTolerated {
+            try expectProblem(on: spell.nodes[0], in: Standing(of: &cluster))
+        }
     }
 
     func expectNoFence(of nodes: [Int], since: WorldTime) throws(Violation) {
@@ -95,15 +105,22 @@ extension SlowService {
         throw violation("MajorityServes", "the list of chats at n\(node + 1) stays incomplete")
     }
 
+    /// The problem that names the spell's cause.
+    private var code: ProblemCode { spell?.quantity == .syncMilliseconds ? .diskSlow : .linkSlow }
+
+    private func expectProblem(on slow: Int, in standing: Standing) throws(Violation) {
+        let id = NodeID(index: slow)
+        let hasFailed =
+            !isTolerated && (standing.has(.diskStalled, on: id) || standing.has(.linkBroken))
+        guard !standing.has(code, on: id), !hasFailed else { return }
+        throw violation("OperatorIsTold", "no problem names \(id): \(standing.summary)")
+    }
+
     private mutating func checkProblems(at node: Int) throws(Violation) {
         let standing = Standing(of: &cluster)
-        let code: ProblemCode = spell?.quantity == .syncMilliseconds ? .diskSlow : .linkSlow
-        for slow in spell?.nodes ?? [] where isEvident {
-            let id = NodeID(index: slow)
-            let hasFailed =
-                !isTolerated && (standing.has(.diskStalled, on: id) || standing.has(.linkBroken))
-            guard !standing.has(code, on: id), !hasFailed else { continue }
-            throw violation("OperatorIsTold", "no problem names \(id): \(standing.summary)")
+        for slow in spell?.nodes ?? [] where isEvident { try expectProblem(on: slow, in: standing) }
+        if isEvident, standing.has(.clockOff), !standing.has(.linkBroken) {
+            throw violation("OperatorIsTold", "a sound clock is blamed: \(standing.summary)")
         }
         for problem in standing.problems where spell?.nodes.count ?? 0 <= 1 && !problem.isPending {
             guard let found = ProblemCode(rawValue: problem.code),

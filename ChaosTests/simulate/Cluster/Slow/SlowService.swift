@@ -39,7 +39,7 @@ struct SlowService: Caller {
     }
 
     var isTolerated: Bool { spell?.isTolerated ?? true }
-    /// Lost packets and pauses come at random, and may cause an election at any time.
+    /// Lost packets, pauses and intermittent delays may cause an election at any time.
     var isSteady: Bool { spell.map { $0.isDelay || $0.quantity == .driftPartsPerMillion } ?? true }
     /// The running nodes that must serve.
     var servers: [Int] {
@@ -57,7 +57,11 @@ struct SlowService: Caller {
         }
         if isTolerated || spell?.nodes.count == 1 {
             try awaitService("MajorityServes")
-            if isSteady { try checkSteadyState() } else { try checkShareOfSends() }
+            if let spell, !isSteady {
+                try checkUnsteadyState(of: spell)
+            } else {
+                try checkSteadyState()
+            }
             cluster.count(.servedWhileSlow)
             if isTolerated, isSteady, random.chance(0.6) { try transferLeadership() }
             if isTolerated, spell?.quantity == .syncMilliseconds, random.chance(0.3) {
@@ -103,7 +107,7 @@ struct SlowService: Caller {
             world.workload.finishOperations()
             pass(seconds: 5)
             cluster.endSpells()
-            try wait(seconds: 15) {
+            try wait(seconds: 25) {
                 Standing(of: &$0.cluster).has(.diskSlow)
                     ? Violation("OperatorIsTold", "a disk stays slow") : nil
             }

@@ -20,6 +20,8 @@ struct SlowSpell: Sendable, CustomStringConvertible {
     let direction: Direction
     /// The nanoseconds in which a delay builds up, as in a queue; 0 if it is there at once.
     let rise: Int64
+    /// Whether the delay is there only for three seconds in every six.
+    let isIntermittent: Bool
     var began = WorldTime.start
     var ends: WorldTime?
 
@@ -37,20 +39,26 @@ struct SlowSpell: Sendable, CustomStringConvertible {
         rise =
             random.chance(0.5)
             ? 0 : random.within(2...10 as ClosedRange<Int64>) * Nanoseconds.second
+        isIntermittent =
+            [.syncMilliseconds, .roundTripMilliseconds].contains(quantity) && random.chance(0.2)
     }
 
     var isTolerated: Bool { quantity.tolerated.contains(value) }
     /// Whether it is one of the two delays that nodes measure, and constant.
-    var isDelay: Bool { quantity == .syncMilliseconds || quantity == .roundTripMilliseconds }
+    var isDelay: Bool {
+        [.syncMilliseconds, .roundTripMilliseconds].contains(quantity) && !isIntermittent
+    }
 
     var description: String {
         "\(quantity) \(value) on \(nodes.map { NodeID(index: $0) }) (\(direction),"
+            + (isIntermittent ? " intermittent," : "")
             + " rising for \(rise / Nanoseconds.second) s) since \(began)"
     }
 
     /// Of a quantity in milliseconds.
     func nanoseconds(at now: WorldTime) -> Int64 {
         let passed = now.nanoseconds - began.nanoseconds
+        if isIntermittent, passed / Nanoseconds.second % 6 >= 3 { return 0 }
         return passed < rise
             ? value * passed / (rise / Nanoseconds.millisecond) : value * Nanoseconds.millisecond
     }

@@ -23,7 +23,7 @@ public struct Problem: AdminShape {
     }
 
     /// The node's disk or link is so slow that an election which needs it may fail.
-    var isTooSlowToElect: Bool {
+    public var isTooSlowToElect: Bool {
         [.diskSlow, .linkSlow].contains(ProblemCode(rawValue: code))
             && severity == ProblemCode.Severity.critical.rawValue && !isPlanted(.slowVoterCounts)
     }

@@ -216,7 +216,7 @@ struct CoordinationServer: Sendable {
         _ effects: [CoordinationEffect], by replicas: ReplicaSet, at moment: Moment
     ) {
         noteProgress(of: replicas)
-        if session.hasRenewals { countRenewals(replicas, at: moment.monotonic) }
+        countRenewals(replicas, at: moment.monotonic)
         guard let machine = replicas.tree else { return }
         service[0].applied(
             effects, through: appliedThrough, machine: machine, at: moment,

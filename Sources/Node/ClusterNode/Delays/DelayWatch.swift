@@ -3,26 +3,31 @@ import Base
 import Peering
 import Settings
 
-/// Keeps the latest `DelayTable`, and finds the slow disks and links that operators should know of.
+/// Keeps the `DelayTable` of the last seconds, and finds the slow disks and links to report.
 package struct DelayWatch: Sendable {
     /// Elections and sends are sure to succeed while a sync and two round trips take no longer.
     private static let toleratedMaximum: Duration = .seconds(2)
 
-    /// A delay is reported once so many readings in a row have shown it. One long sync, or one
-    /// pause of the process, shows in fewer.
-    private static let readingsMinimum = 4
+    /// A delay is steady once so many readings in a row have shown it. One long sync, or one pause
+    /// of the process, shows in fewer.
+    private static let steadyReadingsCount = 4
+    private static let readingsCount = 20
 
-    package private(set) var table: DelayTable
-    /// This node's last readings, the oldest first.
-    private var readings = [NodeDelays](repeating: NodeDelays(), count: readingsMinimum)
+    /// The oldest first.
+    private var tables: [DelayTable]
     /// The shortest round trip to each peer since this process started.
     private var shortest = SortedMap<NodeID, Duration>()
 
-    package init(own: NodeID) { table = DelayTable(own: own) }
+    package init(own: NodeID) {
+        tables = Array(repeating: DelayTable(own: own), count: Self.readingsCount)
+    }
+
+    package var table: DelayTable { tables[tables.count - 1] }
+    /// What this node has measured, the oldest first.
+    private var readings: [NodeDelays] { tables.map { $0[$0.own] ?? NodeDelays() } }
 
     package mutating func update(_ table: DelayTable) {
-        self.table = table
-        readings = readings.dropFirst() + [table[table.own] ?? NodeDelays()]
+        tables = tables.dropFirst() + [table]
         for node in table.measuredNodes {
             guard let time = table[table.own]?.roundTrip(to: node) else { continue }
             shortest[node] = min(time, shortest[node] ?? time)
@@ -31,27 +36,31 @@ package struct DelayWatch: Sendable {
 
     /// Nil unless this node's disk is slow enough to lose its leaderships.
     package var diskSymptom: Symptom? {
-        guard let sync = readings.map(\.sync).min(), sync > DelayTable.margin,
-            !isPlanted(.slownessNotReported)
+        let syncs = readings.map(\.sync)
+        guard let sync = Self.slowTime(in: syncs, usual: .zero), !isPlanted(.slownessNotReported)
         else { return nil }
         var symptom = symptom(.diskSlow, on: table.own, "syncs", taking: sync)
-        symptom.isCritical = sync > Self.toleratedMaximum
+        symptom.isCritical = Self.steadyTime(in: syncs) > Self.toleratedMaximum
         return symptom
     }
 
     /// One for each node that this one blames for a slow link.
     package func linkSymptoms(places: [NodeDescription]) -> [Symptom] {
-        guard let measured = table[table.own], !isPlanted(.slownessNotReported) else { return [] }
+        if isPlanted(.slownessNotReported) { return [] }
+        let readings = readings
+        // A disk that is beyond the limit by itself has its own symptom.
+        var sync = Self.steadyTime(in: readings.map(\.sync))
+        if sync > Self.toleratedMaximum { sync = .zero }
         var blamed = SortedMap<NodeID, [(end: NodeID, time: Duration, isCritical: Bool)]>()
-        for peer in measured.roundTrips.keys {
-            guard let time = readings.map({ $0.roundTrips[peer] ?? .zero }).min(), time > .zero
-            else { continue }
-            // A disk that is beyond the limit by itself has its own symptom.
-            let sync = readings.map(\.sync).min() ?? .zero
-            let isCritical =
-                time * 2 + (sync > Self.toleratedMaximum ? .zero : sync) > Self.toleratedMaximum
-            guard isCritical || DelayTable.isSlow(time, usual: usualRoundTrip(to: peer, places))
-            else { continue }
+        for peer in table.measuredNodes {
+            let times = readings.map { $0.roundTrips[peer] ?? .zero }
+            guard times.contains(where: { $0 > .zero }) else { continue }
+            let steady = Self.steadyTime(in: times)
+            let isCritical = steady * 2 + sync > Self.toleratedMaximum
+            let usual = usualRoundTrip(to: peer, places)
+            guard let time = isCritical ? steady : Self.slowTime(in: times, usual: usual) else {
+                continue
+            }
             // The end with more such links is at fault. With equal counts, each end names itself.
             let isPeers = linksCount(of: peer, near: time) > linksCount(of: table.own, near: time)
             let (node, end) = isPeers ? (peer, table.own) : (table.own, peer)
@@ -66,16 +75,35 @@ package struct DelayWatch: Sendable {
         }
     }
 
+    private static func steadyTime(in times: [Duration]) -> Duration {
+        times.suffix(steadyReadingsCount).min() ?? .zero
+    }
+
+    /// The time to report, if the delay is steady, or if several spells make up a quarter of the
+    /// readings.
+    private static func slowTime(in times: [Duration], usual: Duration) -> Duration? {
+        func isSlow(_ time: Duration) -> Bool { DelayTable.isSlow(time, usual: usual) }
+        if isSlow(steadyTime(in: times)) { return steadyTime(in: times) }
+        let slow = times.filter(isSlow).sorted()
+        let spellsCount = zip([.zero] + times, times).count { !isSlow($0) && isSlow($1) }
+        guard spellsCount > 1, slow.count * 4 >= times.count, !isPlanted(.spellsNotReported) else {
+            return nil
+        }
+        return slow[slow.count / 2]
+    }
+
     /// Nodes in different zones may be far apart. Others should be close.
     private func usualRoundTrip(to peer: NodeID, _ places: [NodeDescription]) -> Duration {
         let zones = Set(places.filter { $0.id == peer || $0.id == table.own }.map(\.zone))
         return zones.count > 1 && !isPlanted(.distanceIsSlowness) ? shortest[peer] ?? .zero : .zero
     }
 
-    /// How many links of `node` take more than half of `time`, or are silent. A node behind slow
-    /// links reports late, so the measurements of the other ends count.
+    /// How many links of `node` take more than half of `time`, or are silent, summed over the
+    /// recent tables. A node behind slow links reports late, so the other ends' measurements count.
     private func linksCount(of node: NodeID, near time: Duration) -> Int {
-        table.measuredNodes.count { table[$0]?.roundTrip(to: node) ?? time > time / 2 }
+        tables.reduce(0) { count, table in
+            count + table.measuredNodes.count { table[$0]?.roundTrip(to: node) ?? time > time / 2 }
+        }
     }
 
     private func symptom(

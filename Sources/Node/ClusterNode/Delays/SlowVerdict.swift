@@ -1,4 +1,5 @@
 import Base
+import Settings
 
 /// Whether this node counts as slow in one group, from a comparison with the other voters each
 /// second. It changes far less often than the comparisons do, so that leadership does not flap.
@@ -24,6 +25,7 @@ package struct SlowVerdict: Sendable {
     var isSuspect: Bool { isSlow || points > Self.slowPoints }
 
     package mutating func note(wasSlow: Bool, at now: Instant) {
+        if !wasSlow, isPlanted(.slownessIsForgotten) { self = SlowVerdict() }
         points = min(max(points + (wasSlow ? Self.slowPoints : -1), 0), Self.pointsMaximum)
         if !isSlow, points == Self.pointsMaximum {
             let isRelapse = recoversAt.map { now - $0 < Self.relapseWindow } ?? false

@@ -21,9 +21,12 @@ package struct LeaderBalancer: Sendable {
     private static let orderedLeaderInterval: Duration = .seconds(600)
     /// A node may lack this many entries and still become the leader.
     private static let transferLagMaximum = 1_024
-    /// A transfer stops a group for several syncs and round trips. Beyond this time for one of
-    /// each, an even load is not worth that.
-    private static let balancedDelayMaximum: Duration = .milliseconds(400)
+    /// A transfer stops a group for several syncs and round trips. Beyond these times, an even load
+    /// is not worth that.
+    private static let balancedDelayMaximum = RaftDelays.Delay(
+        sync: .milliseconds(400), roundTrip: .milliseconds(1_100))
+    /// Nodes could be fenced during a slower transfer of the coordination group.
+    private static let coordinationDelayMaximum: Duration = .milliseconds(400)
 
     /// Whether this node's clock was far from the others at the last check.
     var isClockOff: Bool = false
@@ -59,7 +62,11 @@ package struct LeaderBalancer: Sendable {
 
     private func isWorthBalancing(_ group: GroupFacts) -> Bool {
         guard let delay = delays?.quorumDelay(of: group.voterNodes) else { return true }
-        return delay.sync + delay.roundTrip <= Self.balancedDelayMaximum
+        if group.isCoordinationGroup {
+            return delay.sync + delay.roundTrip <= Self.coordinationDelayMaximum
+        }
+        let maximum = Self.balancedDelayMaximum
+        return delay.sync <= maximum.sync && delay.roundTrip <= maximum.roundTrip
     }
 
     // MARK: Taking a group

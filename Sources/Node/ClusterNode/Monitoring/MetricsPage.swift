@@ -42,6 +42,8 @@ struct MetricsPage {
             let codes = ProblemCode.allCases.map(\.rawValue)
             return .counts(
                 codes.map { code in (code, overview.problems.count { $0.code == code }) })
+        case .nodesTooSlow:
+            return .count(Set(overview.problems.filter(\.isTooSlowToElect).map(\.node)).count)
         case .messages:
             let accepted = traffic.sends.count
             return .counts([

@@ -124,7 +124,8 @@ struct SymptomFinder {
         let offset = readings.clockOffsetMilliseconds
         // The clocks of peers seem to be behind by the time that their frames are under way.
         let transit =
-            offset < 0 ? readings.delays.table.longestRoundTrip.nanoseconds / 1_000_000 : 0
+            offset < 0 && !isPlanted(.transitIsClockOffset)
+            ? readings.delays.table.longestRoundTrip.nanoseconds / 1_000_000 : 0
         if abs(offset) > Threshold.clockMilliseconds + transit {
             let direction = offset < 0 ? "ahead" : "behind"
             seen.append(own(.clockOff, "the clock is \(abs(offset)) ms \(direction)"))

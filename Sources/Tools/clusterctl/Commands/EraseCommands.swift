@@ -32,7 +32,7 @@ struct UserEraseCommand: Command {
         let user = try UserOperand.ask(AdminRoutes.user(operand.user), options).user
         do throws(ControlFailure) {
             let request = AdminRoutes.changeUser(.id(user), AccountChange(.erase))
-            let account = try UserOperand.ask(request, options)
+            let account = try UserOperand.ask(request, options.forSeveralWrites)
             console.write(options.printsJSON ? account.encoded().line : "erased \(user)\n")
             return .good
         } catch {
@@ -71,7 +71,7 @@ struct ChatDeleteCommand: Command {
             throw .bad("nothing was deleted: add --accept-loss if this is the chat")
         }
         let chat = shown.chat
-        let result = try options.endpoints().askAny(AdminRoutes.deleteChat(chat))
+        let result = try options.forSeveralWrites.endpoints().askAny(AdminRoutes.deleteChat(chat))
             .mapError { $0.asControlFailure() }.get()
         guard result.outcome == .applied || result.outcome == .unchanged else {
             throw .bad("\(chat) was not deleted: \(Table.printable(result.detail))")

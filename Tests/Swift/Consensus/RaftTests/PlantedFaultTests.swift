@@ -23,6 +23,7 @@ import Testing
         for seed in 1...6_000 {
             var adversary = RandomizedTests.Adversary(
                 voters: [3, 5, 3, 4, 2][seed % 5], spares: seed % 2 * 2, seed: UInt64(seed))
+            adversary.cluster.checksInvariants = false
             for place in adversary.cluster.peers.indices { adversary.cluster.start(place) }
             for round in 0..<4_000 {
                 adversary.act()

@@ -139,6 +139,9 @@ struct RaftCluster {
 
     // MARK: Steps
 
+    /// A failed invariant ends the process, so tests that break a rule on purpose turn this off.
+    var checksInvariants = true
+
     mutating func step(
         _ place: Int, _ body: (inout RaftInstance, Instant, inout [RaftDirective]) -> Void
     ) {
@@ -146,7 +149,7 @@ struct RaftCluster {
         peers[place].instance = nil
         var directives: [RaftDirective] = []
         body(&instance, now, &directives)
-        instance.checkInvariants()
+        if checksInvariants { instance.checkInvariants() }
         ledger.note(instance)
         peers[place].instance = instance
         for directive in directives { perform(directive, of: place) }

@@ -76,6 +76,23 @@ import Testing
             watch.linkSymptoms(places: places).map(\.detail) == ["round trips to n1 take 720 ms"])
     }
 
+    @Test(
+        "a delay in spells is reported, also between them, and a single spell only while it lasts")
+    func reportedSpells() {
+        var watch = DelayWatch(own: voters[0])
+        func pass(slow: Int, fast: Int) {
+            for _ in 0..<slow { watch.update(table(syncs: [2_500, 0, 0], trips: [400, 0, 400])) }
+            for _ in 0..<fast { watch.update(table()) }
+        }
+        pass(slow: 8, fast: 2)
+        #expect(watch.diskSymptom == nil && watch.linkSymptoms(places: []).isEmpty)
+        pass(slow: 2, fast: 2)
+        #expect(watch.diskSymptom?.milliseconds == 2_500 && watch.diskSymptom?.isCritical == false)
+        #expect(watch.linkSymptoms(places: []).map(\.node) == [voters[1]])
+        pass(slow: 0, fast: 14)
+        #expect(watch.diskSymptom == nil && watch.linkSymptoms(places: []).isEmpty)
+    }
+
     @Test("a node that is slow whenever it leads gets its groups back ever more rarely")
     func relapses() {
         var (verdict, changes) = (SlowVerdict(), [Int]())
