@@ -321,6 +321,7 @@ class Front(Check):
         FrameFilter(device).outgoing = self.note
         tab = self.log_in(self.anna, self.chat, device)
         self.expect_said(tab, True)
+        tab.stop_activity()
         device.clock.fast_forward(26_000)
         self.expect_said(tab, True)
         device.clock.fast_forward(100_000)

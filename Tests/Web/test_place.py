@@ -61,6 +61,22 @@ class Place(Check):
         tab.page.evaluate("delete document.hasFocus; dispatchEvent(new Event('focus'))")
         self.expect_first_of_unread(tab, 35)
 
+    def test_a_chat_follows_new_messages_until_the_user_is_idle(self):
+        device = self.new_device()
+        device.clock.install()
+        tab = self.log_in(self.anna, self.chat, device)
+        device.clock.fast_forward("02:01")
+        for number in range(35):
+            self.mara.send(self.chat, f"Seen {number}")
+        tab.expect_newest("Seen 34")
+        expect(tab.page).to_have_title("Mara Oyelaran - Rookery")
+        tab.stop_activity()
+        device.clock.fast_forward("02:01")
+        self.mara.send_numbered(self.chat, 35)
+        expect(tab.button("To the newest message")).to_have_text("35")
+        tab.press("Shift")
+        self.expect_first_of_unread(tab, 35)
+
     def test_the_last_page_does_not_carry_a_scrolling_user_past_unread_messages(self):
         self.mara.send_numbered(self.chat, 55)
         device = self.new_device(viewport={"width": 1280, "height": 400})

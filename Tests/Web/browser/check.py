@@ -23,6 +23,7 @@ FLAGS = ["--disable-gpu", "--disable-lcd-text", "--use-fake-device-for-media-str
 LAUNCH = {"executable_path": CHROMIUM, "args": FLAGS}
 LOW_CONTRAST = (ROOT / "Tests/Web/contrast.js").read_text()
 SUBSCRIPTIONS = ROOT / "Tests/Web/browser/subscriptions.js"
+ACTIVITY = ROOT / "Tests/Web/browser/activity.js"
 NAMED_ROLES = {"button", "link", "textbox", "searchbox", "switch", "combobox", "dialog", "image"}
 
 # The browser logs these for every refused request and lost connection.
@@ -77,6 +78,7 @@ class Check(unittest.TestCase):
     def new_tab(self, device=None, url=None):
         page = (device or self.new_device()).new_page()
         page.add_init_script(path=SUBSCRIPTIONS)
+        page.add_init_script(path=ACTIVITY)
         page.set_default_timeout(TIMEOUT_SECONDS * 1000)
         page.on("pageerror", lambda error: self.errors.append(error.stack or error.message))
         page.on("console", self._record)

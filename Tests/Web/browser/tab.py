@@ -55,6 +55,10 @@ class Tab:
         self.field.fill(text)
         self.press("Enter")
 
+    def stop_activity(self):
+        """Ends the simulated input of activity.js until the next load, so the tab can go idle."""
+        self.page.evaluate("clearInterval(activityTimer)")
+
     def texts(self):
         return self.messages.locator(".text").all_text_contents()
 
