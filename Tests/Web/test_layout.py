@@ -153,13 +153,13 @@ class Layout(Check):
         chat = self.mara.group("Flood", user)
         self.addCleanup(user.call, "DELETE", f"/v1/chats/{chat}/members/{user.id}")
         tab = self.log_in(user, chat)
-        in_parallel(lambda number: self.mara.send(chat, f"Wave {number}"), range(9999))
-        self.mara.send(chat, "The last one")
-        # On a busy machine the page is far behind. The timeout starts again while it advances.
-        newest = tab.messages.last.locator(".text")
-        while (text := newest.text_content()) != "The last one":
-            expect(newest).not_to_have_text(text)
-        tab.expect_newest("The last one")
+        # The page catches up after each batch. A node disconnects a client that is far behind, and
+        # the page would then stay at the first unread message.
+        for end in range(500, 10_001, 500):
+            numbers = range(end - 499, end)
+            in_parallel(lambda number: self.mara.send(chat, f"Wave {number}"), numbers)
+            self.mara.send(chat, f"Wave {end}")
+            tab.expect_newest(f"Wave {end}")
         self.expect_few_rows(tab)
         self.assertLessEqual(tab.stored(f"store['entries/{chat}'].length"), 200)
         tab.devtools("HeapProfiler.collectGarbage")
