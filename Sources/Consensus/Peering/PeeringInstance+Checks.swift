@@ -19,10 +19,12 @@ extension PeeringInstance {
         return link.needsQuestions ? now : nextCheck(after: now)
     }
 
-    /// The next whole second, so that one turn checks all links.
+    /// One moment in the next second, so that one turn checks all links. It shifts from second to
+    /// second, or the measured round trips could always miss a peer's periodic pauses.
     private static func nextCheck(after now: Instant) -> Instant {
         let second = Duration.seconds(1).nanoseconds
-        return Instant(nanoseconds: (now.nanoseconds / second + 1) * second)
+        let number = now.nanoseconds / second + 1
+        return Instant(nanoseconds: number * second + abs(number % 4) * second / 8)
     }
 
     mutating func check(

@@ -82,7 +82,7 @@ extension PeeringInstance {
         if isPlanted(.greetingTimeoutFixed) || isPlanted(.slownessIgnored) { return configured }
         let outage = links[index].condition == .works ? .zero : now - links[index].since
         let measured = meters[links[index].peer]?.roundTrip ?? .zero
-        return min(max(configured, outage / 2, measured * 3), configured * 4)
+        return min(max(configured, min(outage / 2, configured * 2), measured * 3), configured * 4)
     }
 
     /// The same for a connection whose peer is not known yet.
@@ -90,8 +90,8 @@ extension PeeringInstance {
         links.indices.reduce(settings.greetingTimeout) { max($0, greetingTimeout(of: $1, at: now)) }
     }
 
-    /// The ping and the pong each get the time of a step.
+    /// The ping and the pong each get the configured time of a step.
     func pingTimeout(of index: Int, at now: Instant) -> Duration {
-        greetingTimeout(of: index, at: now) * 2
+        max(settings.greetingTimeout * 2, greetingTimeout(of: index, at: now))
     }
 }

@@ -88,7 +88,6 @@ extension NodeInstance {
             replicas.setDelays(delays, in: group)
         }
         reconciler.leaders.delays = table
-        delivery.roundTrips = table[plan.node]?.roundTrips ?? SortedMap()
         // A read takes a round trip to the leader, and one from there to its quorum.
         let allowance = table.quorumDelay(of: peers.nodes).answerAllowance * 2
         chatRequests.linkAllowance =

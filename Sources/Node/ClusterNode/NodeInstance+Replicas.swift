@@ -168,10 +168,11 @@ extension NodeInstance {
             replicas.setPriority(.max, in: group)
             router.leaderChanged(of: group, to: plan.node, at: moment.monotonic)
             outboxes.leadershipBegan(of: group)
-            reconciler.leaders.leadershipMoved(of: group, at: moment.monotonic)
+            reconciler.leaders.leadershipBegan(of: group, at: moment.monotonic)
             if isPlanted(.leadershipNeverRests) { transferToAnyVoter(group, at: moment) }
         case .becameFollower(let leader, _, _):
             if leader != nil { replicas.setPriority(.max, in: group) }
+            reconciler.leaders.becameFollower(in: group, at: moment.monotonic)
             delivery.leadershipLost(of: group)
             stopSending(for: group)
             revocations.leadershipEnded(of: group)

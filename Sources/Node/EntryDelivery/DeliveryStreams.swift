@@ -43,8 +43,6 @@ public struct DeliveryStreams: Sendable {
 
     private let own: NodeID
     private let settings: DeliverySettings
-    /// To the peers that are not close. A subscription waits longer for their first batch.
-    public var roundTrips = SortedMap<NodeID, Duration>()
     /// The publishers of message groups.
     private var publishers: SortedMap<ReplicaGroupID, DeliveryPublisher<MessageMachine>> =
         SortedMap()
@@ -415,9 +413,7 @@ public struct DeliveryStreams: Sendable {
                 updateSubscription(group) { $0.stop(retryAt: now + Self.connectionRetryDelay) }
                 continue
             }
-            let allowance =
-                isPlanted(.streamTimeoutFixed) ? .zero : (roundTrips[leader] ?? .zero) * 2
-            let asked = updateSubscription(group) { $0.ask(leader, allowance: allowance, at: now) }
+            let asked = updateSubscription(group) { $0.ask(leader, at: now) }
             guard let request = asked else { continue }
             if leader == own {
                 receive(request, to: group, from: own, replicas: replicas, at: now)

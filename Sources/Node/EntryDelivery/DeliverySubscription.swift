@@ -62,11 +62,9 @@ struct DeliverySubscription: Sendable {
     }
 
     /// Asks for a new stream, or again for the same one if the leader was silent.
-    ///
-    /// - Parameter allowance: the extra time for the round trip to the leader.
-    mutating func ask(_ leader: NodeID, allowance: Duration, at now: Instant) -> DeliverySubscribe {
+    mutating func ask(_ leader: NodeID, at now: Instant) -> DeliverySubscribe {
         if source != leader { stream &+= 1 }
-        state = .asked(leader, deadline: now + silenceMaximum + allowance)
+        state = .asked(leader, deadline: now + silenceMaximum)
         return DeliverySubscribe(stream: stream, cursor: cursor)
     }
 

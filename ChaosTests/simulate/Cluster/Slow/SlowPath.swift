@@ -10,7 +10,9 @@ struct SlowPath: Sendable {
     var loss = 0.0
     /// Of all connections together; nil for no limit.
     var bytesPerSecond: Int64?
-    private var busyUntil = WorldTime.start
+    /// The node whose port is the bottleneck, so that all its paths of one direction share a queue.
+    var sharedPort: Int?
+    var busyUntil = WorldTime.start
 
     /// A full queue drops packets, so TCP does not let it grow beyond this time.
     private static let queueMaximum = 20 * Nanoseconds.second
@@ -22,7 +24,7 @@ struct SlowPath: Sendable {
         -> Int64
     {
         var time = distance
-        if delay > 0 { time += random.within(delay * 9 / 10...delay) }
+        if delay > 0 { time += random.within(delay...delay * 102 / 100) }
         var retry = VirtualNetwork.firstRetry + 2 * time
         while loss > 0, retry < Self.queueMaximum, random.chance(loss) {
             (time, retry) = (time + retry, 2 * retry)

@@ -80,9 +80,36 @@ extension SlowService {
         guard failures.count <= 1 else {
             throw violation("MajorityServes", "\(failures.count) of 20 rounds fail: \(failures[0])")
         }
+        if spell.nodes.count == 1, spell.quantity == .pauseMilliseconds, spell.value >= 600 {
+            try expectRareLeadership(of: spell.nodes[0])
+        }
         if spell.nodes.count == 1, let onset { try expectNoFence(of: sound, since: onset) }
         if isEvidentlyLone, isTolerated {
             try expectProblem(on: spell.nodes[0], in: Standing(of: &cluster))
+        }
+    }
+
+    /// The third node serves, and leads the coordination group if the others would be fenced.
+    mutating func checkOnePair() throws(Violation) {
+        let began = cluster.now
+        for _ in 0..<20 {
+            guard let failure = try sendEverywhere(through: servers).failure else { continue }
+            throw violation("MajorityServes", failure)
+        }
+        try expectNoFence(of: Array(cluster.nodes.indices), since: began)
+    }
+
+    /// A node that pauses every few seconds is deposed each time, so it should seldom lead.
+    private mutating func expectRareLeadership(of node: Int) throws(Violation) {
+        var (led, gained) = (cluster.growth.groups.map(\.id), [ReplicaGroupID]())
+        for _ in 0..<90 {
+            pass(seconds: 1)
+            let leads = cluster.growth.groups.map(\.id).filter { cluster.leads(node, $0) }
+            gained += leads.filter { !led.contains($0) }
+            led = leads
+        }
+        for group in gained where gained.count(where: { $0 == group }) > 3 {
+            throw violation("ElectionsAreRare", "it takes \(group) back again and again")
         }
     }
 

@@ -55,7 +55,9 @@ struct SlowService: Caller {
             try checkAdvice()
             _ = try sendEverywhere(through: Array(cluster.nodes.indices))
         }
-        if isTolerated || spell?.nodes.count == 1 {
+        if spell?.isOnePair == true {
+            try checkOnePair()
+        } else if isTolerated || spell?.nodes.count == 1 {
             try awaitService("MajorityServes")
             if let spell, !isSteady {
                 try checkUnsteadyState(of: spell)
@@ -186,7 +188,8 @@ struct SlowService: Caller {
     }
 
     /// A node pauses with a confirmation under way, and resumes while a slow disk writes the expiry
-    /// of its session. `RingChecker` sees whether it serves without a registration.
+    /// of its session. Then it is cut off, so that it does not learn of the expiry. `RingChecker`
+    /// sees whether it serves without a registration.
     private mutating func pauseDuringConfirmation() throws(Violation) {
         cluster.slow.treeReader = nil
         while cluster.slow.treeReader == nil, step() {}
@@ -196,7 +199,10 @@ struct SlowService: Caller {
             nanoseconds: random.within(6_000...8_000 as ClosedRange<Int64>)
                 * Nanoseconds.millisecond)
         cluster.resume(node)
+        pass(nanoseconds: 200 * Nanoseconds.millisecond)
+        cluster.network.changeLinks { $2.isBlocked = $1 == node }
         pass(seconds: 5)
+        cluster.network.changeLinks { $2.isBlocked = false }
         try awaitService("MajorityServes")
     }
 
@@ -238,7 +244,7 @@ struct SlowService: Caller {
         }
         if isSteady, !ledTree { try expectNoFence(of: servers, since: lostAt) }
         cluster.count(.slowFailovers)
-        if isTolerated, random.chance(0.4) { try bringBack(node) }
+        if isTolerated, random.chance(0.5) { try bringBack(node) }
     }
 
     private mutating func bringBack(_ node: Int) throws(Violation) {

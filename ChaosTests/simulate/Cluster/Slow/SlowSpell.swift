@@ -22,6 +22,8 @@ struct SlowSpell: Sendable, CustomStringConvertible {
     let rise: Int64
     /// Whether the delay is there only for three seconds in every six.
     let isIntermittent: Bool
+    /// Whether only the link between its two nodes is slow.
+    let isOnePair: Bool
     var began = WorldTime.start
     var ends: WorldTime?
 
@@ -41,6 +43,9 @@ struct SlowSpell: Sendable, CustomStringConvertible {
             ? 0 : random.within(2...10 as ClosedRange<Int64>) * Nanoseconds.second
         isIntermittent =
             [.syncMilliseconds, .roundTripMilliseconds].contains(quantity) && random.chance(0.2)
+        isOnePair =
+            quantity == .roundTripMilliseconds && count == 2 && !isIntermittent
+            && random.chance(0.5)
     }
 
     var isTolerated: Bool { quantity.tolerated.contains(value) }
@@ -51,7 +56,7 @@ struct SlowSpell: Sendable, CustomStringConvertible {
 
     var description: String {
         "\(quantity) \(value) on \(nodes.map { NodeID(index: $0) }) (\(direction),"
-            + (isIntermittent ? " intermittent," : "")
+            + (isIntermittent ? " intermittent," : isOnePair ? " one pair," : "")
             + " rising for \(rise / Nanoseconds.second) s) since \(began)"
     }
 
@@ -64,7 +69,8 @@ struct SlowSpell: Sendable, CustomStringConvertible {
     }
 
     func affects(from: Int, to: Int) -> Bool {
-        direction != .incoming && nodes.contains(from)
+        if isOnePair { return nodes.contains(from) && nodes.contains(to) }
+        return direction != .incoming && nodes.contains(from)
             || direction != .outgoing && nodes.contains(to)
     }
 }
@@ -102,7 +108,7 @@ extension SimulatedCluster {
             nodes[node].clock.setDrift(partsPerMillion: 0, at: now)
         }
         network.changePaths { _, _, path in
-            (path.delay, path.loss, path.bytesPerSecond) = (0, 0, nil)
+            (path.delay, path.loss, path.bytesPerSecond, path.sharedPort) = (0, 0, nil, nil)
         }
         slow.spells.removeAll { [now] in $0.ends.map { $0 <= now } ?? false }
         for spell in slow.spells {
@@ -128,13 +134,16 @@ extension SimulatedCluster {
     }
 
     private mutating func applyToLinks(_ spell: SlowSpell) {
-        let time = spell.nanoseconds(at: now)
+        let (time, peersCount) = (spell.nanoseconds(at: now), Int64(nodes.count - 1))
         network.changePaths { from, to, path in
             guard spell.affects(from: from, to: to) else { return }
             if spell.quantity == .roundTripMilliseconds {
                 path.delay = spell.affects(from: to, to: from) ? time / 2 : time
             }
-            if spell.quantity == .bytesPerSecond { path.bytesPerSecond = spell.value }
+            if spell.quantity == .bytesPerSecond {
+                path.sharedPort = spell.nodes.count == 1 ? spell.nodes[0] : nil
+                path.bytesPerSecond = spell.value * (path.sharedPort == nil ? 1 : peersCount)
+            }
             if spell.quantity == .lostPacketsPerThousand { path.loss = Double(spell.value) / 1_000 }
         }
     }

@@ -461,6 +461,12 @@ public struct VirtualNetwork: Sendable {
         let usual =
             conditions[place].delayMinimum + random.delay(around: conditions[place].delayMean)
         let extra = paths[place].transit(of: bytesCount, at: now, &random)
+        if let port = paths[place].sharedPort {
+            let (isOutgoing, busyUntil) = (place / placesCount == port, paths[place].busyUntil)
+            changePaths { from, to, path in
+                if (isOutgoing ? from : to) == port { path.busyUntil = busyUntil }
+            }
+        }
         if extra > paths[place].distance {
             delayedUntil = max(delayedUntil, now.advanced(by: extra))
         }

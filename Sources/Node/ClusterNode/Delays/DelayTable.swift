@@ -10,14 +10,20 @@ package struct DelayTable: Sendable {
 
     /// A time is slow if it is this much above the usual one, and twice as long.
     package static let margin: Duration = .milliseconds(200)
+    /// A node that is farther from the coordination group's leader may be fenced.
+    private static let confirmationRoundTripMaximum: Duration = .seconds(1)
 
     package let own: NodeID
     /// This node and the peers that it hears. A peer that sends no reports has nil.
     private let nodes: SortedMap<NodeID, NodeDelays?>
+    /// This node's longest round trips of the last seconds. Time-outs allow for them, or a delay
+    /// that comes and goes would depose the leader each time.
+    var peakRoundTrips = SortedMap<NodeID, Duration>()
 
     package init(own: NodeID, nodes: SortedMap<NodeID, NodeDelays?> = SortedMap()) {
         self.own = own
         self.nodes = nodes
+        peakRoundTrips = self[own]?.roundTrips ?? SortedMap()
     }
 
     package static func isSlow(_ time: Duration, usual: Duration) -> Bool {
@@ -55,7 +61,7 @@ package struct DelayTable: Sendable {
 
     private func delay(ofFastest count: Int, among voters: [NodeID]) -> Delay {
         let heard = voters.filter { nodes[$0] != nil }.map {
-            Delay(sync: self[$0]?.sync ?? .zero, roundTrip: self[own]?.roundTrips[$0] ?? .zero)
+            Delay(sync: self[$0]?.sync ?? .zero, roundTrip: peakRoundTrips[$0] ?? .zero)
         }
         return heard.sorted { $0.sync + $0.roundTrip < $1.sync + $1.roundTrip }.prefix(count)
             .reduce(Delay()) {
@@ -74,6 +80,22 @@ package struct DelayTable: Sendable {
         let time = roundTrip(from: node, toFastest: voters.count / 2 + 1, among: voters)
         return Self.isSlow(measured.sync, usual: others.sync)
             || Self.isSlow(time ?? .zero, usual: others.roundTrip)
+    }
+
+    /// Each node confirms its registration with the leader of the coordination group. So in that
+    /// group a voter is also slow if one of its links is, while another voter has no such link.
+    package func isSlow(_ node: NodeID, in group: ReplicaGroupID, among voters: [NodeID]) -> Bool {
+        if isSlow(node, among: voters) { return true }
+        guard group == GroupNumbers.coordination, !isPlanted(.streamTimeoutFixed),
+            let (peer, time) = self[node]?.roundTrips.max(by: { $0.1 < $1.1 }),
+            time > Self.confirmationRoundTripMaximum
+        else { return false }
+        return voters.contains { voter in
+            guard voter != peer, let other = self[voter], other.sync <= self[node]?.sync ?? .zero,
+                other.roundTrip(to: peer) != nil
+            else { return false }
+            return Self.isSlow(time, usual: other.roundTrips.values.max() ?? .zero)
+        }
     }
 
     /// The best that a majority without `node` can do; nil if no such majority is measured.

@@ -11,6 +11,7 @@ package struct DelayWatch: Sendable {
     /// A delay is steady once so many readings in a row have shown it. One long sync, or one pause
     /// of the process, shows in fewer.
     private static let steadyReadingsCount = 4
+    private static let peakReadingsCount = 10
     private static let readingsCount = 20
 
     /// The oldest first.
@@ -27,6 +28,13 @@ package struct DelayWatch: Sendable {
     private var readings: [NodeDelays] { tables.map { $0[$0.own] ?? NodeDelays() } }
 
     package mutating func update(_ table: DelayTable) {
+        var table = table
+        for reading in readings.suffix(Self.peakReadingsCount) where !isPlanted(.distanceIsSlowness)
+        {
+            for (peer, time) in reading.roundTrips {
+                table.peakRoundTrips[peer] = max(time, table.peakRoundTrips[peer] ?? time)
+            }
+        }
         tables = tables.dropFirst() + [table]
         for node in table.measuredNodes {
             guard let time = table[table.own]?.roundTrip(to: node) else { continue }
@@ -111,7 +119,7 @@ package struct DelayWatch: Sendable {
     ) -> Symptom {
         let milliseconds = UInt32(clamping: time.nanoseconds / 1_000_000)
         var symptom = Symptom(code, node: node, detail: "\(subject) take \(milliseconds) ms")
-        symptom.milliseconds = milliseconds
+        (symptom.milliseconds, symptom.seconds) = (milliseconds, .init(Self.steadyReadingsCount))
         return symptom
     }
 }

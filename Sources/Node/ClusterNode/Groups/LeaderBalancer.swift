@@ -19,6 +19,8 @@ package struct LeaderBalancer: Sendable {
     private static let firstTransferDelay: Duration = .seconds(1)
     /// How long the preferred leader leaves a group to the node that an operator chose.
     private static let orderedLeaderInterval: Duration = .seconds(600)
+    /// A leader that is deposed within this time is probably the cause itself.
+    private static let shortTenure: Duration = .seconds(30)
     /// A node may lack this many entries and still become the leader.
     private static let transferLagMaximum = 1_024
     /// A transfer stops a group for several syncs and round trips. Beyond these times, an even load
@@ -36,6 +38,8 @@ package struct LeaderBalancer: Sendable {
     /// Nil before the first measurement.
     var delays: DelayTable?
     private var verdicts: SortedMap<ReplicaGroupID, SlowVerdict> = SortedMap()
+    /// Since when this node leads each group, and how often in a row it was deposed soon.
+    private var tenures: SortedMap<ReplicaGroupID, (since: Instant?, shortCount: Int)> = SortedMap()
 
     // MARK: Slow nodes
 
@@ -48,7 +52,7 @@ package struct LeaderBalancer: Sendable {
     ) {
         guard let delays else { return }
         verdicts[group, default: SlowVerdict()].note(
-            wasSlow: isBackedUp || delays.isSlow(delays.own, among: voters), at: now)
+            wasSlow: isBackedUp || delays.isSlow(delays.own, in: group, among: voters), at: now)
     }
 
     private func isJudgedSlow(in group: GroupFacts) -> Bool { verdicts[group.id]?.isSlow == true }
@@ -56,7 +60,7 @@ package struct LeaderBalancer: Sendable {
     /// Whether the node should not get the group, by the latest measurements.
     private func isSlow(_ node: NodeID, in group: GroupFacts) -> Bool {
         if isPlanted(.slowNodeTakesLeadership) { return false }
-        return delays?.isSlow(node, among: group.voterNodes) == true
+        return delays?.isSlow(node, in: group.id, among: group.voterNodes) == true
             || node == group.node.id && verdicts[group.id]?.isSuspect == true
     }
 
@@ -192,6 +196,23 @@ package struct LeaderBalancer: Sendable {
     package mutating func leadershipMoved(of group: ReplicaGroupID, at now: Instant) {
         let isFirst = restsUntil[group] == nil
         restsUntil[group] = now + (isFirst ? Self.firstTransferDelay : Self.transferInterval)
+        tenures[group]?.since = nil
+    }
+
+    package mutating func leadershipBegan(of group: ReplicaGroupID, at now: Instant) {
+        leadershipMoved(of: group, at: now)
+        tenures[group, default: (nil, 0)].since = now
+    }
+
+    /// Pauses and lost packets depose a leader, but hardly show in the measured delays. So a node
+    /// that is deposed again and again waits ever longer before it asks for the group.
+    package mutating func becameFollower(in group: ReplicaGroupID, at now: Instant) {
+        guard let tenure = tenures[group], let since = tenure.since else { return }
+        let count = now - since < Self.shortTenure ? min(tenure.shortCount + 1, 7) : 0
+        tenures[group] = (nil, count)
+        guard count > 1, !isPlanted(.lateRenewalCounts) else { return }
+        let end = now + Self.transferInterval * (1 << (count - 1))
+        pausedUntil[group] = max(end, pausedUntil[group] ?? end)
     }
 }
 

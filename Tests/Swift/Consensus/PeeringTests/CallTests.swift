@@ -31,6 +31,20 @@ struct CallTests {
         #expect(pair.wires.isEmpty)
     }
 
+    @Test("each round trip of a call has two seconds")
+    func slowLink() throws {
+        var pair = Pair()
+        pair.run(first) { $0.setPeers([], at: $1.monotonic, into: &$2) }
+        let now = pair.now.monotonic
+        let connection = pair.nodes[second]?.beginCall(asking: "may I?", at: now)
+        pair.advance(.milliseconds(1_500))
+        pair.dial(try #require(connection), from: second, to: first)
+        pair.advance(.milliseconds(1_500))
+        #expect(!pair.calls.contains(.ended(.failed)))
+        pair.advance(.seconds(1))
+        #expect(pair.calls.contains(.ended(.failed)))
+    }
+
     @Test("a caller learns that the name or the secret is another, and asks nothing")
     func strangers() throws {
         var named = Pair(clusters: [1, 2])

@@ -3,7 +3,8 @@ import Peering
 import Testing
 
 @Suite struct PeerDelayTests {
-    private let (one, two) = (NodeID(1), NodeID(2))
+    private let one = NodeID(1)
+    private let two = NodeID(2)
 
     /// Gives n1 a pong of n2 on the consensus channel.
     private func receive(_ payload: Bytes, in pair: inout Pair) throws {
@@ -46,6 +47,8 @@ import Testing
     @Test("one late echo does not change the round trip, even if it repeats; a second one does")
     func median() throws {
         var pair = connected()
+        // Its real reports would add samples.
+        pair.dead = [two]
         for expected in [Duration.zero, .milliseconds(300)] {
             pair.advance(.milliseconds(1))
             let stamp = pair.now.monotonic.nanoseconds

@@ -319,7 +319,8 @@ struct PeeringTests {
         pair.dead = [NodeID(1)]
         pair.sent = []
         pair.advance(.milliseconds(1_400))
-        #expect(pair.sent.allSatisfy { $0[5] == PeerFrame.Kind.sections.rawValue })
+        let keepAlives = [PeerFrame.Kind.sections, .pong].map(\.rawValue)
+        #expect(pair.sent.allSatisfy { keepAlives.contains($0[5]) })
         pair.advance(.milliseconds(200))
         // It has its challenge now, and takes the place with its proof.
         #expect(!pair.learnt.contains("n2 lost n1 consensus"))

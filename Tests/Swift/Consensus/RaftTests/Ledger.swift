@@ -36,6 +36,9 @@ struct Ledger {
     /// Terms never go back, nor does a process's commit index.
     mutating func note(_ instance: RaftInstance) {
         let node = instance.identity.member
+        if instance.configurationIndex > instance.lastIndex {
+            violations.append("\(node) follows a configuration that is not in its log")
+        }
         if let before = seen[node] {
             if instance.term < before.term {
                 violations.append("\(node) is in \(instance.term) after \(before.term)")

@@ -56,6 +56,10 @@ struct RaftCluster {
     /// Lets a node bootstrap the group again after its disk was lost. That is safe only while
     /// another initial voter still has data of the group, which callers must ensure.
     var bootstrapsAgain = false
+    /// A failed invariant ends the process, so tests that break a rule on purpose turn this off.
+    var checksInvariants = true
+    /// When the last message arrived over each link.
+    var heardAt: [Link: Instant] = [:]
     private var lastReplica: UInt64 = 100
 
     /// - Parameters:
@@ -139,9 +143,6 @@ struct RaftCluster {
 
     // MARK: Steps
 
-    /// A failed invariant ends the process, so tests that break a rule on purpose turn this off.
-    var checksInvariants = true
-
     mutating func step(
         _ place: Int, _ body: (inout RaftInstance, Instant, inout [RaftDirective]) -> Void
     ) {
@@ -199,6 +200,9 @@ struct RaftCluster {
         switch envelope.content {
         case .message(let message):
             if isLost { return }
+            heardAt[envelope.link] = now
+            let commit = peers[place].instance?.commitIndex ?? .zero
+            defer { checkCommit(of: place, was: commit, before: message) }
             step(place) {
                 $0.receive(
                     message, from: envelope.from, to: envelope.to.replica, at: $1, into: &$2)

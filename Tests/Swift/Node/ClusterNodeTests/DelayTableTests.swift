@@ -44,6 +44,17 @@ import Testing
         #expect(slowNodes(table(trips: [900, 0, 0])) == [])
     }
 
+    @Test("both ends of one slow link leave the coordination group to a third voter")
+    func pair() {
+        func slow(in group: ReplicaGroupID, trips: [Int]) -> [UInt16] {
+            voters.filter { table(trips: trips).isSlow($0, in: group, among: voters) }.map(
+                \.rawValue)
+        }
+        #expect(slow(in: ReplicaGroupID(0), trips: [3_000, 0, 0]) == [1, 2])
+        #expect(slow(in: ReplicaGroupID(0), trips: [3_000, 3_000, 0]) == [1])
+        #expect(slow(in: ReplicaGroupID(100), trips: [3_000, 0, 0]) == [])
+    }
+
     @Test("a peer that reports nothing counts as fast, and no leader steps down for it")
     func earlierVersion() {
         var (nodes, own) = (SortedMap<NodeID, NodeDelays?>(), NodeDelays())
@@ -91,6 +102,16 @@ import Testing
         #expect(watch.linkSymptoms(places: []).map(\.node) == [voters[1]])
         pass(slow: 0, fast: 14)
         #expect(watch.diskSymptom == nil && watch.linkSymptoms(places: []).isEmpty)
+    }
+
+    @Test("time-outs allow for a long round trip for ten more seconds")
+    func peaks() {
+        var watch = DelayWatch(own: voters[0])
+        watch.update(table(trips: [900, 900, 900]))
+        for _ in 0..<10 { watch.update(table()) }
+        #expect(watch.table.quorumDelay(of: voters).roundTrip == .milliseconds(900))
+        watch.update(table())
+        #expect(watch.table.quorumDelay(of: voters).roundTrip == .zero)
     }
 
     @Test("a node that is slow whenever it leads gets its groups back ever more rarely")

@@ -32,6 +32,26 @@ struct GroupReconcilerTests {
         #expect(answers == [false, true])
     }
 
+    @Test(
+        "a node that is deposed soon after each election asks ever later, but not after transfers")
+    func shortTenures() {
+        func waits(transfers: Bool) -> [Int] {
+            var (leaders, now) = (GroupReconciler(at: Self.start).leaders, Self.start)
+            return (1...4).map { _ in
+                leaders.leadershipBegan(of: Self.group, at: now)
+                if transfers { leaders.leadershipMoved(of: Self.group, at: now) }
+                leaders.becameFollower(in: Self.group, at: now)
+                var seconds = 0
+                while !leaders.mayRequestLeadership(of: Self.group, at: now) {
+                    (now, seconds) = (now + .seconds(1), seconds + 1)
+                }
+                return seconds
+            }
+        }
+        #expect(waits(transfers: false) == [0, 20, 40, 80])
+        #expect(waits(transfers: true) == [0, 0, 0, 0])
+    }
+
     @Test("the table is followed when the voters have differed from it for 3 s without a break")
     func table() {
         var reconciler = GroupReconciler(at: Self.start)
