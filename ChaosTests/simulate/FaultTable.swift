@@ -15,7 +15,8 @@ struct FaultTable {
     /// - Returns: the exit code: 0 if all faults were found.
     func print() throws(OptionsFailure) -> Int32 {
         var missed = 0
-        let faults = options.only.isEmpty ? PlantedFault.allCases : options.only
+        let simulated = PlantedFault.allCases.filter { $0.search.level != .swiftTest }
+        let faults = options.only.isEmpty ? simulated : options.only
         Swift.print("| planted fault | rule that it breaks | looked for by | seeds | found by |")
         Swift.print("| --- | --- | --- | --- | --- |")
         for fault in faults {

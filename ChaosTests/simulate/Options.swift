@@ -26,7 +26,7 @@ struct Options {
             case .raft: self = .raft
             case .log: self = .log
             case .history: self = .history
-            case .plan: self = .cluster
+            case .plan, .swiftTest: self = .cluster
             }
         }
 

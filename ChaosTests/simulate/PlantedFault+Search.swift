@@ -11,6 +11,8 @@ extension PlantedFault {
         case history
         /// Runs of a whole cluster, under the plan of this name.
         case plan(String)
+        /// No run reaches the narrow timing, so a Swift test plants the fault.
+        case swiftTest
     }
 
     /// Whether the fault tests `checkInvariants`. The search for any other fault runs without
@@ -389,13 +391,13 @@ extension PlantedFault {
         case .transferTimeoutFixed:
             (.plan("slow_machines"), "a transfer allows for the measured delays")
         case .catchUpLimitFixed:
-            (.plan("slow_machines"), "a learner need not be faster than the voters")
+            (.swiftTest, "a learner need not be faster than the voters")
         case .leaseGrowsWithDelays: (.raft, "a lease keeps its configured length")
         case .greetingTimeoutFixed: (.plan("slow_machines"), "a greeting allows for a slow link")
         case .renewalsNeverOverlap:
             (.plan("slow_machines"), "a slow request does not fence its node")
         case .lateReadConfirmsSession:
-            (.plan("slow_machines"), "a session that may be expiring is attached again")
+            (.swiftTest, "a session that may be expiring is attached again")
         case .controllerNeedsLease: (.plan("slow_machines"), "the controller runs without a lease")
         case .slowNodeKeepsLeading: (.plan("slow_machines"), "a slow node gives its groups away")
         case .slowNodeTakesLeadership: (.plan("slow_machines"), "a slow node gets no group back")
@@ -416,9 +418,9 @@ extension PlantedFault {
             (.plan("slow_machines"), "a problem names a node that is slow in spells")
         case .transitIsClockOffset: (.plan("slow_machines"), "a slow link is no wrong clock")
         case .lateRenewalCounts:
-            (.plan("slow_and_failing"), "a renewal counts only if it is answered in time")
+            (.swiftTest, "a renewal counts only if it is answered in time")
         case .callDeadlineFixed:
-            (.plan("slow_machines"), "each round trip of a call has its own deadline")
+            (.swiftTest, "each round trip of a call has its own deadline")
         case .subtreeSizeIgnoresWrites:
             (.plan("coordination"), "the size of a subtree is that of its znodes")
         case .settledChatStaysPending:

@@ -38,7 +38,7 @@ extension NodeInstance {
             case .opened(let node, .consensus): peerConnected(node, at: moment)
             case .lost(let node, .bulk): bulkLost(to: node, at: moment)
             case .lost(let node, .consensus):
-                followDelays(at: moment.monotonic)
+                followDelays(at: moment.monotonic, isCorrection: true)
                 driveAll(.peerUnreachable(node), at: moment)
             case .refused(let node):
                 rollback.peerIsSilent(node)
@@ -79,12 +79,13 @@ extension NodeInstance {
     }
 
     /// Passes the measured delays to the components whose time-outs must allow for them.
-    mutating func followDelays(at now: Instant) {
+    mutating func followDelays(at now: Instant, isCorrection: Bool = false) {
         if isPlanted(.slownessIgnored) { return }
-        peers.updateDelays(sync: storage.syncs.value.read(at: now))
+        peers.updateDelays(sync: storage.syncs.value.read(at: now), isCorrection: isCorrection)
         let (table, settings) = (peers.delays.table, plan.settings.replica.raft)
         for group in replicas.groups {
-            let delays = table.raftDelays(of: group, voters: router.voters(of: group), settings)
+            let delays = peers.delays.raftDelays(
+                of: group, voters: router.voters(of: group), settings)
             replicas.setDelays(delays, in: group)
         }
         reconciler.leaders.delays = table

@@ -170,9 +170,9 @@ extension NodeInstance {
             outboxes.leadershipBegan(of: group)
             reconciler.leaders.leadershipBegan(of: group, at: moment.monotonic)
             if isPlanted(.leadershipNeverRests) { transferToAnyVoter(group, at: moment) }
-        case .becameFollower(let leader, _, _):
+        case .becameFollower(let leader, _, let reason):
             if leader != nil { replicas.setPriority(.max, in: group) }
-            reconciler.leaders.becameFollower(in: group, at: moment.monotonic)
+            reconciler.leaders.becameFollower(in: group, because: reason, at: moment.monotonic)
             delivery.leadershipLost(of: group)
             stopSending(for: group)
             revocations.leadershipEnded(of: group)

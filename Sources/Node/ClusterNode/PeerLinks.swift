@@ -225,12 +225,12 @@ package struct PeerLinks: Sendable {
     var delays: DelayWatch { watch.value }
 
     /// Brings `delays` up to date, with the time that this node's syncs take.
-    mutating func updateDelays(sync: Duration) {
+    mutating func updateDelays(sync: Duration, isCorrection: Bool) {
         instance.updateDelays(sync: sync)
         var measured = SortedMap<NodeID, NodeDelays?>()
         for peer in instance.responsivePeers { measured[peer.node] = .some(peer.reported) }
         measured[own] = .some(instance.ownDelays)
-        watch.value.update(DelayTable(own: own, nodes: measured))
+        watch.value.update(DelayTable(own: own, nodes: measured), isCorrection: isCorrection)
     }
 
     /// To each peer that is measured, however short.

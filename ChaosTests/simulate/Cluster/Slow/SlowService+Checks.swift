@@ -97,6 +97,14 @@ extension SlowService {
             throw violation("MajorityServes", failure)
         }
         try expectNoFence(of: Array(cluster.nodes.indices), since: began)
+        let standing = Standing(of: &cluster)
+        guard let spell, isEvident, spell.value < 4_000 else { return }
+        if spell.value > 1_000, spell.nodes.contains(leader(of: GroupNumbers.coordination) ?? -1) {
+            throw violation("SickNodeStepsBack", "one end leads g0")
+        }
+        if !standing.problems.contains(where: { $0.code == code.rawValue && !$0.isPending }) {
+            throw violation("OperatorIsTold", "no problem names the link: \(standing.summary)")
+        }
     }
 
     /// A node that pauses every few seconds is deposed each time, so it should seldom lead.

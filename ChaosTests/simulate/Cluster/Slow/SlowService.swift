@@ -196,7 +196,7 @@ struct SlowService: Caller {
         guard let node = cluster.slow.treeReader else { return }
         cluster.pause(node)
         pass(
-            nanoseconds: random.within(6_000...8_000 as ClosedRange<Int64>)
+            nanoseconds: random.within(4_500...8_000 as ClosedRange<Int64>)
                 * Nanoseconds.millisecond)
         cluster.resume(node)
         pass(nanoseconds: 200 * Nanoseconds.millisecond)

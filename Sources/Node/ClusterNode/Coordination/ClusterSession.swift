@@ -7,7 +7,7 @@ import Settings
 import ZooKeeperWire
 
 /// What a change of the cluster's tables is for.
-enum TableChange: Hashable, Sendable {
+package enum TableChange: Hashable, Sendable {
     case controller(ControllerChangeID)
     /// The voters of a group, as its leader writes them down.
     case assignment(ReplicaGroupID)
@@ -38,13 +38,14 @@ enum TableChange: Hashable, Sendable {
 ///      ▲                   │                       │                             │    │
 ///      └───────────────────┴─────── connection lost, or no answer in time ───────┘    ▼
 ///                                                                      left ◀── leaving
-struct ClusterSession: Sendable {
+package struct ClusterSession: Sendable {
     /// What the session wants done, in array order.
-    enum Directive: Sendable {
+    package enum Directive: Sendable {
         case connect(ConnectionID)
         case send(Bytes)
         case disconnect(ConnectionID)
-        /// Tell the leader at once that the session is active.
+        /// Tell the leader at once that the session is active. The service would tell it only
+        /// later, so the answer to a read would not prove that the leader's timeout has restarted.
         case touch(CoordinationSessionID)
         /// Ask the leader for a read index, and report that to `renewalAnswered`.
         case renew
@@ -99,14 +100,14 @@ struct ClusterSession: Sendable {
     /// Changes without an answer, by xid.
     private var changes: SortedMap<Int32, TableChange> = SortedMap()
     /// Until then the registration is certain; nil if it is not confirmed at all.
-    private(set) var confirmedUntil: Instant?
+    package private(set) var confirmedUntil: Instant?
     /// When the service last sent something on this connection.
     private var lastReceivedAt: Instant
     private var nextRequest: Instant
     private var retryAt: Instant
     private var connectionsCount: UInt64 = 0
 
-    init(node: NodeID, registration: NodeRegistration, at now: Instant) {
+    package init(node: NodeID, registration: NodeRegistration, at now: Instant) {
         path = ZnodePath(Bytes("/rookery/nodes/\(node.rawValue)"))
         self.registration = Boxed(registration)
         lastReceivedAt = now
@@ -128,7 +129,7 @@ struct ClusterSession: Sendable {
         }
     }
 
-    mutating func timeDidAdvance(to now: Instant) -> [Directive] {
+    package mutating func timeDidAdvance(to now: Instant) -> [Directive] {
         switch stage {
         case .left: return []
         case .away: return now >= retryAt ? connect(at: now) : []
@@ -142,7 +143,9 @@ struct ClusterSession: Sendable {
             nextRequest = now + Self.requestInterval
             guard stage == .registered || stage == .registering, let session else { return [] }
             guard pending != nil else {
-                return [mustAnnounce ? announce(at: now) : inspect(at: now)]
+                return [
+                    .touch(session.session), mustAnnounce ? announce(at: now) : inspect(at: now),
+                ]
             }
             let isOff = isPlanted(.renewalsNeverOverlap) || isPlanted(.slownessIgnored)
             return isOff ? [] : [.touch(session.session), .renew]
@@ -245,7 +248,7 @@ struct ClusterSession: Sendable {
     }
 
     /// Anything that does not decode ends the connection and the session.
-    mutating func received(_ bytes: Bytes, at now: Instant) -> [Directive] {
+    package mutating func received(_ bytes: Bytes, at now: Instant) -> [Directive] {
         guard let last = connection else { return [] }
         decoder.append(bytes)
         var directives: [Directive] = []
@@ -279,12 +282,8 @@ struct ClusterSession: Sendable {
             confirmedUntil = nil
         case .connected(let response):
             session = response
-            // After a slow answer, the service's next report of active sessions may be too late.
-            if now - (connectedAt ?? now) > Self.retryInterval {
-                directives.append(.touch(response.session))
-            }
             stage = .registering
-            directives.append(inspect(at: now))
+            directives += [.touch(response.session), inspect(at: now)]
         case .event: break
         case .reply(let reply):
             let xid = reply.header.xid

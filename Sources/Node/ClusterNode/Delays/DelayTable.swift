@@ -26,7 +26,7 @@ package struct DelayTable: Sendable {
         peakRoundTrips = self[own]?.roundTrips ?? SortedMap()
     }
 
-    package static func isSlow(_ time: Duration, usual: Duration) -> Bool {
+    package static func isMuchLonger(_ time: Duration, than usual: Duration) -> Bool {
         time > usual + margin && time > usual * 2
     }
 
@@ -78,8 +78,8 @@ package struct DelayTable: Sendable {
             let others = delay(of: voters, without: node)
         else { return false }
         let time = roundTrip(from: node, toFastest: voters.count / 2 + 1, among: voters)
-        return Self.isSlow(measured.sync, usual: others.sync)
-            || Self.isSlow(time ?? .zero, usual: others.roundTrip)
+        return Self.isMuchLonger(measured.sync, than: others.sync)
+            || Self.isMuchLonger(time ?? .zero, than: others.roundTrip)
     }
 
     /// Each node confirms its registration with the leader of the coordination group. So in that
@@ -91,10 +91,11 @@ package struct DelayTable: Sendable {
             time > Self.confirmationRoundTripMaximum
         else { return false }
         return voters.contains { voter in
-            guard voter != peer, let other = self[voter], other.sync <= self[node]?.sync ?? .zero,
+            guard voter != peer, let other = self[voter],
+                !Self.isMuchLonger(other.sync, than: self[node]?.sync ?? .zero),
                 other.roundTrip(to: peer) != nil
             else { return false }
-            return Self.isSlow(time, usual: other.roundTrips.values.max() ?? .zero)
+            return Self.isMuchLonger(time, than: other.roundTrips.values.max() ?? .zero)
         }
     }
 

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Peering
+import Raft
 import Settings
 
 /// Keeps the `DelayTable` of the last seconds, and finds the slow disks and links to report.
@@ -27,7 +28,8 @@ package struct DelayWatch: Sendable {
     /// What this node has measured, the oldest first.
     private var readings: [NodeDelays] { tables.map { $0[$0.own] ?? NodeDelays() } }
 
-    package mutating func update(_ table: DelayTable) {
+    /// - Parameter isCorrection: the table replaces the last one, so that each stands for a second.
+    package mutating func update(_ table: DelayTable, isCorrection: Bool = false) {
         var table = table
         for reading in readings.suffix(Self.peakReadingsCount) where !isPlanted(.distanceIsSlowness)
         {
@@ -35,11 +37,23 @@ package struct DelayWatch: Sendable {
                 table.peakRoundTrips[peer] = max(time, table.peakRoundTrips[peer] ?? time)
             }
         }
-        tables = tables.dropFirst() + [table]
+        tables = (isCorrection ? tables.dropLast() : tables.dropFirst()) + [table]
         for node in table.measuredNodes {
             guard let time = table[table.own]?.roundTrip(to: node) else { continue }
             shortest[node] = min(time, shortest[node] ?? time)
         }
+    }
+
+    /// A leader is late only if the other voters have been close to each other for some seconds.
+    package func raftDelays(of group: ReplicaGroupID, voters: [NodeID], _ settings: RaftSettings)
+        -> RaftDelays
+    {
+        var delays = table.raftDelays(of: group, voters: voters, settings)
+        guard delays.roundMaximum != nil, !table.peakRoundTrips.isEmpty else { return delays }
+        delays.roundMaximum = tables.suffix(Self.peakReadingsCount).compactMap {
+            $0.raftDelays(of: group, voters: voters, settings).roundMaximum
+        }.max()
+        return delays
     }
 
     /// Nil unless this node's disk is slow enough to lose its leaderships.
@@ -70,7 +84,9 @@ package struct DelayWatch: Sendable {
                 continue
             }
             // The end with more such links is at fault. With equal counts, each end names itself.
-            let isPeers = linksCount(of: peer, near: time) > linksCount(of: table.own, near: time)
+            // They may differ by a few readings, because the peer's measurements arrive later.
+            let excess = linksCount(of: peer, near: time) - linksCount(of: table.own, near: time)
+            let isPeers = excess >= Self.steadyReadingsCount
             let (node, end) = isPeers ? (peer, table.own) : (table.own, peer)
             blamed[node, default: []].append((end, time, isCritical))
         }
@@ -90,7 +106,7 @@ package struct DelayWatch: Sendable {
     /// The time to report, if the delay is steady, or if several spells make up a quarter of the
     /// readings.
     private static func slowTime(in times: [Duration], usual: Duration) -> Duration? {
-        func isSlow(_ time: Duration) -> Bool { DelayTable.isSlow(time, usual: usual) }
+        func isSlow(_ time: Duration) -> Bool { DelayTable.isMuchLonger(time, than: usual) }
         if isSlow(steadyTime(in: times)) { return steadyTime(in: times) }
         let slow = times.filter(isSlow).sorted()
         let spellsCount = zip([.zero] + times, times).count { !isSlow($0) && isSlow($1) }

@@ -21,6 +21,7 @@ package struct LeaderBalancer: Sendable {
     private static let orderedLeaderInterval: Duration = .seconds(600)
     /// A leader that is deposed within this time is probably the cause itself.
     private static let shortTenure: Duration = .seconds(30)
+    private static let shortTenuresMaximum = 7
     /// A node may lack this many entries and still become the leader.
     private static let transferLagMaximum = 1_024
     /// A transfer stops a group for several syncs and round trips. Beyond these times, an even load
@@ -45,8 +46,8 @@ package struct LeaderBalancer: Sendable {
 
     /// Compares this node with the group's other voters. Call it once a second.
     ///
-    /// - Parameter isBackedUp: the replica's runs wait for the disk, so it would refuse commands as
-    ///   a leader. The times of the log's syncs do not show that.
+    /// - Parameter isBackedUp: this node leads, and refuses commands because its runs wait for
+    ///   the disk. The times of the log's syncs do not show that.
     mutating func compare(
         with voters: [NodeID], of group: ReplicaGroupID, isBackedUp: Bool, at now: Instant
     ) {
@@ -196,19 +197,23 @@ package struct LeaderBalancer: Sendable {
     package mutating func leadershipMoved(of group: ReplicaGroupID, at now: Instant) {
         let isFirst = restsUntil[group] == nil
         restsUntil[group] = now + (isFirst ? Self.firstTransferDelay : Self.transferInterval)
-        tenures[group]?.since = nil
+        tenures[group] = nil
     }
 
     package mutating func leadershipBegan(of group: ReplicaGroupID, at now: Instant) {
+        let shortCount = tenures[group]?.shortCount ?? 0
         leadershipMoved(of: group, at: now)
-        tenures[group, default: (nil, 0)].since = now
+        tenures[group] = (now, shortCount)
     }
 
     /// Pauses and lost packets depose a leader, but hardly show in the measured delays. So a node
     /// that is deposed again and again waits ever longer before it asks for the group.
-    package mutating func becameFollower(in group: ReplicaGroupID, at now: Instant) {
+    package mutating func becameFollower(
+        in group: ReplicaGroupID, because reason: StepDownReason, at now: Instant
+    ) {
         guard let tenure = tenures[group], let since = tenure.since else { return }
-        let count = now - since < Self.shortTenure ? min(tenure.shortCount + 1, 7) : 0
+        let isShort = now - since < Self.shortTenure && reason != .removed
+        let count = isShort ? min(tenure.shortCount + 1, Self.shortTenuresMaximum) : 0
         tenures[group] = (nil, count)
         guard count > 1, !isPlanted(.lateRenewalCounts) else { return }
         let end = now + Self.transferInterval * (1 << (count - 1))

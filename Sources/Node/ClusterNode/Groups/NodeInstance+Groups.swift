@@ -22,7 +22,8 @@ extension NodeInstance {
         }
         reconcile(tables.unfoundedGroups, by: GroupBootstrap.check, at: moment)
         for group in replicas.groups {
-            let (voters, isBackedUp) = (router.voters(of: group), replicas.isBackedUp(group))
+            let voters = router.voters(of: group)
+            let isBackedUp = replicas.isBackedUp(group) && ledGroups.contains(group)
             reconciler.leaders.compare(with: voters, of: group, isBackedUp: isBackedUp, at: now)
         }
         reconciler.leaders.isClockOff = peers.isClockOff(at: moment)

@@ -121,6 +121,19 @@ struct BadDayTests {
         #expect(problems.map(\.isPending) == [milliseconds == nil])
     }
 
+    @Test("a recovery is advised only if no majority runs with its data", arguments: [1, 2])
+    func advice(holdersCount: Int) throws {
+        var cluster = Cluster()
+        var replica = cluster.survey.reports[0].groups[0]
+        (replica.role, replica.leader, replica.replica) = (.follower, nil, ReplicaID(1))
+        for index in 0..<holdersCount {
+            replica.node = cluster.survey.reports[index].node.node
+            cluster.survey.reports[index].groups = [replica]
+        }
+        let found = Diagnosis.problems(in: cluster.survey).first { $0.code == "group_leaderless" }
+        #expect(try #require(found).todo.contains("group recover") == (holdersCount == 1))
+    }
+
     @Test("a broken link is one problem, and its bridge must stay")
     func bridge() throws {
         var cluster = Cluster()

@@ -1,5 +1,6 @@
 import Base
 import Peering
+import Settings
 import Testing
 
 @Suite("Calls and changing peers")
@@ -31,18 +32,29 @@ struct CallTests {
         #expect(pair.wires.isEmpty)
     }
 
-    @Test("each round trip of a call has two seconds")
-    func slowLink() throws {
+    /// Whether a call still runs so long after its connection, which has taken 1.5 s.
+    private func isRunning(afterMilliseconds: Int) throws -> Bool {
         var pair = Pair()
         pair.run(first) { $0.setPeers([], at: $1.monotonic, into: &$2) }
         let now = pair.now.monotonic
         let connection = pair.nodes[second]?.beginCall(asking: "may I?", at: now)
         pair.advance(.milliseconds(1_500))
         pair.dial(try #require(connection), from: second, to: first)
-        pair.advance(.milliseconds(1_500))
-        #expect(!pair.calls.contains(.ended(.failed)))
-        pair.advance(.seconds(1))
-        #expect(pair.calls.contains(.ended(.failed)))
+        pair.advance(.milliseconds(afterMilliseconds))
+        return !pair.calls.contains(.ended(.failed))
+    }
+
+    @Test("each round trip of a call has two seconds")
+    func slowLink() throws {
+        #expect(try [1_500, 2_500].map(isRunning) == [true, false])
+    }
+
+    @Test("the test of a slow call finds its planted fault", .enabled(if: PlantedFault.isAvailable))
+    func planted() throws {
+        let runs = try PlantedFault.plant(.callDeadlineFixed) {
+            try isRunning(afterMilliseconds: 1_500)
+        }
+        #expect(!runs)
     }
 
     @Test("a caller learns that the name or the secret is another, and asks nothing")

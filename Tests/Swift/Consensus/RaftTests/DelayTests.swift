@@ -1,5 +1,6 @@
 import Base
 import Raft
+import Settings
 import Testing
 
 /// Time-outs that follow the measured delays, and the leases that must not.
@@ -99,6 +100,31 @@ import Testing
             for node: UInt16 in [2, 3] where beat == 20 { bench.receive(matched(1, 2), from: node) }
         }
         #expect(bench.instance.isLeader)
+    }
+
+    /// Whether a learner that is always a second behind may become a voter.
+    private func promotesLearner(_ delays: RaftDelays) -> Bool {
+        var bench = Bench.leader(configuration: configuration([1, 2, 3], learners: [4]))
+        bench.instance.setDelays(delays)
+        for last: UInt64 in 2...80 {
+            bench.propose("load")
+            bench.receive(matched(1, last), from: 2)
+            bench.receive(matched(1, max(last, 21) - 20), from: 4)
+            bench.wait(50)
+        }
+        bench.step { _ = $0.changeConfiguration(.promote(n(4)), at: $1, into: &$2) }
+        return bench.instance.configuration.isVoter(m(4))
+    }
+
+    @Test("a learner need not be faster than the voters' disks", arguments: [0, 1_000])
+    func slowLearner(sync: Int) { #expect(promotesLearner(delays(sync: sync)) == (sync > 0)) }
+
+    @Test("the test of a learner finds its planted fault", .enabled(if: PlantedFault.isAvailable))
+    func planted() {
+        let isPromoted = PlantedFault.plant(.catchUpLimitFixed) {
+            promotesLearner(delays(sync: 1_000))
+        }
+        #expect(!isPromoted)
     }
 
     @Test("a late leader stays until the others have an entry of its term")

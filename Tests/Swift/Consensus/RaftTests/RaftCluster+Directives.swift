@@ -1,5 +1,6 @@
 import Raft
 import Base
+import Settings
 
 // What the instances want done is done, or queued; and what must never be is looked for.
 extension RaftCluster {

@@ -108,7 +108,11 @@ import Testing
     func peaks() {
         var watch = DelayWatch(own: voters[0])
         watch.update(table(trips: [900, 900, 900]))
-        for _ in 0..<10 { watch.update(table()) }
+        for _ in 0..<9 { watch.update(table()) }
+        for _ in 0..<9 { watch.update(table(), isCorrection: true) }
+        let delays = watch.raftDelays(of: ReplicaGroupID(0), voters: voters, RaftSettings())
+        #expect(delays.roundMaximum == .milliseconds(2_400))
+        watch.update(table())
         #expect(watch.table.quorumDelay(of: voters).roundTrip == .milliseconds(900))
         watch.update(table())
         #expect(watch.table.quorumDelay(of: voters).roundTrip == .zero)

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ClusterNode
+import Raft
 import Testing
 
 @Suite("What a node remembers to bring groups to their wanted voters and leaders")
@@ -40,7 +41,7 @@ struct GroupReconcilerTests {
             return (1...4).map { _ in
                 leaders.leadershipBegan(of: Self.group, at: now)
                 if transfers { leaders.leadershipMoved(of: Self.group, at: now) }
-                leaders.becameFollower(in: Self.group, at: now)
+                leaders.becameFollower(in: Self.group, because: .higherTerm, at: now)
                 var seconds = 0
                 while !leaders.mayRequestLeadership(of: Self.group, at: now) {
                     (now, seconds) = (now + .seconds(1), seconds + 1)
