@@ -114,7 +114,6 @@ class Monitoring(unittest.TestCase):
 
     @unittest.skipUnless(shutil.which("promtool"), "needs promtool of the package prometheus")
     def test_an_alert_fires_for_one_dead_cluster_of_two_and_not_for_other_programs(self):
-        rules = self.cluster.run("clusterctl", "metrics", "--alerts").stdout
         series = {
             'up{job="dead"}': "1 1 0x20",
             'rookery_build_info{job="dead"}': "1 1 stale",
@@ -122,8 +121,26 @@ class Monitoring(unittest.TestCase):
             'rookery_build_info{job="living"}': "1x22",
             'up{job="other"}': "0x22",
         }
-        alert = 'ALERTS{alertname="RookeryMetricsAbsent"}'
-        fired = {"labels": '{job="dead"}', "value": 1}
+        self.assert_fires('alertname="RookeryMetricsAbsent"', series, job="dead")
+
+    @unittest.skipUnless(shutil.which("promtool"), "needs promtool of the package prometheus")
+    def test_a_critical_alert_fires_while_a_node_is_too_slow(self):
+        self.assertIn("nodes_too_slow", self.cluster.metrics())
+        series = {
+            'rookery_nodes_too_slow{job="slow",instance="n1"}': "0x18 1 1",
+            'rookery_nodes_too_slow{job="slow",instance="n2"}': "0x18 1 1",
+            'rookery_nodes_too_slow{job="slow",instance="n3"}': "0x20",
+            'rookery_nodes_too_slow{job="just_begun"}': "0x19 1",
+            'rookery_nodes_too_slow{job="recovered"}': "1x19 0",
+            'rookery_nodes_too_slow{job="fast"}': "0x20",
+        }
+        self.assert_fires('alertname="RookeryNodeTooSlow",severity="critical"', series, job="slow")
+
+    def assert_fires(self, labels, series, job):
+        """After 20 minutes of `series`, one alert with these labels fires, and only for `job`."""
+        rules = self.cluster.run("clusterctl", "metrics", "--alerts").stdout
+        alert = f'ALERTS{{{labels},alertstate="firing"}}'
+        fired = {"labels": f'{{job="{job}"}}', "value": 1}
         test = {
             "input_series": [{"series": name, "values": values} for name, values in series.items()],
             "interval": "1m",
