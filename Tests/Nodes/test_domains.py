@@ -1,6 +1,5 @@
 """Several nodes are lost at once."""
 
-import shutil
 import unittest
 
 import lose_domains
@@ -20,13 +19,7 @@ class Domains(unittest.TestCase):
         cluster.start()
         anna = cluster.register("anna")
         cluster.post(anna, cluster.create(anna))
-        places.await_recorded_voters(cluster, 100)
-        rows = cluster.order("node", "list")
-        voters = [row["node"] - 1 for row in rows if 100 in row["replicas"]]
-        cluster.kill(*voters)
-        for node in voters:
-            shutil.rmtree(cluster.data(node))
-        cluster.launch()
+        cluster.lose_group(100)
         problem = cluster.await_problem("group_lost")
         self.assertEqual(problem["what"], "g100 has no replica left")
         self.assertEqual(problem["severity"], "critical")

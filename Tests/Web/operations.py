@@ -14,12 +14,15 @@ import unittest
 
 from axe_playwright_python.sync_playwright import Axe
 from browser.check import NETWORK_MESSAGES, PHONE, shared_browser
+from browser.peer_link import PeerLink
 from browser.settings import OUTPUT, ROOT, RUNS_AXE
 from playwright.sync_api import expect
 
 # The package `browser` has put Tests/Nodes on the path.
-from harness import nodes
+from harness import nodes, places
+from harness.folders import flip_byte
 from harness.nodes import User, free_ports, message
+from test_check import checked_cluster
 
 DESKTOP = {"viewport": {"width": 1440, "height": 900}}
 MARKUP = "<img src=x>"
@@ -70,9 +73,17 @@ class OperatorCheck(unittest.TestCase):
         return self.cluster
 
     def start(self, size=1, **sections):
-        self.create(size, **sections).start()
+        return self.watch(self.create(size, **sections))
+
+    def watch(self, cluster):
+        """Starts any cluster of the harness, and opens its page."""
+        self.cluster = cluster
+        cluster.start()
         self.page = self.open()
-        return self.cluster
+        return cluster
+
+    def create_at(self, node_places, **sections):
+        return self.enterContext(places.Cluster(node_places, shards=1, **sections))
 
     def open(self, device=DESKTOP):
         page = shared_browser().new_page(ignore_https_errors=True, **device)
@@ -182,6 +193,103 @@ class Problems(OperatorCheck):
         cluster.start()
         self.sees_end("files_differ")
 
+    def test_a_node_has_other_secrets_and_sends_unreadable_reports(self):
+        cluster = self.create_at([{}] * 3)
+        link = PeerLink(cluster, 2)
+        secrets = shutil.copytree(cluster.secrets, cluster.folder / "other-secrets")
+        cluster.give_settings(2, cluster.settings | {"secretDirectory": secrets.name})
+        self.watch(cluster)
+
+        def reverse_secret(name):
+            cluster.kill(2)
+            (secrets / name).write_text((secrets / name).read_text().strip()[::-1])
+            cluster.launch()
+
+        reverse_secret("tokens")
+        self.sees("secrets_differ", 'the secret "tokens" of n3 differs')
+        reverse_secret("tokens")
+        cluster.start()
+        self.sees_end("secrets_differ")
+        # `status` asks each admin port. The other places get the reports over the links of n1.
+        reverse_secret("admin")
+        link.replacement = b'"cluster":', b'"unknown":'
+        self.sees("node_unreported", "n3 sends no report")
+
+    def test_a_link_is_slow_and_breaks(self):
+        cluster = self.create_at([{}] * 3)
+        link = PeerLink(cluster, 2)
+        self.watch(cluster)
+        link.delay_seconds = 0.2
+        self.sees("link_slow", "round trips to")
+        self.assertEqual(cluster.await_problem("link_slow")["severity"], "warning")
+        self.assertEqual(cluster.metrics()["nodes_too_slow"], 0)
+        link.is_down = True
+        link.cut()
+        self.sees("link_broken", "the link between n1 and n3 is broken")
+        link.repair()
+        self.sees_end("link_broken")
+        self.sees_end("link_slow")
+
+    def test_a_group_has_one_replica_and_loses_it(self):
+        cluster = self.watch(self.create_at([{}] * 3, replicas=1))
+        User(cluster, "anna").post("hello")
+        self.sees("single_point", "must not fail: set ")
+        cluster.lose_group(100)
+        cluster.await_problem("group_lost")
+        self.sees("group_lost", "g100 has no replica left")
+
+    def test_two_voters_are_moved_into_one_zone(self):
+        cluster = self.watch(self.create_at([{"zone": zone} for zone in "abcc"], replicas=3))
+        (spare,) = (r["node"] for r in cluster.order("node", "list") if 100 not in r["replicas"])
+        cluster.order("group", "move", "g100", "n2", spare, "--wait", 60)
+        self.sees("badly_placed", "must not fail: an operator has chosen the voters")
+        cluster.order("group", "move", "g100", spare, "n2", "--wait", 60)
+        self.sees_end("badly_placed")
+
+    def test_a_backup_is_overdue_and_its_copy_dials_the_cluster(self):
+        cluster = self.watch(self.create_at([{}] * 3, backup={"ageSecondsMaximum": 1}))
+        self.sees("backup_old", "has had no backup")
+        backup = cluster.folder / "backup"
+        cluster.order("backup", backup)
+        self.sees("backup_old", "the last backup was completed")
+        restored = cluster.restored(backup, [{}, {}, cluster.nodes[2]], shards=1)
+        for node in [0, 1]:
+            restored.start_node(node)
+        self.sees("other_cluster", cluster.control("status")["cluster_id"])
+
+    def test_a_secret_is_missing_for_the_next_start(self):
+        cluster = self.watch(self.create_at([{}]))
+        moved = (cluster.secrets / "tokens").rename(cluster.folder / "tokens")
+        self.sees("restart_blocked", "secrets/tokens")
+        moved.rename(cluster.secrets / "tokens")
+        self.sees_end("restart_blocked")
+
+    def test_the_only_copy_of_a_run_is_damaged(self):
+        cluster = self.watch(self.create_at([{}], replication={"snapshotLogBytes": 1024}))
+        anna = cluster.register("anna")
+        cluster.post(anna, cluster.create(anna), size=10_000)
+        for _ in self.refreshes("a run"):
+            if cluster.on_disk(0, "history-"):
+                break
+        cluster.await_storage("unwritten_seals", seconds=60)
+        (run,) = cluster.data(0).glob("history-*")
+        flip_byte(run)
+        cluster.order("storage", "scrub", "n1")
+        self.sees("history_unreadable", f"g100: n1 cannot get {run.name}")
+
+    def test_a_group_is_too_large_to_split_by_itself(self):
+        sections = {"controller": {"splitStateBytes": 1}, "replication": {"snapshotLogBytes": 1024}}
+        anna = User(self.watch(self.create_at([{}], **sections)), "anna")
+        self.sees("group_large", "clusterctl group split g100", lambda: anna.post("x" * 2000))
+
+    def test_the_time_jumps_by_two_days(self):
+        cluster = self.start(shards=1, log=SMALL_LOG, chats={"retentionSeconds": 3600})
+        User(cluster, "anna").post("hello")
+        self.skip_days(2)
+        self.sees("purge_waits", "g100: purges of expired messages wait")
+        cluster.order("storage", "purge", "--accept-time")
+        self.sees_end("purge_waits")
+
     def test_a_clock_is_set(self):
         machine = self.start(3).machines[1]
         machine.clock_seconds = 3
@@ -219,15 +327,35 @@ class Problems(OperatorCheck):
         self.sees("clients_refused", "rate_limited", send)
         self.sees_end("clients_refused")
 
+    def test_a_disk_is_too_slow_for_an_election(self):
+        cluster = self.start(3, shards=1, log=SMALL_LOG)
+        anna = User(cluster, "anna")
+        self.assertEqual(cluster.metrics()["nodes_too_slow"], 0)
+        cluster.machines[2].sync_milliseconds = 2300
+        self.sees("disk_slow", "n3: syncs take", lambda: cluster.post(anna))
+        for _ in self.refreshes("disk_slow turn critical"):
+            cluster.post(anna)
+            if self.page.locator(".problem.critical", has_text="n3: syncs take").count():
+                break
+        self.assertEqual(cluster.metrics()["nodes_too_slow"], 1)
+        self.assertEqual(cluster.run("clusterctl", "status").returncode, 1)
+        cluster.machines[2].sync_milliseconds = 0
+        self.sees_end("disk_slow")
+        self.assertEqual(cluster.metrics()["nodes_too_slow"], 0)
+
     def test_slow_syncs_during_the_start_are_no_symptom(self):
         cluster = self.create()
         cluster.machines[0].sync_milliseconds = 30
         cluster.start()
         anna = User(cluster, "anna")
-        for _ in range(10):
-            cluster.machines[0].skipped_seconds += 1
-            cluster.post(anna)
-            self.assertNotIn("disk_slow", str(cluster.control("status")))
+        # No time is skipped, because a skip during a sync would count as part of that sync.
+        for _ in nodes.attempts("the node's first 12 seconds"):
+            for _ in range(10):
+                cluster.post(anna)
+            status = cluster.control("status")
+            self.assertNotIn("disk_slow", str(status))
+            if status["nodes"][0]["uptime_seconds"] > 12:
+                break
 
     def test_a_disk_fills(self):
         cluster = self.start(log=SMALL_LOG)
@@ -244,6 +372,8 @@ class Problems(OperatorCheck):
         self.assertFalse(any(self.places("certificate_ends") + self.places("memory_full_soon")))
         cluster.machines[0].memory_bytes = 16 << 20
         cluster.replace_certificate("short", "IP:127.0.0.1 -days 13")
+        # A short-lived certificate is reported only in the last quarter of its life.
+        self.skip_days(10)
         self.sees("certificate_ends", "the certificate ends at")
         self.sees("memory_full_soon", "of 16 MiB")
         cluster.replace_certificate("renewed")
@@ -283,6 +413,17 @@ class Problems(OperatorCheck):
         chat = anna.call("POST", "/v1/chats", {"kind": "direct", "user": ben.id})["chat"]
         anna.call("POST", f"/v1/chats/{chat}/messages", message("hello"))
         self.sees("push_failing", "takes no notifications")
+
+    def test_a_mail_server_is_out_of_reach(self):
+        mail = {"url": f"smtp://127.0.0.1:{next(free_ports())}", "from": "chat@rookery.example"}
+        cluster = self.watch(self.create_at([{}], mail=mail))
+        self.assertEqual(cluster.run("clusterctl", "mail", "test", "ops@app.example").returncode, 1)
+        self.sees("mail_failing", "n1: the mail server takes no mail")
+
+    def test_the_app_that_checks_messages_is_out_of_reach(self):
+        cluster = self.enterContext(checked_cluster(1, next(free_ports()), onFailure="accept"))
+        User(self.watch(cluster), "anna").post("hello")
+        self.sees("check_failing", "n1: the check of messages fails")
 
     def test_a_disk_changes_a_text_unnoticed(self):
         cluster = self.start(3, log=SMALL_LOG)
@@ -324,6 +465,11 @@ class Problems(OperatorCheck):
             cluster.start_node(node)
         self.repair("replica_damaged")
 
+    def skip_days(self, days):
+        """Sets the clock of n1 forward. The page's token expires, so it gets a new one."""
+        self.cluster.machines[0].clock_seconds = days * 86_400
+        self.page.goto(self.cluster.control("page")["url"])
+
     def repair(self, code):
         """Follows the advice."""
         self.cluster.kill(*self.cluster.running.keys() & {2})
@@ -342,10 +488,12 @@ class Problems(OperatorCheck):
         cluster.kill(0)
         cluster.start()
         self.page = self.open()
-        expect(self.page.locator("#problems")).to_contain_text("Too old to report: n2, n3")
+        expect(self.page.locator("#problems")).to_contain_text("3 of 3 nodes ready")
         self.assertNotRegex(cluster.log(), "(nonsense|malformed).*: (request|reply)")
         for _ in self.refreshes("the pending problem"):
-            if self.places("versions_mixed") == [False, True, False, False]:
+            # The skipped day counts only if n1 itself has noticed the versions before.
+            has_noticed = "versions_mixed" in cluster.ask("/admin/v1/status")[1]
+            if has_noticed and self.places("versions_mixed") == [False, True, False, False]:
                 break
         cluster.machines[0].skipped_seconds = 86_400
         self.sees("versions_mixed", "different versions")

@@ -66,6 +66,15 @@ class Cluster(ChatCluster):
         assert result.returncode == REFUSED, result.stderr
         return result.stderr.splitlines()[-1]
 
+    def lose_group(self, group: int) -> None:
+        """Starts all voters of the group again with empty disks."""
+        await_recorded_voters(self, group)
+        voters = [row["node"] - 1 for row in self.order("node", "list") if group in row["replicas"]]
+        self.kill(*voters)
+        for node in voters:
+            shutil.rmtree(self.data(node))
+        self.launch()
+
     def address(self, port: str, node: int = 0) -> tuple[str, int]:
         keys = self.nodes[node]
         host = keys["adminHost"] if port == "admin" else keys.get("bindHost", keys["host"])
@@ -77,6 +86,10 @@ class Cluster(ChatCluster):
         """From its next start on, the node's file names only itself and the seeds."""
         settings = self.settings | {"nodes": [self.nodes[node]], "seeds": seeds}
         del settings["shards"]
+        self.give_settings(node, settings)
+
+    def give_settings(self, node: int, settings: JSON) -> None:
+        """From its next start on, the node has a configuration file of its own."""
         self.node_files[node] = self.folder / f"n{node + 1}.json5"
         self.node_files[node].write_text(json.dumps(settings))
 

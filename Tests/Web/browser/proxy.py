@@ -102,6 +102,9 @@ class Proxy:
             self._pipe(node_reader, writer, is_answer=True),
         )
 
+    async def _read(self, reader):
+        return await reader.read(1 << 16)
+
     async def _pipe(self, reader, writer, is_answer):
         def write(data):
             if not writer.is_closing():
@@ -109,7 +112,7 @@ class Proxy:
 
         with contextlib.suppress(OSError), contextlib.closing(writer):
             count = 0
-            while data := await reader.read(1 << 16):
+            while data := await self._read(reader):
                 count += len(data)
                 if is_answer and count > (self.cuts_answer_after or count):
                     self.cuts_answer_after = None
