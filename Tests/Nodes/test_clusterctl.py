@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import signal
 import socket
 import subprocess
 import unittest
@@ -95,6 +96,20 @@ class WithoutFile(unittest.TestCase):
         name = self.addresses[2].replace("127.0.0.1", "https://localhost")
         nodes = self.result("nodes", ADDRESS=f"{self.addresses[0]}, {name}/")
         self.assertEqual([node["state"] == "down" for node in nodes], [True, False, False])
+
+
+class FrozenNode(unittest.TestCase):
+    def test_a_change_goes_to_a_node_that_answers(self) -> None:
+        cluster = self.enterContext(Cluster(3, shards=1))
+        cluster.start()
+        # Its kernel still accepts connections.
+        cluster.running[0].send_signal(signal.SIGSTOP)
+        for _ in attempts("new leaders"):
+            groups = json.loads(cluster.ask("/admin/v1/groups", node=1)[1])
+            if all(group.get("leader") in (2, 3) for group in groups):
+                break
+        done = cluster.run("clusterctl", "set", "chats.membersMaximum", "200")
+        self.assertEqual(done.returncode, 0, done.stderr)
 
 
 class Bundle(unittest.TestCase):

@@ -7,7 +7,9 @@ import SystemIO
 struct AdminEndpoints {
     /// With `--address`, its nodes are those of the first roster.
     private(set) var configuration: ClusterConfiguration
-    /// All nodes, or the one chosen with `--node`; ascending.
+    /// All nodes, or the one chosen with `--node`. The node that gave the roster comes first,
+    /// because it has just answered: a frozen node would take a change and never say what became
+    /// of it.
     private(set) var nodes: [NodeConfiguration]
     /// The nodes of the cluster that are not gone, ascending.
     private(set) var allNodes: [NodeConfiguration]
@@ -59,7 +61,7 @@ struct AdminEndpoints {
 
     private mutating func chooseNodes() throws(ControlFailure) {
         allNodes = Self.nodes(of: roster, file: configuration.nodes)
-        nodes = allNodes.filter { chosen == nil || $0.id == chosen }
+        nodes = nodesInOrderOfAsking.filter { chosen == nil || $0.id == chosen }
         guard nodes.isEmpty else { return }
         let known = allNodes.map(\.id.digits).joined(separator: ", ")
         let source = roster == nil ? "configuration" : "cluster"
@@ -69,17 +71,15 @@ struct AdminEndpoints {
     /// Nil if the cluster has no such node, or if it is gone.
     func node(_ id: NodeID) -> NodeConfiguration? { allNodes.first { $0.id == id } }
 
-    /// These endpoints as if `--node` had chosen none. The node that gave the roster comes first.
+    /// These endpoints as if `--node` had chosen none.
     var widened: AdminEndpoints {
         var endpoints = self
-        endpoints.nodes = allNodes
-        return endpoints.beginning(with: roster?.node)
+        endpoints.nodes = nodesInOrderOfAsking
+        return endpoints
     }
 
-    func beginning(with first: NodeID?) -> AdminEndpoints {
-        var endpoints = self
-        endpoints.nodes = nodes.filter { $0.id == first } + nodes.filter { $0.id != first }
-        return endpoints
+    private var nodesInOrderOfAsking: [NodeConfiguration] {
+        allNodes.filter { $0.id == roster?.node } + allNodes.filter { $0.id != roster?.node }
     }
 
     /// The same nodes with a timeout of at most `limit`, but at least 50 ms, so that a node can

@@ -56,8 +56,7 @@ extension AdminEndpoints {
 
     /// Gives an order to the first node that can take it.
     func order<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {
-        // A node that hangs would take the order without an answer. This one has just answered.
-        switch try beginning(with: roster?.node).askAny(call) {
+        switch try askAny(call) {
         case .success(let shape): return shape
         case .failure(let failure): throw failure.asControlFailure()
         }

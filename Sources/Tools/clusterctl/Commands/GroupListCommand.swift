@@ -34,7 +34,7 @@ struct GroupListCommand: Command {
         }
         let groups = GroupSummary.summarize(
             responses.answered.flatMap(\.value), planned: endpoints.plannedGroups,
-            queried: endpoints.nodes.map(\.id))
+            queried: endpoints.nodes.map(\.id).sorted())
         if options.printsJSON {
             var json = JSONWriter(reserving: 4_096)
             GroupSummary.write(groups, into: &json)

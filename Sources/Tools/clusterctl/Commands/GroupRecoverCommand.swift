@@ -91,7 +91,7 @@ struct GroupRecoverCommand: Command {
     ) throws(ControlFailure) -> [PlannedRecovery] {
         let groups = GroupSummary.summarize(
             responses.answered.flatMap(\.value), planned: endpoints.plannedGroups,
-            queried: endpoints.nodes.map(\.id))
+            queried: endpoints.nodes.map(\.id).sorted())
         var recoveries: [PlannedRecovery] = []
         for summary in groups where group.map({ $0 == summary.group }) ?? isLost(summary) {
             if let leader = summary.leader {

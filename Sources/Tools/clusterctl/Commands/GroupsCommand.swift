@@ -33,7 +33,7 @@ struct GroupsCommand: Command {
         }
         let groups = GroupSummary.summarize(
             responses.answered.flatMap(\.value), planned: endpoints.plannedGroups,
-            queried: endpoints.nodes.map(\.id))
+            queried: endpoints.nodes.map(\.id).sorted())
         console.write(text(groups, options))
         responses.writeErrors(to: &console)
         let differing = groups.filter { !$0.differing.isEmpty }
