@@ -242,6 +242,9 @@ class Backup(unittest.TestCase):
         for node in ["n1", "n2", "n3", "n4"]:
             shutil.rmtree(into / node)
         self.assert_refused(new, ["restore", self.folder, "--into", into], "of n5 has", new.folder)
+        advice = new.run("clusterctl", "restore", self.folder, "--into", into).stderr
+        self.assertIn("Name a new folder", advice)
+        self.assertNotIn("Stop all nodes", advice)
         self.assert_refused(self.old, ["restore", self.folder], "not empty", self.folder)
 
     def test_a_backup_refuses_a_folder_that_is_not_its_own(self):

@@ -75,7 +75,8 @@ struct RestoreCommand: Command {
             do throws(ControlFailure) {
                 try source.access { try write(manifest, source, configuration, into: folders) }
             } catch {
-                throw .bad("\(error.message): empty the data directories before you try again")
+                let written = folders.values.map(\.path).joined(separator: ", ")
+                throw .bad("\(error.message): empty \(written) before you try again")
             }
         }
         summary.facts = folders.map { ("\($0.key)", $0.value.path) }
@@ -108,9 +109,12 @@ struct RestoreCommand: Command {
     ) throws(ControlFailure) {
         for (node, folder) in folders {
             guard let name = try source.access({ try folder.contents().first }) else { continue }
+            let found = "\(folder.path) of \(node) has \"\(name)\""
+            guard into == nil else {
+                throw .bad("the folder of --into is not empty: \(found). Name a new folder")
+            }
             throw .bad(
-                "the cluster is not empty: \(folder.path) of \(node) has"
-                    + " \"\(name)\". Stop all nodes and move their data away")
+                "the cluster is not empty: \(found). Stop all nodes and move their data away")
         }
     }
 
@@ -138,10 +142,10 @@ struct RestoreCommand: Command {
             // Successors may share a run.
             var copied = Set<Run>()
             for run in groups.flatMap(\.runs) where copied.insert(run).inserted {
-                try Self.copy(run, from: source.folder, to: folder)
+                try Self.copy(BackupFile(run), from: source.folder, to: folder)
             }
-            for name in groups.flatMap(\.parts).map(\.file.text) {
-                try folder.replace(name, by: try source.folder.read(name))
+            for part in groups.flatMap(\.parts) {
+                try Self.copy(BackupFile(part), from: source.folder, to: folder)
             }
         }
         for folder in folders.values { try folder.synchronize() }
@@ -151,12 +155,13 @@ struct RestoreCommand: Command {
     }
 
     private static func copy(
-        _ run: Run, from source: Folder, to target: Folder
+        _ file: BackupFile, from source: Folder, to target: Folder
     ) throws(SystemCallFailure) {
-        let original = try OpenFile(source.path(of: run.name.file.text), .read)
-        let copy = try OpenFile(target.path(of: run.name.file.text), .replace)
-        for offset in stride(from: 0, to: run.bytes, by: pieceBytes) {
-            try copy.write(try original.read(offset..<offset + pieceBytes), at: offset)
+        let original = try OpenFile(source.path(of: file.name.text), .read)
+        let copy = try OpenFile(target.path(of: file.name.text), .replace)
+        for offset in stride(from: 0, to: file.bytes, by: pieceBytes) {
+            let piece = try original.read(offset..<min(file.bytes, offset + pieceBytes))
+            try copy.write(piece, at: offset)
         }
         try copy.synchronize()
     }
