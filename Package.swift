@@ -82,6 +82,7 @@ let modules: [Module] = [
     Module(
         name: "SystemIO", subject: .core, kind: .io, uses: ["CSystem", "Base"],
         servesClients: true),
+    Module(name: "S3Client", subject: .core, kind: .io, uses: ["SystemIO", "Base"]),
 
     Module(
         name: "Raft", subject: .consensus, kind: .pure, uses: ["Base", "Settings"],
@@ -242,7 +243,7 @@ let modules: [Module] = [
         uses: [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
-            "Settings", "Placement", "Credentials", "ChatExports",
+            "Settings", "Placement", "Credentials", "ChatExports", "S3Client",
         ], isProgram: true, optimization: .none),
     Module(
         name: "chatbench", subject: .tools, kind: .io,

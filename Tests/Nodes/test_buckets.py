@@ -1,17 +1,21 @@
 """Backups in a mock bucket. `ChaosTests/RealNodes/bucket_backups.py` tries a real server."""
 
+import contextlib
+import itertools
 import json
 import os
 import random
 import shutil
+import socket
 import subprocess
+import threading
 import unittest
 
 from harness import uploads
 from harness.bucket import MockBucket, refusal
 from harness.chatting import ChatCluster
 from harness.folders import runs
-from harness.nodes import attempts
+from harness.nodes import attempts, give_way
 
 ADDRESS = "s3://backups/a/chat"
 
@@ -88,6 +92,122 @@ class Buckets(unittest.TestCase):
         self.assertEqual(
             self.control("restore", made[0]["series"], "--check")["time"], made[2]["time"]
         )
+
+    def test_a_restored_cluster_and_its_original_prune_only_their_own_backups(self):
+        real = self.control("backup", ADDRESS)
+        drill = self.enterContext(ChatCluster(1))
+        self.control("restore", ADDRESS, cluster=drill)
+        drill.start()
+        first = self.control("backup", ADDRESS, "--keep", "1", cluster=drill)
+        rows = self.control("backups", ADDRESS)
+        self.assertEqual([row["address"] for row in rows], [real["address"], first["address"]])
+        self.assertIsNone(rows[0]["series_restored_at"])
+        self.assertTrue(real["time"] < rows[1]["series_restored_at"] < first["time"] + 60_000)
+        made = [
+            self.control("backup", ADDRESS, "--keep", "1", cluster=cluster)
+            for cluster in (self.cluster, drill)
+        ]
+        self.assertEqual([backup["series"] for backup in made], [real["series"], first["series"]])
+        self.assertEqual(self.listed(), [backup["address"] for backup in made])
+
+    def hold_until_sixteen_run(self, held_method):
+        """Answers the first 16 such requests for attachments only when all have arrived."""
+        barrier, numbers = threading.Barrier(16, timeout=20), itertools.count()
+
+        def hold(method, key):
+            if method == held_method and "/attachment-" in key and next(numbers) < 16:
+                barrier.wait()
+
+        self.bucket.fault = hold
+        return lambda: next(numbers) >= 16 and not barrier.broken
+
+    def test_sixteen_transfers_run_at_a_time_in_each_direction(self):
+        cluster = self.enterContext(ChatCluster(1, shards=1))
+        cluster.start()
+        files = uploads.Files(cluster, cluster.register("anna")["token"])
+        for _ in range(20):
+            files.upload(random.randbytes(9000))
+        have_met = self.hold_until_sixteen_run("PUT")
+        self.control("backup", ADDRESS, cluster=cluster)
+        self.assertTrue(have_met())
+        self.assertFalse(self.bucket.was_asked_to_continue)
+        have_met = self.hold_until_sixteen_run("GET")
+        self.control("restore", ADDRESS, "--check")
+        self.assertTrue(have_met())
+
+        # What an interrupted first backup has left long ago.
+        names = [key.split("/")[-1] for key in self.bucket.objects if "/attachment-" in key]
+        old = {f"a/chat/20200101T000000.000Z/{name}" for name in names}
+        self.bucket.objects |= dict.fromkeys(old, (b"", "2020-01-01T00:00:00.000Z"))
+        have_met = self.hold_until_sixteen_run("DELETE")
+        self.control("backup", ADDRESS, "--keep", "9", cluster=cluster)
+        self.assertTrue(have_met())
+        self.assertEqual(old & self.bucket.objects.keys(), set())
+
+    def test_the_host_can_name_the_bucket_and_the_default_region_counts(self):
+        self.bucket.is_named_in_host, self.bucket.region = True, "moon"
+        self.assertIn("put {bucket} into", self.control("backups", "s3://localhost", status=1))
+        self.bucket.environment |= {
+            "AWS_ENDPOINT_URL": f"http://{{bucket}}:{self.bucket.server_port}",
+            "AWS_DEFAULT_REGION": "moon",
+        }
+        self.control("backup", "s3://localhost/chat")
+        self.control("restore", "s3://localhost/chat", "--check")
+        self.assertEqual({key.split("/")[0] for key in self.bucket.objects}, {"chat"})
+
+    def test_a_role_gets_a_key_and_replaces_it_when_it_expires(self):
+        bucket, token = self.bucket, self.cluster.folder / "pod token"
+        url = bucket.environment["AWS_ENDPOINT_URL"]
+        bucket.environment = {
+            "AWS_ENDPOINT_URL": url,
+            "AWS_ENDPOINT_URL_STS": url,
+            "AWS_ROLE_ARN": "arn:role/backup",
+            "AWS_WEB_IDENTITY_TOKEN_FILE": str(token),
+        }
+        self.assertIn("cannot read the token", self.control("backups", ADDRESS, status=1))
+        for text, cause in [
+            ("", "is empty"),
+            ("a" * 99_999, "at most 16 KiB"),
+            ("secret-of-another-pod", "no key for AWS_ROLE_ARN: 400 InvalidIdentityToken"),
+        ]:
+            token.write_text(text)
+            self.assertIn(cause, self.control("backups", ADDRESS, status=1))
+        token.write_text(bucket.pod_token + "\n")
+        bucket.fault = lambda *_: refusal(400, "IDPCommunicationError")
+        self.assertIn("in 5 attempts", self.control("backups", ADDRESS, status=1))
+
+        def expire(method, key):
+            if method == "PUT" and "/manifest-" in key:
+                bucket.session_token, bucket.pod_token = None, "secret-of-the-pod+2"
+                token.write_text(bucket.pod_token)
+
+        bucket.fault = expire
+        self.control("backup", ADDRESS)
+        self.assertEqual(bucket.issued_count, 2)
+
+    def test_a_manifest_that_the_bucket_drops_fails_the_backup(self):
+        first = self.control("backup", ADDRESS)["address"]
+        self.bucket.fault = lambda method, key: (
+            (200, b"") if method == "PUT" and "/manifest-" in key else None
+        )
+        self.assertIn("does not list manifest", self.control("backup", ADDRESS, status=1))
+        self.assertEqual(self.listed(), [first])
+
+    def test_an_answer_that_trickles_is_given_up(self):
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+
+        def trickle():
+            for _ in range(5):
+                with server.accept()[0] as connection, contextlib.suppress(ConnectionError):
+                    connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 999999\r\n\r\n")
+                    while connection.send(b" "):
+                        give_way()
+
+        threading.Thread(target=trickle, daemon=True).start()
+        url = f"http://127.0.0.1:{server.getsockname()[1]}"
+        said = self.control("backups", ADDRESS, "--timeout", "0.1", status=1, AWS_ENDPOINT_URL=url)
+        # A busy machine may cause a true silence.
+        self.assertRegex(said, "in 5 attempts: (the transfer is too slow|timed out)")
 
     def test_a_list_of_erasures_comes_from_a_bucket_and_is_kept_there(self):
         self.cluster.delete(self.anna, self.chat, self.cluster.post(self.anna, self.chat, 10))

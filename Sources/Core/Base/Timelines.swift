@@ -87,6 +87,16 @@ public struct Timelines: Hashable, Sendable {
     /// The one that began last; nil before format 3.
     public var current: Timeline? { kept.last }
 
+    /// The creation, upgrade or restore with which the group's life in this cluster began; nil if
+    /// the group knows only of recoveries.
+    public var origin: Timeline? { kept.last { $0.cause != .recovery } }
+
+    /// Whether the group was restored from a backup after it had this timeline.
+    public func hasRestore(after id: TimelineID) -> Bool {
+        restoredAt != nil
+            || kept.reversed().prefix { $0.id != id }.contains { $0.cause == .restore }
+    }
+
     /// Whether a leader in `era` goes on with the current timeline. Otherwise it must begin one.
     public func isCurrent(in era: Era) -> Bool { restoredAt == nil && kept.last?.era == era }
 

@@ -18,16 +18,15 @@ extension BackupManifest {
     }
 
     /// The same for a state: this backup has the group or an ancestor, and the state's timelines
-    /// lead through it.
-    func expectContinuation(by group: Group, timelines: Timelines) throws(BackupFailure) {
+    /// lead through it. Returns that group of this backup; nil if the state has another history.
+    func group(continuedBy group: Group, timelines: Timelines) -> Group? {
         let own = Ancestor(group.share, lastIndex: group.index, lastSeal: group.seal)
         let line = (group.descent?.ancestors ?? []) + [own]
-        let isContinued = groups.contains { known in
+        return groups.first { known in
             line.contains { $0.share == known.share && known.index <= $0.lastIndex }
                 && (known.seal.number == 0 || known.seal.lineage == group.seal.lineage)
                 && (timelines.contain(known.index, of: known.timeline, at: group.index)
                     || isPlanted(.otherTimelineOverwritten))
         }
-        guard isContinued else { throw .otherHistory(group.id) }
     }
 }

@@ -25,6 +25,7 @@ public struct CutCheck: Sendable {
     private let previous: BackupManifest?
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
     private var cuts: [(group: ReplicaGroupID, notes: NoteCut)] = []
+    private var histories: [(group: BackupManifest.Group, timelines: Timelines)] = []
     public private(set) var mismatches: [Mismatch] = []
     public private(set) var noteMismatches: [NoteMismatch] = []
 
@@ -51,8 +52,27 @@ public struct CutCheck: Sendable {
         added.parts = messages?.sealedContents.parts ?? []
         added.timeline = image.rules.timelines.current?.id ?? .unnamed
         added.descent = image.rules.descent
-        try previous?.expectContinuation(by: added, timelines: image.rules.timelines)
+        let timelines = image.rules.timelines
+        if let previous, previous.group(continuedBy: added, timelines: timelines) == nil {
+            throw .otherHistory(id)
+        }
+        histories.append((added, timelines))
         return added
+    }
+
+    /// Why the added states may not go into the series that ends with this backup; nil if they may.
+    ///
+    /// A restored cluster continues the history of its backup. But it may be a drill beside the
+    /// real cluster, whose backups it must not prune.
+    public func objection(toSeriesOf backup: BackupManifest) -> String? {
+        for (group, timelines) in histories {
+            guard let known = backup.group(continuedBy: group, timelines: timelines) else {
+                return "the newest backup has another or a longer history of \(group.id) than the"
+                    + " cluster"
+            }
+            if timelines.hasRestore(after: known.timeline) { return "the cluster was restored" }
+        }
+        return nil
     }
 
     /// The same for a group of a manifest. Returns the last seal of the state.

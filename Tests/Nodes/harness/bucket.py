@@ -1,8 +1,11 @@
-"""A small S3 server in memory, with the one bucket "backups". It checks no signatures."""
+"""A small S3 server in memory, with the one bucket "backups". It checks signatures and hashes."""
 
+import base64
 import datetime
 import hashlib
+import hmac
 import http.server
+import re
 import threading
 import urllib.parse
 from collections.abc import Callable
@@ -10,6 +13,7 @@ from typing import Any, Self
 
 Answer = tuple[int, bytes]
 PAGE_KEYS = 5
+SECRET = "secret-of-the-bucket"
 
 
 def refusal(status: int, code: str) -> Answer:
@@ -25,14 +29,27 @@ class Requests(http.server.BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers["Content-Length"] or 0))
         url = urllib.parse.urlsplit(self.path)
         bucket, _, key = url.path[1:].partition("/")
-        if "Credential=anna/" not in self.headers.get("Authorization", ""):
+        if self.server.is_named_in_host:
+            bucket, key = "backups", url.path[1:]
+        query = dict(urllib.parse.parse_qsl(url.query))
+        checksum = base64.b64encode(hashlib.md5(body).digest()).decode()
+        if self.command == "POST":
+            status, content = self.server.assume_role(dict(urllib.parse.parse_qsl(body.decode())))
+        elif self.server.is_named_in_host and not self.headers["Host"].startswith("localhost:"):
+            status, content = refusal(403, "SecondLevelDomainForbidden")
+        elif "Credential=anna/" not in self.headers.get("Authorization", ""):
             status, content = refusal(403, "InvalidAccessKeyId")
+        elif not self.is_signed(url.path, query):
+            status, content = refusal(403, "SignatureDoesNotMatch")
+        elif self.headers["x-amz-security-token"] != self.server.session_token:
+            status, content = refusal(400, "ExpiredToken")
+        elif self.command == "PUT" and self.headers["Content-MD5"] != checksum:
+            status, content = refusal(400, "InvalidRequest")
         elif self.headers["x-amz-content-sha256"] != hashlib.sha256(body).hexdigest():
             status, content = refusal(400, "XAmzContentSHA256Mismatch")
         elif bucket != "backups":
             status, content = refusal(404, "NoSuchBucket")
         else:
-            query = dict(urllib.parse.parse_qsl(url.query))
             status, content = self.server.answer(self.command, key, query, body)
         if status == 200 and self.headers["Range"]:
             first, last = map(int, self.headers["Range"].removeprefix("bytes=").split("-"))
@@ -43,7 +60,29 @@ class Requests(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(content)
 
-    do_GET = do_PUT = do_DELETE = serve
+    do_GET = do_PUT = do_DELETE = do_POST = serve
+
+    def handle_expect_100(self) -> bool:
+        self.server.was_asked_to_continue = True
+        return super().handle_expect_100()
+
+    def is_signed(self, path: str, query: dict[str, str]) -> bool:
+        given = dict(re.findall(r"(\w+)=([^, ]+)", self.headers["Authorization"]))
+        time, names = self.headers["x-amz-date"], given["SignedHeaders"]
+        request = [
+            self.command,
+            path,
+            urllib.parse.urlencode(sorted(query.items()), quote_via=urllib.parse.quote),
+            "".join(f"{name}:{self.headers[name]}\n" for name in sorted(names.split(";"))),
+            names,
+            self.headers["x-amz-content-sha256"],
+        ]
+        scope = [time[:8], self.server.region, "s3", "aws4_request"]
+        digest = hashlib.sha256("\n".join(request).encode()).hexdigest()
+        code = f"AWS4{SECRET}".encode()
+        for text in [*scope, "\n".join(["AWS4-HMAC-SHA256", time, "/".join(scope), digest])]:
+            code = hmac.digest(code, text.encode(), "sha256")
+        return code.hex() == given["Signature"]
 
     def log_message(self, *_: Any) -> None:
         """Keeps requests out of the tests' output."""
@@ -52,15 +91,25 @@ class Requests(http.server.BaseHTTPRequestHandler):
 class MockBucket(http.server.ThreadingHTTPServer):
     """`fault` gets the method and the key of each request, and may answer in its place."""
 
+    request_queue_size = 64
+
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), Requests)
         self.objects: dict[str, tuple[bytes, str]] = {}
         self.written: list[str] = []
         self.fault: Callable[[str, str], Answer | None] = lambda *_: None
+        self.was_asked_to_continue = False
+        self.region = "us-east-1"
+        # Then the bucket is called "localhost", which needs no name server.
+        self.is_named_in_host = False
+        # What the token service takes, and the one session token that is valid.
+        self.pod_token = "secret-of-the-pod+1"
+        self.session_token: str | None = None
+        self.issued_count = 0
         self.environment = {
             "AWS_ENDPOINT_URL": f"http://127.0.0.1:{self.server_port}",
             "AWS_ACCESS_KEY_ID": "anna",
-            "AWS_SECRET_ACCESS_KEY": "secret-of-the-bucket",
+            "AWS_SECRET_ACCESS_KEY": SECRET,
         }
 
     def __enter__(self) -> Self:
@@ -85,6 +134,18 @@ class MockBucket(http.server.ThreadingHTTPServer):
         if not key:
             return 200, self.listing(query).encode()
         return (200, self.objects[key][0]) if key in self.objects else refusal(404, "NoSuchKey")
+
+    def assume_role(self, form: dict[str, str]) -> Answer:
+        if answer := self.fault("POST", ""):
+            return answer
+        wanted = "AssumeRoleWithWebIdentity", "arn:role/backup", self.pod_token
+        if (form["Action"], form["RoleArn"], form["WebIdentityToken"]) != wanted:
+            return refusal(400, "InvalidIdentityToken")
+        self.issued_count += 1
+        self.session_token = f"secret-of-session/{self.issued_count}"
+        key = {"AccessKeyId": "anna", "SecretAccessKey": SECRET, "SessionToken": self.session_token}
+        fields = "".join(f"<{name}>{value}</{name}>" for name, value in key.items())
+        return 200, f"<Result><Credentials>{fields}</Credentials></Result>".encode()
 
     def listing(self, query: dict[str, str]) -> str:
         prefix, after = query.get("prefix", ""), query.get("continuation-token", "").lstrip("+")

@@ -1,23 +1,42 @@
-/// MD5 (RFC 1321), which only SASL's DIGEST-MD5 needs (RFC 2831).
+/// MD5 (RFC 1321), which only SASL's DIGEST-MD5 (RFC 2831) and S3's `Content-MD5` need.
 ///
 /// It is insecure for any other use, since collisions can be found in seconds.
-public enum MD5 {
+public struct MD5: Sendable {
     /// Bytes of a digest.
     public static let digestBytes = 16
 
+    private var state = State()
+    /// The beginning of an incomplete block.
+    private var pending: [UInt8] = []
+    private var totalBytes: UInt64 = 0
+
+    public init() {}
+
     /// The digest of `message`, `digestBytes` long.
     public static func digest(of message: Bytes) -> Bytes {
-        var state = State()
+        var hash = MD5()
+        hash.update(message)
+        return hash.finish()
+    }
+
+    public mutating func update(_ piece: Bytes) {
+        totalBytes &+= UInt64(piece.count)
+        let message = pending.isEmpty ? piece : Bytes(pending + piece.array)
         let wholeBlocks = message.count & ~63
         message.withUnsafeBytes { bytes in
             for offset in stride(from: 0, to: wholeBlocks, by: 64) {
                 state.absorb(block: bytes, at: offset)
             }
         }
-        var tail = message.suffix(from: wholeBlocks).array
+        pending = message.suffix(from: wholeBlocks).array
+    }
+
+    /// The digest of everything so far.
+    public func finish() -> Bytes {
+        var (state, tail) = (state, pending)
         tail.append(0x80)
         while tail.count % 64 != 56 { tail.append(0) }
-        let bitCount = UInt64(message.count) &* 8
+        let bitCount = totalBytes &* 8
         for shift in stride(from: UInt64(0), through: 56, by: 8) {
             tail.append(UInt8(truncatingIfNeeded: bitCount >> shift))
         }

@@ -54,7 +54,6 @@ public struct Curl: Sendable {
         case mailRecipients = 10_187
         case logInOptions = 10_224
         case proxyHeaders = 10_228
-        case awsSignature = 10_305
         case bodyFunction = 20_011
         case uploadFunction = 20_012
         case headerFunction = 20_079
@@ -197,14 +196,6 @@ public struct Curl: Sendable {
     public func requireHTTP2() throws(CurlFailure) {
         guard hasHTTP2 else {
             throw CurlFailure(description: "\(name) lacks HTTP/2: install one that has nghttp2")
-        }
-    }
-
-    /// Older versions ignore the caller's `x-amz-content-sha256`, and so cannot sign a file.
-    public func requireAWSSignatures() throws(CurlFailure) {
-        guard version >= 0x07_57_00 else {
-            throw CurlFailure(
-                description: "\(name) cannot sign requests for S3: install libcurl 7.87 or newer")
         }
     }
 

@@ -106,14 +106,9 @@ final class CurlTransfer {
     }
 
     private func setRequest(_ transfer: HTTPTransfer) throws(HTTPTransfer.Failure) {
-        if let key = transfer.awsKey {
-            try set(.awsSignature, "aws:amz:\(key.region):s3")
-            try set(.user, key.id)
-            try set(.password, key.secret)
-        }
-        // A field without a value removes the one that libcurl would add. But libcurl would sign
-        // that field without sending it, and the server would refuse the signature.
-        try set(.headers, lines: transfer.headers + (transfer.awsKey == nil ? ["Expect:"] : []))
+        // A field without a value removes the one that libcurl would add. Stored objects keep it,
+        // so that a store can refuse a large upload before it is sent.
+        try set(.headers, lines: transfer.headers + (transfer.method == nil ? ["Expect:"] : []))
         try set(.url, transfer.url)
         try set(.pathAsIs, 1)
         guard let content = transfer.body else { return }

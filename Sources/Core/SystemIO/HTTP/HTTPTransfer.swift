@@ -16,26 +16,16 @@ public struct HTTPTransfer: Sendable {
         case http1
     }
 
-    public enum Method: Sendable { case get, put, delete }
+    public enum Method: String, Sendable {
+        case get = "GET"
+        case put = "PUT"
+        case delete = "DELETE"
+    }
 
     /// Where the body of a PUT comes from.
     public enum Source: Sendable {
         case bytes([UInt8])
         case file(String)
-    }
-
-    /// Signs a request for S3 (AWS Signature Version 4). The caller adds `x-amz-content-sha256`,
-    /// sorts the query, and encodes it and the path.
-    public struct AWSKey: Sendable {
-        let region: String
-        let id: String
-        let secret: String
-
-        public init(region: String, id: String, secret: String) {
-            self.region = region
-            self.id = id
-            self.secret = secret
-        }
     }
 
     public struct Answer: Hashable, Sendable {
@@ -91,7 +81,6 @@ public struct HTTPTransfer: Sendable {
     public var source = Source.bytes([])
     /// The file that takes the body of a 2xx answer. It is replaced at the start, and not synced.
     public var destination: String?
-    public var awsKey: AWSKey?
     /// Nil unless this is a request for a stored object.
     private(set) var method: Method?
 
@@ -107,8 +96,8 @@ public struct HTTPTransfer: Sendable {
 
     /// A request for a stored object. Its content matters, so a 2xx answer that is cut off, or is
     /// longer than `answerBytesMaximum`, is a failure.
-    public init(_ method: Method, url: String, headers: [String]) {
-        self.init(id: ID(rawValue: 0), url: url, headers: headers, body: nil, version: .http1)
+    public init(_ method: Method, id: ID = ID(rawValue: 0), url: String, headers: [String]) {
+        self.init(id: id, url: url, headers: headers, body: nil, version: .http1)
         self.method = method
     }
 

@@ -82,6 +82,12 @@ public final class HTTPTransfers {
         }
     }
 
+    /// Makes a transfer fail, unless it has finished already. `wait` still returns it.
+    public func abort(_ id: HTTPTransfer.ID, with failure: HTTPTransfer.Failure) {
+        guard let index = running.firstIndex(where: { $0.id == id }) else { return }
+        finish(at: index, with: .failure(failure))
+    }
+
     /// Works until a transfer has finished, `wakeUp` has rung, or `deadline` has come.
     ///
     /// It does not clear `wakeUp`.

@@ -1,8 +1,12 @@
-import Base
+public import Base
 import LogStorage
+import Replication
 
 /// The backups of one history of a cluster. They share their files, in one folder of a bucket.
 public struct BackupSeries: Hashable, Sendable {
+    /// For a state that is read into memory only to describe the series.
+    private static let stateBytesMaximum = 256 << 20
+
     public let name: TimeName
     /// The oldest first. Empty if the first backup was interrupted.
     public let backups: [TimeName]
@@ -39,6 +43,28 @@ public struct BackupSeries: Hashable, Sendable {
         } catch {
             throw SeriesFailure.unreadable(key: key, error)
         }
+    }
+
+    /// When the cluster that made this backup was restored; nil if it was not, or no state tells.
+    ///
+    /// A restore begins a timeline in every group, so the smallest state is usually enough.
+    public func restoreTime(
+        of manifest: BackupManifest, in store: some ObjectStore
+    ) throws -> WallTime? {
+        for group in manifest.groups.sorted(by: { $0.stateBytes < $1.stateBytes })
+        where group.timeline != .unnamed && group.stateBytes <= Self.stateBytesMaximum {
+            guard let state = try store.read(key(of: group.stateFile.text)) else { continue }
+            do throws(BackupFailure) {
+                guard let origin = try group.image(in: state).rules.timelines.origin else {
+                    continue
+                }
+                return origin.cause == .restore ? origin.time : nil
+            } catch {
+                // The next state knows it too. `restore --check` names the damaged one.
+                continue
+            }
+        }
+        return nil
     }
 
     public func listing(in store: some ObjectStore) throws -> SeriesListing {

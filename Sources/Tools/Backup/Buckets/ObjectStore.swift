@@ -27,7 +27,15 @@ public protocol ObjectStore {
     /// Whether the object has the same bytes in this range as the local file.
     func matches(_ key: String, fileAt path: String, in range: Range<Int>) throws -> Bool
     func write(_ bytes: Bytes, to key: String) throws
-    func upload(fileAt path: String, to key: String) throws
-    /// A missing object is no failure.
-    func delete(_ key: String) throws
+    /// The upload may still run when this returns, and any later call may throw its failure.
+    func startUpload(fileAt path: String, to key: String) throws
+    func finishUploads() throws
+    /// Deletes these objects at the same time. A missing object is no failure.
+    func delete(_ keys: [String]) throws
+}
+
+extension ObjectStore {
+    /// How many requests run at a time. Objects are small, so the time of a backup is mostly that
+    /// of its round trips.
+    public static var transfersMaximum: Int { 16 }
 }

@@ -7,6 +7,8 @@ public enum SeriesFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case superseded
     /// No node confirms that this is the cluster's only backup.
     case unconfirmed
+    /// The series that this backup began has got a backup from elsewhere.
+    case taken(TimeName)
     case missing(FileName)
     /// A manifest that a listing has just shown does not exist.
     case vanished(key: String)
@@ -20,6 +22,9 @@ public enum SeriesFailure: Error, Hashable, Sendable, CustomStringConvertible {
                 + " machine's clock, or use another prefix"
         case .superseded: "another backup of this cluster has begun, which ends this one"
         case .unconfirmed: "no node confirms that this is the cluster's only backup"
+        case .taken(let name):
+            "another backup has begun the series \(name) at the same time, so no backup was made."
+                + " Run the command again, and give each cluster a prefix of its own"
         case .missing(let file):
             "the bucket does not list \(file) with its size, so no backup was made. Run the"
                 + " command again, and check that nothing else deletes objects"

@@ -4,8 +4,8 @@ import LogStorage
 /// Deletes the older backups of a series, and the files that no backup needs.
 ///
 /// - Manifests go before files, so each backup that is listed stays whole.
-/// - The nodes confirm before each deletion that no other backup has begun, since that one could
-///   count on the file.
+/// - The nodes confirm before each batch of deletions that no other backup has begun, since that
+///   one could count on the files.
 /// - Objects with other names than those of a backup's files stay.
 public struct SeriesPruning<Store: ObjectStore> {
     /// How long files without a manifest wait for an interrupted backup to be repeated.
@@ -55,15 +55,20 @@ public struct SeriesPruning<Store: ObjectStore> {
             }
         }
         for backup in old {
-            try delete(series.key(ofManifest: backup), standing())
+            try delete([series.key(ofManifest: backup)], standing())
             deletedBackupsCount += 1
         }
+        var keys: [String] = []
         for (name, object) in listing.objects
         where BackupFile.isValid(name) && !needed.contains(name)
             && (released.contains(name) || object.modified < graceStart)
         {
-            try delete(object.key, standing())
-            deletedFilesCount += 1
+            keys.append(object.key)
+        }
+        for start in stride(from: 0, to: keys.count, by: Store.transfersMaximum) {
+            let batch = Array(keys[start...].prefix(Store.transfersMaximum))
+            try delete(batch, standing())
+            deletedFilesCount += batch.count
         }
     }
 
@@ -71,9 +76,9 @@ public struct SeriesPruning<Store: ObjectStore> {
         try series.manifest(of: backup, in: store)?.files.map(\.text)
     }
 
-    private func delete(_ key: String, _ standing: BackupStanding) throws {
+    private func delete(_ keys: [String], _ standing: BackupStanding) throws {
         switch standing {
-        case .running: try store.delete(key)
+        case .running: try store.delete(keys)
         case .superseded: throw SeriesFailure.superseded
         case .unknown: throw SeriesFailure.unconfirmed
         }

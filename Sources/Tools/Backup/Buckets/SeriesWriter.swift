@@ -15,7 +15,7 @@ public enum BackupStanding: Hashable, Sendable {
 /// Adds one backup to a bucket.
 ///
 /// - The manifest is written last, and only if a listing shows all its files.
-/// - Files are reused only within a series, and a series has one history.
+/// - Files are reused only within a series, and a series has one history of one cluster.
 public struct SeriesWriter<Store: ObjectStore> {
     /// The limit of S3 for one PUT.
     public static var fileBytesMaximum: Int { 5 << 30 }
@@ -25,6 +25,9 @@ public struct SeriesWriter<Store: ObjectStore> {
     private let store: Store
     private let all: [BackupSeries]
     private let now: TimeName
+    private let cluster: String
+    /// The series with backups that were not tried yet, the oldest first.
+    private var candidates: [BackupSeries]
     private var listing = SeriesListing()
     /// The files that the series has with the right bytes.
     private var stored: Set<BackupFile> = []
@@ -32,42 +35,61 @@ public struct SeriesWriter<Store: ObjectStore> {
     public private(set) var series: BackupSeries
     /// The backup that the new one must continue.
     public private(set) var previous: BackupManifest?
-    /// Why the newest backup in the bucket is not continued.
+    /// Why the newest backup in the bucket is not continued; nil if an older series is.
     public private(set) var reasonForNewSeries: String?
     public private(set) var sent: [BackupFile] = []
 
     public var otherSeries: [BackupSeries] { all.filter { $0.name != series.name } }
 
-    /// Goes on with the newest series that has a backup.
+    /// Goes on with the newest series that has a backup, until `chooseSeries` rejects it.
     public init(to store: Store, cluster: String, at time: WallTime) throws {
-        (self.store, now) = (store, TimeName(time))
+        (self.store, self.cluster, now) = (store, cluster, TimeName(time))
         all = try BackupSeries.all(in: store)
         series = BackupSeries(now)
-        let used = all.filter { !$0.backups.isEmpty }
+        candidates = all.filter { !$0.backups.isEmpty }
         // Names decide which backup is the newest, and so which ones are pruned.
-        if let latest = used.flatMap({ [$0.name] + $0.backups }).max(), latest >= now {
+        if let latest = candidates.flatMap({ [$0.name] + $0.backups }).max(), latest >= now {
             throw SeriesFailure.later(latest)
         }
-        guard let newest = used.last, let backup = newest.backups.last else {
-            try beginSeries()
-            return
+        try continueNewestCandidate(reason: nil) { _ in nil }
+        try previous?.expect(cluster: cluster)
+    }
+
+    /// Goes on with the newest series whose last backup the cluster continues, or begins one.
+    ///
+    /// - Parameter objection: says why the cluster does not continue a backup; nil if it does.
+    public mutating func chooseSeries(objection: (BackupManifest) -> String?) throws {
+        guard let previous, let reason = objection(previous) else { return }
+        try store.finishUploads()
+        try continueNewestCandidate(reason: reason) { [cluster] in
+            $0.cluster == cluster ? objection($0) : "the backup is of another cluster"
         }
-        do {
-            previous = try newest.manifest(of: backup, in: store)
-        } catch SeriesFailure.unreadable(let key, let failure) {
-            try beginSeries(because: "\(key): \(failure)")
-            return
+    }
+
+    private mutating func continueNewestCandidate(
+        reason: String?, objection: (BackupManifest) -> String?
+    ) throws {
+        var reason = reason
+        while let candidate = candidates.popLast(), let backup = candidate.backups.last {
+            do {
+                guard let manifest = try candidate.manifest(of: backup, in: store) else {
+                    throw SeriesFailure.vanished(key: candidate.key(ofManifest: backup))
+                }
+                guard objection(manifest) == nil else { continue }
+                (series, previous, listing) = (
+                    candidate, manifest, try candidate.listing(in: store)
+                )
+                stored = Set(manifest.contents.filter(listing.has))
+                return
+            } catch SeriesFailure.unreadable(let key, let failure) {
+                reason = reason ?? "\(key): \(failure)"
+            }
         }
-        guard let previous else {
-            throw SeriesFailure.vanished(key: newest.key(ofManifest: backup))
-        }
-        try previous.expect(cluster: cluster)
-        (series, listing) = (newest, try newest.listing(in: store))
-        stored = Set(previous.contents.filter(listing.has))
+        try beginSeries(because: reason)
     }
 
     /// Leaves the backups in the bucket as they are. A series without any is used again.
-    public mutating func beginSeries(because reason: String? = nil) throws {
+    private mutating func beginSeries(because reason: String?) throws {
         // A name from the future would make the next backups look early.
         let last = all.last { $0.name < now }
         series = last.flatMap { $0.backups.isEmpty ? $0 : nil } ?? BackupSeries(now)
@@ -81,20 +103,23 @@ public struct SeriesWriter<Store: ObjectStore> {
         stored.contains(file) || RunName(file.name) == nil && listing.has(file)
     }
 
-    /// Makes the series have a file that was checked.
-    public mutating func send(_ file: BackupFile, at path: String) throws {
+    /// Makes the series have a file that was checked. Returns whether that has started an upload.
+    @discardableResult
+    public mutating func send(_ file: BackupFile, at path: String) throws -> Bool {
         guard file.bytes <= Self.fileBytesMaximum else { throw SeriesFailure.tooLarge(file) }
-        guard !has(file) else { return }
+        guard !has(file) else { return false }
         // An interrupted backup may have sent the run. But the cluster may have been restored since
         // then, and a run of this name may now have other messages purged. A run that an older
         // manifest names is of this history, so it differs only if the object is damaged.
         let key = series.key(of: file.name.text)
         let end = max(0, file.bytes - Self.comparedBytes)..<file.bytes
-        if try !listing.has(file) || !store.matches(key, fileAt: path, in: end) {
-            try store.upload(fileAt: path, to: key)
+        let isNeeded = try !listing.has(file) || !store.matches(key, fileAt: path, in: end)
+        if isNeeded {
+            try store.startUpload(fileAt: path, to: key)
             sent.append(file)
         }
         stored.insert(file)
+        return isNeeded
     }
 
     /// Makes the backup count, and returns its name.
@@ -106,19 +131,31 @@ public struct SeriesWriter<Store: ObjectStore> {
     ) throws -> TimeName {
         let name = max(now, TimeName(manifest.time))
         let key = series.key(ofManifest: name)
-        if let failure = try obstacle(to: manifest, standing()) { throw failure }
+        try store.finishUploads()
+        if let failure = try obstacle(to: manifest, writtenAs: nil, standing()) { throw failure }
         try store.write(manifest.encoded(), to: key)
-        guard let failure = try obstacle(to: manifest, standing()) else { return name }
-        try store.delete(key)
+        guard let failure = try obstacle(to: manifest, writtenAs: name, standing()) else {
+            return name
+        }
+        try store.delete([key])
         throw failure
     }
 
     /// A cluster that has failed meanwhile is no obstacle: it needs the backup all the more.
     private func obstacle(
-        to manifest: BackupManifest, _ standing: BackupStanding
+        to manifest: BackupManifest, writtenAs name: TimeName?, _ standing: BackupStanding
     ) throws -> SeriesFailure? {
         guard standing != .superseded else { return .superseded }
         let listing = try series.listing(in: store)
+        // The first backup of another cluster looks like an interrupted one while it runs.
+        if previous == nil, listing.backups.contains(where: { $0 != name }) {
+            return .taken(series.name)
+        }
+        if let name,
+            listing.objects["\(TimeName.manifestPrefix)\(name)"]?.bytes != manifest.encoded().count
+        {
+            return .missing(BackupManifest.file)
+        }
         return manifest.contents.first { !listing.has($0) }.map { .missing($0.name) }
     }
 }

@@ -1,25 +1,33 @@
 import Backup
 import Base
 import HistoryStorage
+import LogStorage
+import SystemIO
 
 /// Where a backup goes: a folder or a bucket.
 protocol BackupTarget {
     /// The folder into which files are fetched, and in which they are checked.
     var files: BackupFolder { get }
-    /// The backup that the new one must continue.
+    /// The backup that the new one continues, and whose files it can use.
     var previous: BackupManifest? { get }
+    /// The backup that the new one will replace. A cluster with another history is refused.
+    var replaced: BackupManifest? { get }
     /// What messages call the target.
     var noun: String { get }
 
     /// The groups were captured.
     func begin(under lease: BackupLease)
-    /// The group does not continue `previous`. Afterwards there is none, or the call fails.
-    func leavePrevious(at group: ReplicaGroupID) throws(ControlFailure)
+    /// All states were read. A target with several histories takes the one that they continue.
+    func choosePrevious(for cut: CutCheck) throws(ControlFailure)
+    /// Lets files that are on their way make progress.
+    func advance() throws(ControlFailure)
     /// Removes the states and unfinished files of captures that did not become a backup.
     func removeLeftovers() throws(ControlFailure)
     /// Whether the target has the file intact.
     func has(_ run: Run) -> Bool
     func has(_ part: AttachmentPart) -> Bool
+    /// The bytes were checked.
+    func store(_ part: AttachmentPart, bytes: Bytes) throws(ControlFailure)
     /// The file is in `files`, and was checked.
     func store(_ file: BackupFile) throws(ControlFailure)
     /// Makes the backup count. Its states are in `files`.
@@ -32,6 +40,7 @@ struct FolderTarget: BackupTarget {
     let previous: BackupManifest?
     private let lock: FolderLock
 
+    var replaced: BackupManifest? { previous }
     var noun: String { "folder" }
 
     init(_ path: String, cluster: String) throws(ControlFailure) {
@@ -46,15 +55,19 @@ struct FolderTarget: BackupTarget {
     /// The folder's lock keeps other backups out.
     func begin(under lease: BackupLease) {}
 
-    func leavePrevious(at group: ReplicaGroupID) throws(ControlFailure) {
-        try files.access { throw BackupFailure.otherHistory(group) }
-    }
+    func choosePrevious(for cut: CutCheck) {}
+
+    func advance() {}
 
     func removeLeftovers() throws(ControlFailure) { try files.removeLeftovers(beside: previous) }
 
     func has(_ run: Run) -> Bool { files.damage(of: run, in: run.name.file) == nil }
 
     func has(_ part: AttachmentPart) -> Bool { part.read(from: files) != nil }
+
+    func store(_ part: AttachmentPart, bytes: Bytes) throws(ControlFailure) {
+        try files.access { try files.folder.replace(part.file.text, by: bytes) }
+    }
 
     /// The file is in its place already.
     func store(_ file: BackupFile) {}

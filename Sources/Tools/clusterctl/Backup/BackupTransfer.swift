@@ -95,17 +95,14 @@ struct BackupTransfer {
         of layout: BackupGroups, from sources: [BackupSession.Source]
     ) throws(ControlFailure) -> [BackupManifest.Group]? {
         let (files, previous) = (target.files, target.previous)
-        do throws(BackupFailure) {
+        try files.access {
             for found in sources.map(\.capture) {
-                try previous?.expectContinuation(
+                try target.replaced?.expectContinuation(
                     of: found.group, at: found.index, lineage: found.lineage)
             }
-        } catch {
-            try recover(from: error)
-            return nil
         }
         try target.removeLeftovers()
-        var check = CutCheck(of: layout, continuing: previous)
+        var check = CutCheck(of: layout, continuing: target.replaced)
         var groups: [BackupManifest.Group] = []
         for source in sources {
             guard let state = try readState(from: source) else { return nil }
@@ -115,24 +112,15 @@ struct BackupTransfer {
             } catch {
                 // A refusal leaves no states of the groups before this one.
                 try target.removeLeftovers()
-                try recover(from: error)
-                return nil
+                return try files.access { throw error }
             }
             try files.access { try files.folder.replace(group.stateFile.text, by: state) }
             groups.append(group)
         }
         differences = GroupDifferences(check)
+        try target.choosePrevious(for: check)
+        if target.previous != previous { history = HistoryTransfer(to: target) }
         return groups
-    }
-
-    /// Returns only if the target can keep its backup of another history beside the new one.
-    private mutating func recover(from failure: BackupFailure) throws(ControlFailure) {
-        guard case .otherHistory(let group) = failure else {
-            return try target.files.access { throw failure }
-        }
-        try target.leavePrevious(at: group)
-        history = HistoryTransfer(to: target)
-        setback = "\(group) does not continue the history of the last backup"
     }
 
     /// Nil if the node has failed.

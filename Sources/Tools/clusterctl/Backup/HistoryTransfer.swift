@@ -46,13 +46,12 @@ struct HistoryTransfer {
     ) throws(ControlFailure) {
         try session.keep()
         guard !target.has(part) else { return }
-        let (files, name) = (target.files, part.file.text)
+        let name = part.file.text
         var reasons: [String] = []
         for node in session.nodes(beginningWith: first) {
             switch try session.read(.run(name, offset: 0), from: node) {
             case .success(let bytes) where part.matches(bytes):
-                try files.access { try files.folder.replace(name, by: bytes) }
-                return try target.store(BackupFile(part))
+                return try target.store(part, bytes: bytes)
             case .success: reasons.append("\(node.id): its hash is wrong")
             case .failure(let failure): reasons.append("\(node.id): \(failure)")
             }
@@ -181,6 +180,7 @@ struct HistoryTransfer {
         return try files.access {
             let file = try OpenFile(files.folder.path(of: unfinished.text), .replace)
             for offset in stride(from: 0, to: run.bytes, by: BackupRequest.pieceBytes) {
+                try target.advance()
                 switch try session.read(.run(name, offset: offset), from: node) {
                 case .success(let piece): try file.write(piece, at: offset)
                 case .failure(let failure): return "\(failure)"

@@ -59,7 +59,8 @@ struct StoredBackup {
         }
         throw ControlFailure.bad(
             "\(bucket.address) has backups of \(all.count) histories of the cluster. Name one of"
-                + " these series:" + lines.joined())
+                + " these series; \"clusterctl backups\" shows which are of a restored cluster:"
+                + lines.joined())
     }
 
     /// Brings the files into `files`, unchecked. A folder has them already.
@@ -67,13 +68,12 @@ struct StoredBackup {
         guard let remote else { return }
         let bytes = wanted.reduce(0) { min($0 + min($1.bytes, .max / 2), .max / 2) }
         try remote.scratch.expectSpace(for: bytes)
-        for file in wanted {
-            let (key, path) = (
-                remote.series.key(of: file.name.text), files.folder.path(of: file.name.text)
-            )
-            guard try remote.bucket.download(key, bytes: file.bytes, to: path) else {
-                throw .bad("\(files.name): the backup lacks the file \(file.name)")
-            }
+        let downloads = wanted.map { file in
+            Bucket.Download(
+                key: remote.series.key(of: file.name.text), bytes: file.bytes,
+                path: files.folder.path(of: file.name.text))
         }
+        guard let missing = try remote.bucket.download(downloads) else { return }
+        throw .bad("\(files.name): the backup lacks the file \(wanted[missing].name)")
     }
 }

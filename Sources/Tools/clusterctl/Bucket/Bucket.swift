@@ -1,30 +1,43 @@
 import Backup
 import Base
+import S3Client
 import SystemIO
 
-/// The objects below one prefix of an S3 bucket.
-struct Bucket: ObjectStore {
-    /// For manifests and lists of erasures.
+/// The objects below one prefix of an S3 bucket. Do not use it after a failure.
+final class Bucket: ObjectStore {
+    struct Download {
+        let key: String
+        let bytes: Int
+        let path: String
+    }
+
+    /// For manifests, states and lists of erasures.
     private static let readBytesMaximum = 1 << 30
-    /// A page has 1,000 keys.
-    private static let pageBytesMaximum = 8 << 20
     private static let pagesMaximum = 20_000
-    private static let pieceBytes = 1 << 20
+    /// The checks of a backup name a file that is a little too long better than a transfer can.
+    private static let excessBytesMaximum = 1 << 20
+    /// Bounds the scratch space: the caller fetches no further file while uploads have more.
+    private static let uploadingBytesMaximum = 256 << 20
 
     let address: BucketAddress
-    let requests: BucketRequests
+    /// Renewed while requests run, because one upload can take longer than the nodes wait.
+    var lease: BackupLease?
 
-    private var prefix: String { address.path.map { $0 + "/" }.joined() }
+    private let client: BucketClient
+    private let prefix: String
+    private var uploads: [HTTPTransfer.ID: (path: String, bytes: Int)] = [:]
+
+    init(at address: BucketAddress, client: BucketClient) {
+        (self.address, self.client) = (address, client)
+        prefix = address.path.map { $0 + "/" }.joined()
+    }
 
     // MARK: Listing
 
     func folders() throws(ControlFailure) -> [String] {
         var folders: [String] = []
         try list("", delimiter: "/") { page in
-            for name in page.all("CommonPrefixes").compactMap({ $0["Prefix"] }) {
-                folders.append(String(name.dropFirst(prefix.count).dropLast()))
-            }
-            return true
+            folders += page.commonPrefixes.map { String($0.dropFirst(prefix.count).dropLast()) }
         }
         return folders
     }
@@ -32,121 +45,121 @@ struct Bucket: ObjectStore {
     func objects(startingWith start: String) throws(ControlFailure) -> [StoredObject] {
         var objects: [StoredObject] = []
         try list(start, delimiter: nil) { page in
-            for row in page.all("Contents") {
-                guard let key = row["Key"], key.utf8.starts(with: (prefix + start).utf8),
-                    let bytes = row["Size"].flatMap({ Int($0) }),
-                    let modified = row["LastModified"], modified.prefix(4).allSatisfy(\.isNumber),
-                    modified.hasSuffix("Z") || modified.hasSuffix("+00:00")
-                else { return false }
-                let name = String(decoding: key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
-                objects.append(StoredObject(key: name, bytes: bytes, modified: modified))
+            for row in page.objects {
+                let key = String(decoding: row.key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
+                objects.append(StoredObject(key: key, bytes: row.bytes, modified: row.modified))
             }
-            return true
         }
         return objects
     }
 
-    /// - Parameter read: returns false for a page that it cannot read.
     private func list(
-        _ start: String, delimiter: String?, _ read: (XMLText) -> Bool
+        _ start: String, delimiter: String?, _ read: (ListingPage) -> Void
     ) throws(ControlFailure) {
-        let action = "list \(address)/\(start)"
+        let failure = "cannot list \(address)/\(start)"
         var token: String?
         for _ in 0..<Self.pagesMaximum {
-            // The signature needs the names in this order.
-            let fields = [
-                ("continuation-token", token), ("delimiter", delimiter), ("list-type", "2"),
-                ("prefix", prefix + start),
-            ]
-            let query = fields.compactMap { name, value in
-                value.flatMap { $0.isEmpty ? nil : "\(name)=\(Self.escaped($0))" }
+            let body = try perform(
+                .list(prefix: prefix + start, delimiter: delimiter, token: token))
+            do throws(BucketFailure) {
+                let page = try ListingPage(body ?? [], prefix: prefix + start, token: token)
+                read(page)
+                token = page.nextToken
+            } catch {
+                throw .bad("\(failure): \(error)")
             }
-            var request = requests.request(.get, "?" + query.joined(separator: "&"))
-            request.answerBytesMaximum = Self.pageBytesMaximum
-            let body = try requests.perform(request, to: action) ?? []
-            guard let page = XMLText(body).all("ListBucketResult").first, read(page) else {
-                throw .bad("cannot \(action): the answer is no listing. Check AWS_ENDPOINT_URL")
-            }
-            guard page["IsTruncated"] == "true" else { return }
-            guard let next = page["NextContinuationToken"], next != token, !next.isEmpty else {
-                throw .bad("cannot \(action): the server does not name the next page")
-            }
-            token = next
+            guard token != nil else { return }
         }
-        throw .bad("cannot \(action): the listing has over \(Self.pagesMaximum) pages")
-    }
-
-    /// Source: RFC 3986 §2.3. The signature needs all other bytes escaped, in capitals.
-    private static func escaped(_ text: String) -> String {
-        text.utf8.map { byte in
-            let character = Character(Unicode.Scalar(byte))
-            let isPlain =
-                character.isASCII
-                && (character.isLetter || character.isNumber || "-._~".contains(character))
-            return isPlain ? String(character) : "%" + HexDigits.encode(Bytes([byte])).uppercased()
-        }.joined()
+        throw .bad("\(failure): the listing has over \(Self.pagesMaximum) pages")
     }
 
     // MARK: Reading
 
     func read(_ key: String) throws(ControlFailure) -> Bytes? {
-        var request = requests.request(.get, target(key))
-        request.answerBytesMaximum = Self.readBytesMaximum
-        return try requests.perform(request, to: "read \(address)/\(key)").map { Bytes($0) }
+        try perform(.read(key: prefix + key, bytesMaximum: Self.readBytesMaximum)).map { Bytes($0) }
     }
 
     func matches(_ key: String, fileAt path: String, in range: Range<Int>) throws -> Bool {
-        let header = "Range: bytes=\(range.lowerBound)-\(range.upperBound - 1)"
-        let request = requests.request(.get, target(key), headers: [header])
-        let stored = try requests.perform(request, to: "read \(address)/\(key)")
+        let stored = try perform(.readRange(key: prefix + key, range))
         return try stored == OpenFile(path, .read).read(range).array
     }
 
-    /// Returns false if there is no such object.
-    func download(_ key: String, bytes: Int, to path: String) throws(ControlFailure) -> Bool {
-        var request = requests.request(.get, target(key))
-        request.destination = path
-        // The checks of a backup name a file that is a little too long better than a transfer can.
-        request.answerBytesMaximum = min(bytes, .max / 2) + Self.pieceBytes
-        return try requests.perform(request, moving: bytes, to: "read \(address)/\(key)") != nil
+    /// Stops at the first object that is missing, and returns its index; nil if all have arrived.
+    func download(_ files: [Download]) throws(ControlFailure) -> Int? {
+        var running: [HTTPTransfer.ID: Int] = [:]
+        var rest = files.indices
+        while !rest.isEmpty || !running.isEmpty {
+            while running.count < Self.transfersMaximum, let index = rest.popFirst() {
+                let file = files[index]
+                let bytes = min(file.bytes, .max / 2) + Self.excessBytesMaximum
+                let id = client.start(
+                    .download(key: prefix + file.key, bytesMaximum: bytes, path: file.path))
+                running[id] = index
+            }
+            for (id, body) in try answers() {
+                if let index = running.removeValue(forKey: id), body == nil { return index }
+            }
+        }
+        return nil
     }
 
     // MARK: Changing
 
     func write(_ bytes: Bytes, to key: String) throws(ControlFailure) {
-        var request = requests.request(.put, target(key), digest: SHA256.hash(bytes))
-        request.source = .bytes(bytes.array)
-        try put(request, of: bytes.count, to: key)
+        _ = try perform(.write(key: prefix + key, ObjectBody(bytes)))
     }
 
-    func upload(fileAt path: String, to key: String) throws {
-        let file = try OpenFile(path, .read)
-        let count = try file.byteCount
-        var hash = SHA256()
-        for offset in stride(from: 0, to: count, by: Self.pieceBytes) {
-            hash.update(try file.read(offset..<min(count, offset + Self.pieceBytes)))
-            try requests.lease?.renewIfDue()
-        }
-        var request = requests.request(.put, target(key), digest: hash.finish())
-        request.source = .file(path)
-        try put(request, of: count, to: key)
-    }
-
-    func delete(_ key: String) throws(ControlFailure) {
-        let request = requests.request(.delete, target(key))
-        _ = try requests.perform(request, to: "delete \(address)/\(key)")
-    }
-
-    private func put(_ request: HTTPTransfer, of bytes: Int, to key: String) throws(ControlFailure)
-    {
-        let action = "write \(address)/\(key)"
-        guard try requests.perform(request, moving: bytes, to: action) != nil else {
-            throw .bad("cannot \(action): the server answers 404. Check AWS_ENDPOINT_URL")
+    /// Returns when there is room for the next upload. The file is removed once it has arrived.
+    func startUpload(fileAt path: String, to key: String) throws {
+        let body = try ObjectBody(fileAt: path) { try advanceUploads() }
+        uploads[client.start(.write(key: prefix + key, body))] = (path, body.bytes)
+        try advanceUploads()
+        while uploads.count >= Self.transfersMaximum
+            || uploads.values.reduce(0, { $0 + $1.bytes }) > Self.uploadingBytesMaximum
+        {
+            _ = try answers()
         }
     }
 
-    /// Addresses and the names of a backup's files have no characters that need an escape.
-    private func target(_ key: String) -> String { "/\(prefix)\(key)" }
+    /// Does not wait. Call it during other long work, because servers end an upload that pauses.
+    func advanceUploads() throws(ControlFailure) { _ = try answers(within: .zero) }
+
+    func finishUploads() throws(ControlFailure) {
+        while !uploads.isEmpty { _ = try answers() }
+    }
+
+    func delete(_ keys: [String]) throws(ControlFailure) {
+        var running = Set(keys.map { client.start(.delete(key: prefix + $0)) })
+        while !running.isEmpty { running.subtract(try answers().map(\.id)) }
+    }
+
+    // MARK: Requests
+
+    /// Returns the body of the answer; nil if there is no such object.
+    private func perform(_ request: BucketRequest) throws(ControlFailure) -> [UInt8]? {
+        let id = client.start(request)
+        while true {
+            if let answer = try answers().first(where: { $0.id == id }) { return answer.body }
+        }
+    }
+
+    /// Lets all requests make progress, and throws if one has failed for good.
+    private func answers(
+        within limit: Duration = .seconds(1)
+    ) throws(ControlFailure) -> [(id: HTTPTransfer.ID, body: [UInt8]?)] {
+        try lease?.renewIfDue()
+        var answers: [(id: HTTPTransfer.ID, body: [UInt8]?)] = []
+        for finished in client.wait(until: SystemClock.instant() + limit) {
+            switch finished.result {
+            case .success(let body): answers.append((finished.id, body))
+            case .failure(let failure): throw .bad("\(failure)")
+            }
+            guard let path = uploads.removeValue(forKey: finished.id)?.path else { continue }
+            let name = String(path.split(separator: "/").last ?? "")
+            _ = try address.access { try Folder(path).parent.remove(name) }
+        }
+        return answers
+    }
 }
 
 extension BucketAddress {

@@ -74,7 +74,7 @@ struct BucketAddress: CustomStringConvertible {
             && name.allSatisfy { isPlain($0) || $0 == "." || $0 == "-" }
     }
 
-    /// These characters need no escapes, which versions of libcurl sign differently.
+    /// These characters need no escapes in a URL, in XML or in a shell.
     private static func isPathPart(_ part: String) -> Bool {
         !["", ".", ".."].contains(part)
             && part.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) }

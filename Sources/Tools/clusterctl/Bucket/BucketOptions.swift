@@ -1,5 +1,6 @@
 import Base
 import Configuration
+import S3Client
 import SystemIO
 
 /// What a command line says about the use of buckets.
@@ -33,10 +34,21 @@ struct BucketOptions {
     }
 
     func bucket(at address: BucketAddress) throws(ControlFailure) -> Bucket {
-        let requests = try BucketRequests(
-            to: address.bucket, proxy: try proxy(),
-            silenceMaximum: options.timeout ?? Self.silenceMaximum)
-        return Bucket(address: address, requests: requests)
+        let proxy = try proxy()
+        let environment: BucketEnvironment
+        do throws(BucketFailure) {
+            environment = try BucketEnvironment(bucket: address.bucket, GlobalOptions.variable)
+        } catch {
+            throw .usage("\(error)")
+        }
+        do throws(CurlFailure) {
+            let client = try BucketClient(
+                for: environment, try Curl(), proxy: proxy,
+                silenceMaximum: options.timeout ?? Self.silenceMaximum)
+            return Bucket(at: address, client: client)
+        } catch {
+            throw .usage("buckets need libcurl: \(error)")
+        }
     }
 
     func scratch() throws(ControlFailure) -> ScratchFolder {

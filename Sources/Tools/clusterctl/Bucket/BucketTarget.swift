@@ -21,6 +21,7 @@ final class BucketTarget: BackupTarget {
     private(set) var pruningFailure: ControlFailure?
 
     var previous: BackupManifest? { writer.previous }
+    var replaced: BackupManifest? { nil }
     var noun: String { "bucket" }
 
     init(
@@ -34,13 +35,13 @@ final class BucketTarget: BackupTarget {
         (self.bucket, keptCount) = (bucket, count)
     }
 
-    func begin(under lease: BackupLease) { bucket.requests.lease = lease }
+    func begin(under lease: BackupLease) { bucket.lease = lease }
 
-    func leavePrevious(at group: ReplicaGroupID) throws(ControlFailure) {
-        let reason =
-            "the newest backup has another or a longer history of \(group) than the cluster"
-        try bucket.address.access { try writer.beginSeries(because: reason) }
+    func choosePrevious(for cut: CutCheck) throws(ControlFailure) {
+        try bucket.address.access { try writer.chooseSeries(objection: cut.objection) }
     }
+
+    func advance() throws(ControlFailure) { try bucket.advanceUploads() }
 
     func removeLeftovers() throws(ControlFailure) { try files.removeLeftovers(beside: nil) }
 
@@ -48,17 +49,26 @@ final class BucketTarget: BackupTarget {
 
     func has(_ part: AttachmentPart) -> Bool { writer.has(BackupFile(part)) }
 
+    func store(_ part: AttachmentPart, bytes: Bytes) throws(ControlFailure) {
+        // A scratch file needs no sync.
+        try files.access {
+            try OpenFile(files.folder.path(of: part.file.text), .replace).write(bytes, at: 0)
+        }
+        try store(BackupFile(part))
+    }
+
     func store(_ file: BackupFile) throws(ControlFailure) {
         try bucket.address.access {
-            try writer.send(file, at: files.folder.path(of: file.name.text))
-            try files.folder.remove(file.name.text)
+            let isUploading = try writer.send(file, at: files.folder.path(of: file.name.text))
+            if !isUploading { try files.folder.remove(file.name.text) }
         }
     }
 
     func complete(_ manifest: BackupManifest) throws(ControlFailure) {
         for group in manifest.groups { try store(group.state) }
+        try bucket.finishUploads()
         // From here on each step asks the nodes itself, and knows what to do if it is superseded.
-        guard let lease = bucket.requests.lease else { unreachable("a backup without a capture") }
+        guard let lease = bucket.lease else { unreachable("a backup without a capture") }
         lease.endsWhenSuperseded = false
         let name = try bucket.address.access {
             try writer.publish(manifest, standing: lease.renew)
@@ -77,7 +87,10 @@ final class BucketTarget: BackupTarget {
     }
 
     var warning: String? {
-        writer.reasonForNewSeries.map { "this backup begins a new series, because \($0)" }
+        writer.reasonForNewSeries.map {
+            "this backup begins a new series, because \($0). The other series keep their backups,"
+                + " and so the texts that users erase, until you delete them"
+        }
     }
 
     /// Adds what only a bucket has to say.

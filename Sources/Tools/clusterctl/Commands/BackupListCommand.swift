@@ -11,7 +11,8 @@ struct BackupListCommand: Command {
             files are there, and exits with 1 if one is missing; "restore --check" also reads them.
             It needs no cluster or configuration, only the variables of "clusterctl backup --help".
             To use the proxy of a configuration, name that file with --config.
-            JSON: a list of {address, series, cluster, time, bytes, missing_files}.
+            It also names each series that belongs to a restored cluster, such as that of a drill.
+            JSON: a list of {address, series, cluster, time, bytes, missing_files, series_restored_at}.
             """)
 
     private struct Row {
@@ -21,6 +22,8 @@ struct BackupListCommand: Command {
         let time: WallTime
         let bytes: Int
         let missingCount: Int
+        /// When the cluster that has the series was restored.
+        var restoreTime: WallTime?
     }
 
     private let address: BucketAddress
@@ -60,10 +63,12 @@ struct BackupListCommand: Command {
     ) throws -> [Row] {
         let listing = try series.listing(in: bucket)
         var rows: [Row] = []
+        var newest: BackupManifest?
         for backup in series.backups {
             do {
                 // Otherwise it was pruned a moment ago.
                 guard let manifest = try series.manifest(of: backup, in: bucket) else { continue }
+                newest = manifest
                 rows.append(
                     Row(
                         address: "\(address)/\(series.key(ofManifest: backup))",
@@ -74,6 +79,8 @@ struct BackupListCommand: Command {
                 damage.append("\(address)/\(failure)")
             }
         }
+        let restoreTime = try newest.flatMap { try series.restoreTime(of: $0, in: bucket) }
+        for index in rows.indices { rows[index].restoreTime = restoreTime }
         return rows
     }
 
@@ -89,7 +96,12 @@ struct BackupListCommand: Command {
                 row.missingCount == 0 ? "complete" : "\(row.missingCount) missing", row.address,
             ])
         }
-        return table.text
+        let notes = rows.compactMap { row in
+            row.restoreTime.map {
+                "\(row.series) belongs to a cluster that was restored at \($0.iso8601)\n"
+            }
+        }
+        return table.text + Set(notes).sorted().joined()
     }
 
     private static func json(_ rows: [Row]) -> String {
@@ -99,6 +111,8 @@ struct BackupListCommand: Command {
                 "cluster": .text(row.cluster), "time": .integer(row.time.milliseconds),
                 "bytes": .integer(Int64(row.bytes)),
                 "missing_files": .integer(Int64(row.missingCount)),
+                "series_restored_at": row.restoreTime.map { JSONValue.integer($0.milliseconds) }
+                    ?? .null,
             ]
         }
         return JSONValue.array(objects).encoded().line

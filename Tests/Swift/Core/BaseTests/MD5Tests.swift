@@ -26,6 +26,16 @@ struct MD5Tests {
         #expect(HexDigits.encode(MD5.digest(of: Bytes(message))) == hex)
     }
 
+    @Test("does not depend on how the message is divided", arguments: [1, 63, 64, 65, 130])
+    func pieces(size: Int) {
+        let message = Bytes(Array(0..<200))
+        var hash = MD5()
+        for start in stride(from: 0, to: message.count, by: size) {
+            hash.update(message.slice(start..<min(message.count, start + size)))
+        }
+        #expect(hash.finish() == MD5.digest(of: message))
+    }
+
     @Test("does not depend on the message's offset in its buffer")
     func slices() {
         let whole = Bytes("..message digest..")

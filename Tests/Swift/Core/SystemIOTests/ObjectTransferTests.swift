@@ -66,10 +66,10 @@ final class ObjectTransferTests {
 
     @discardableResult
     private func perform(
-        _ method: HTTPTransfer.Method, _ path: String,
+        _ method: HTTPTransfer.Method, _ path: String, headers: [String] = [],
         change: (inout HTTPTransfer) -> Void = { _ in }
     ) throws(HTTPTransfer.Failure) -> HTTPTransfer.Answer {
-        var request = HTTPTransfer(method, url: origin + path, headers: [])
+        var request = HTTPTransfer(method, url: origin + path, headers: headers)
         change(&request)
         transfers.start(request)
         return try transfers.wait(until: nil, or: nil)[0].result.get()
@@ -104,9 +104,9 @@ final class ObjectTransferTests {
         let missing = try perform(.get, "/missing") { $0.destination = received }
         #expect(missing == .init(status: 404, body: Array("no such key".utf8)))
         #expect(try Data(contentsOf: URL(filePath: received)).isEmpty)
-        // The body starts again if a kept connection closes without an answer.
-        try perform(.put, "/once") { $0.source = .bytes([1, 2, 3]) }
-        try perform(.put, "/once") { $0.source = .bytes([4, 5, 6]) }
+        // The body starts again if a kept connection closes without an answer, not even a 100.
+        try perform(.put, "/once", headers: ["Expect:"]) { $0.source = .bytes([1, 2, 3]) }
+        try perform(.put, "/once", headers: ["Expect:"]) { $0.source = .bytes([4, 5, 6]) }
         #expect(try perform(.get, "/object").body == [4, 5, 6])
     }
 
@@ -115,25 +115,22 @@ final class ObjectTransferTests {
         #expect(try !failure(.get, "/cut").isLocal)
         #expect(try failure(.put, "/object") { $0.source = .file(path) }.isLocal)
         #expect(try failure(.get, "/cut") { $0.destination = "/dev/full" }.isLocal)
-        // Only a signed request waits for the server's consent, and only with a large body.
+        // With a large body, each version of libcurl waits for the server's consent.
         // It waits just one second, so this body must not fit into the sockets' buffers.
         try Data().write(to: URL(filePath: path))
         try #require(truncate(path, 256 << 20) == 0)
-        let sign: (inout HTTPTransfer) -> Void = {
-            ($0.source, $0.awsKey) = (.file(path), .init(region: "moon", id: "a", secret: "b"))
-        }
-        #expect(try perform(.put, "/full", change: sign).status == 507)
-        let shrunk = try failure(.put, "/shrink" + path, change: sign)
+        let send: (inout HTTPTransfer) -> Void = { $0.source = .file(path) }
+        #expect(try perform(.put, "/full", change: send).status == 507)
+        let shrunk = try failure(.put, "/shrink" + path, change: send)
         #expect(shrunk.isLocal && shrunk.reason.contains("shrank"))
     }
 
-    @Test func `a signature covers only fields that are sent`() throws {
-        let answer = try perform(.delete, "/") {
-            $0.awsKey = .init(region: "moon", id: "anna", secret: "a:b%41")
-        }
-        let head = String(decoding: answer.body, as: UTF8.self)
-        #expect(head.contains("Credential=anna/") && head.contains("/moon/s3/aws4_request"))
-        #expect(head.contains("SignedHeaders=host;") && !head.lowercased().contains("expect"))
+    @Test func `the fields that a signature covers are sent unchanged`() throws {
+        let fields = ["host: store.test", "authorization: Credential=anna/moon, Signature=a%41"]
+        let answer = try perform(.delete, "/", headers: fields)
+        let head = String(decoding: answer.body, as: UTF8.self).lowercased()
+        #expect(fields.allSatisfy { head.contains($0.lowercased()) })
+        #expect(!head.contains("127.0.0.1") && !head.contains("expect"))
     }
 
     @Test func `silence ends a transfer, and slowness does not`() throws {

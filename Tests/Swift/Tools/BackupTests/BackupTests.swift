@@ -233,6 +233,12 @@ struct ContinuationTests {
     private func backUp(
         at index: UInt64, _ timelines: [Timeline], over previous: BackupManifest? = nil
     ) throws -> BackupManifest {
+        try cut(at: index, timelines, over: previous).manifest
+    }
+
+    private func cut(
+        at index: UInt64, _ timelines: [Timeline], over previous: BackupManifest? = nil
+    ) throws -> (manifest: BackupManifest, check: CutCheck) {
         var rules = MachineRules(version: timelines.isEmpty ? 1 : 2, revision: 3, shardsCount: 1)
         for timeline in timelines { rules.timelines.begin(timeline) }
         let (index, groups) = (LogIndex(index), Groups())
@@ -245,7 +251,7 @@ struct ContinuationTests {
             try check.add($0, at: index, state: $1.encode())
         }
         let manifest = BackupManifest(cluster: "harbor", time: Groups.now, groups: listed)
-        return try BackupManifest(decoding: manifest.encoded())
+        return (try BackupManifest(decoding: manifest.encoded()), check)
     }
 
     private func timeline(_ id: UInt32, _ cause: Timeline.Cause, after index: UInt64) -> Timeline {
@@ -264,6 +270,22 @@ struct ContinuationTests {
         #expect(throws: BackupFailure.self) { try backUp(at: 200, restored, over: tuesday) }
         let again = before + [timeline(9, .restore, after: 50)]
         #expect(throws: BackupFailure.self) { try backUp(at: 900, again, over: wednesday) }
+    }
+
+    @Test("a series goes on after a recovery, but not after a restore", arguments: [0, 1])
+    func series(earlierTimelines: Int) throws {
+        func objection(_ timelines: [Timeline], to backup: BackupManifest) throws -> String? {
+            try cut(at: 300, timelines).check.objection(toSeriesOf: backup)
+        }
+        let before = Array([timeline(7, .creation, after: 0)].prefix(earlierTimelines))
+        let restored = before + [timeline(8, .restore, after: 50)]
+        let recovery = [timeline(9, .recovery, after: 250)]
+        let (real, drill) = (try backUp(at: 50, before), try backUp(at: 200, restored))
+        #expect(try objection(before + recovery, to: real) == nil)
+        #expect(try objection(restored, to: real) == "the cluster was restored")
+        #expect(try objection(restored + recovery, to: real) == "the cluster was restored")
+        #expect(try objection(restored + recovery, to: drill) == nil)
+        #expect(try objection(before, to: drill)?.contains("another or a longer") == true)
     }
 
     @Test("an upgraded cluster continues a backup of format 2, and a new one does not")

@@ -105,14 +105,19 @@ final class BackupProcess: ObjectStore {
     private let bucket: MemoryBucket
     private let capture: Capture
 
+    /// They arrive as late as they may.
+    private var runningUploads: [(path: String, key: String)] = []
+
     private(set) var requestsCount = 0
     private(set) var uploads: [String] = []
     /// The process ends at this request, which still has its effect.
     var end: Int?
     /// The process stands still before this request, while another one runs.
     var stall: (request: Int, meanwhile: () -> Void)?
-    /// Whether the cluster has another history than the bucket's newest backup.
+    /// Whether the cluster has another history than all backups in the bucket.
     var hasOtherHistory = false
+    /// The times of the backups that other clusters have made.
+    var foreignBackups: [WallTime] = []
 
     init(_ id: Int, _ bucket: MemoryBucket, _ capture: Capture) {
         (self.id, self.bucket, self.capture) = (id, bucket, capture)
@@ -123,7 +128,9 @@ final class BackupProcess: ObjectStore {
         let manifest = capture.manifest
         var writer = try SeriesWriter(to: self, cluster: manifest.cluster, at: manifest.time)
         bucket.running = id
-        if hasOtherHistory { try writer.beginSeries(because: "it differs") }
+        try writer.chooseSeries {
+            hasOtherHistory || foreignBackups.contains($0.time) ? "it differs" : nil
+        }
         for file in manifest.contents where !writer.has(file) {
             try writer.send(file, at: file.name.text)
         }
@@ -192,10 +199,17 @@ final class BackupProcess: ObjectStore {
         try change(key, to: bytes)
     }
 
-    func upload(fileAt path: String, to key: String) throws {
+    func startUpload(fileAt path: String, to key: String) {
         uploads.append(path)
-        try change(key, to: capture.contents[path])
+        runningUploads.append((path, key))
     }
 
-    func delete(_ key: String) throws { try change(key, to: nil) }
+    func finishUploads() throws {
+        defer { runningUploads = [] }
+        for (path, key) in runningUploads { try change(key, to: capture.contents[path]) }
+    }
+
+    func delete(_ keys: [String]) throws {
+        for key in keys { try change(key, to: nil) }
+    }
 }

@@ -44,6 +44,40 @@ struct SeriesTests {
         #expect(old.isSubset(of: bucket.stored.keys))
     }
 
+    @Test("a cluster continues and prunes its series behind any number of newer ones")
+    func olderSeries() throws {
+        let own = try bucket.next([1]).run().series
+        var times: [WallTime] = []
+        for _ in 0..<12 {
+            let drill = try bucket.next([1])
+            drill.hasOtherHistory = true
+            try drill.run(keeping: 1)
+            times.append(bucket.now)
+        }
+        let (before, next) = (bucket.manifests, try bucket.next([1]))
+        bucket.stored[before[12]]?.bytes = Bytes([1])
+        next.foreignBackups = times
+        let writer = try next.run(keeping: 1)
+        #expect(writer.series.name == own.name && writer.reasonForNewSeries == nil)
+        #expect(writer.sent.count == 2)
+        #expect(Set(before).subtracting(bucket.manifests) == [before[0]])
+    }
+
+    @Test("two clusters that begin a series at the same time do not share it")
+    func simultaneous() throws {
+        let (first, name) = (try bucket.next([1]), TimeName(bucket.now))
+        let other = try bucket.next([1])
+        // The other cluster has nodes of its own, so those of the first still confirm its backup.
+        let meanwhile = {
+            let running = bucket.running
+            #expect(other.attempt(keeping: 1))
+            bucket.running = running
+        }
+        first.stall = (4, meanwhile)
+        #expect(throws: SeriesFailure.taken(name)) { try first.run(keeping: 1) }
+        #expect(bucket.manifests == [BackupSeries(name).key(ofManifest: TimeName(bucket.now))])
+    }
+
     @Test(
         "a run of an interrupted backup is used again only if it has the same bytes",
         arguments: [(1, 0), (2, 1)] as [(UInt8, Int)])

@@ -1,23 +1,34 @@
 import Base
 import SystemIO
 
-/// An answer of a bucket's server that is no success.
+/// An answer of a bucket's server or of the token service that is no success.
 struct BucketRefusal: CustomStringConvertible {
     private let status: Int
     private let code: String?
     private let message: String?
+    let retryAfter: Duration?
 
     /// Reads only the code and the message: the other fields of an error may repeat the keys.
     init(_ answer: HTTPTransfer.Answer) {
         let error = XMLText(answer.body)
         (status, code, message) = (answer.status, error["Code"], error["Message"])
+        retryAfter = answer.retryAfter.flatMap { UInt16($0) }.map { .seconds($0) }
     }
 
     var isMissingObject: Bool { status == 404 && code == "NoSuchKey" }
 
+    /// Whether a temporary key may have expired.
+    var isStaleKey: Bool {
+        ["ExpiredToken", "InvalidToken", "InvalidTokenId", "InvalidAccessKeyId"].contains(
+            code ?? "")
+    }
+
     /// Whether the same request may succeed a moment later.
     var isTransient: Bool {
-        let codes = ["RequestTimeout", "IncompleteBody", "XAmzContentSHA256Mismatch"]
+        let codes = [
+            "RequestTimeout", "IncompleteBody", "XAmzContentSHA256Mismatch", "BadDigest",
+            "IDPCommunicationError", "Throttling",
+        ]
         return !isFull
             && ([408, 429, 500, 502, 503, 504].contains(status) || codes.contains(code ?? ""))
     }
@@ -27,11 +38,12 @@ struct BucketRefusal: CustomStringConvertible {
         status == 507 || ["QuotaExceeded", "StorageFull"].contains { code?.hasSuffix($0) == true }
     }
 
-    var description: String {
+    var description: String { "\(cause) (\(answer))" }
+
+    /// The server's own words.
+    var answer: String {
         let head = ["\(status)", code.map { LogLine.foreign($0) }].compactMap(\.self)
-        let answer =
-            head.joined(separator: " ") + (message.map { ": \(LogLine.foreign($0))" } ?? "")
-        return "\(cause) (\(answer))"
+        return head.joined(separator: " ") + (message.map { ": \(LogLine.foreign($0))" } ?? "")
     }
 
     private var cause: String {
@@ -43,11 +55,13 @@ struct BucketRefusal: CustomStringConvertible {
             "the server refuses AWS_SESSION_TOKEN"
         case (_, "InvalidAccessKeyId"), (_, "SignatureDoesNotMatch"):
             "the server refuses the keys: check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+        case (_, "SecondLevelDomainForbidden"), (_, "PathStyleDomainForbidden"):
+            "the server wants the bucket in the host name: put {bucket} into AWS_ENDPOINT_URL"
         case (300..<400, _), (_, "AuthorizationHeaderMalformed"):
             "the bucket is elsewhere: check AWS_ENDPOINT_URL and AWS_REGION"
         case (401, _), (403, _): "the server refuses this to these keys"
         case (500..., _): "the server fails"
-        case (_, nil): "this is no answer of S3: check AWS_ENDPOINT_URL"
+        case (_, nil), (_, "NoSuchKey"): "this is no answer of S3: check AWS_ENDPOINT_URL"
         default: "the server refuses"
         }
     }

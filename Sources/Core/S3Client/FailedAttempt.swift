@@ -1,0 +1,27 @@
+import SystemIO
+
+/// Why one attempt at a request has failed.
+struct FailedAttempt: Error {
+    var cause: String
+    /// Whether the same request may succeed a moment later.
+    var isTransient: Bool
+    /// The pause that the server asks for.
+    var retryAfter: Duration?
+}
+
+extension FailedAttempt {
+    init(_ refusal: BucketRefusal) {
+        self.init(
+            cause: "\(refusal)", isTransient: refusal.isTransient, retryAfter: refusal.retryAfter)
+    }
+
+    init(_ failure: HTTPTransfer.Failure) {
+        // Only the reason for a certificate that was refused begins like this.
+        let isUntrusted = failure.reason.hasPrefix("TLS: ")
+        let advice = ". If the server has a private authority, set SSL_CERT_FILE to its file"
+        let isForbidden = [401, 403, 407].map(HTTPProxy.refusal).contains(failure.reason)
+        self.init(
+            cause: failure.reason + (isUntrusted ? advice : ""),
+            isTransient: !(isUntrusted || isForbidden || failure.isLocal))
+    }
+}
