@@ -501,6 +501,9 @@ class Settings(PushCase):
         for library in ["libcurl.so.4", "libcrypto.so.3"]:
             with self.subTest(library):
                 (folder / library).touch()
+                if library.startswith("libcrypto"):
+                    # The libssl of conda-forge would load the libcrypto of its own folder.
+                    (folder / "libssl.so.3").touch()
                 command = cluster.command("chatnode", "--node", "1")
                 result = subprocess.run(
                     command, env=environment, capture_output=True, text=True, timeout=60

@@ -210,6 +210,7 @@ class WebPush(Service):
         # The `applicationServerKey` of the subscriptions. If unset, the first request decides.
         self.server_key = None
         self.subscriptions, self.used = {}, set()
+        self.last_body = self.unanswered_body = None
 
     def settings(self):
         return {"contact": self.contact, "url": self.url}
@@ -271,10 +272,18 @@ class WebPush(Service):
         require(body[20:22] == b"\x41\x04", error, "keyid is not an uncompressed point")
         require(record_bytes > len(body) - 86, error, "rs is not greater than the only record")
         require(encode(sender_key) != self.server_key, error, "the VAPID key encrypts too")
-        require(not self.used & {salt, sender_key}, error, "a salt or a key is used again")
+        # libcurl may send the same bytes again if a kept connection closes without an answer.
+        if body != self.unanswered_body:
+            require(not self.used & {salt, sender_key}, error, "a salt or a key is used again")
+        self.last_body, self.unanswered_body = body, None
         self.used |= {salt, sender_key}
         with refusing(error):
             return parse(http_ece.decrypt(body, private_key=key, auth_secret=secret), error)
+
+    def refuse(self, arrival, answer):
+        if answer == HANG_UP:
+            self.unanswered_body = self.last_body
+        return super().refuse(arrival, answer)
 
     def accept(self, arrival):
         return Answer(201, headers={"location": f"{self.origin}/message/{uuid.uuid4()}"})
