@@ -39,7 +39,9 @@ struct WebIdentity: Sendable {
         do throws(SystemCallFailure) {
             content = try OpenFile(tokenFile, .read).read(0..<2 * Variables.valueBytesMaximum)
         } catch {
-            throw BucketFailure("cannot read \(name): \(error)")
+            // The path is left out, because the variable may hold the token itself by mistake.
+            let cause = SystemCallFailure(error.call, code: error.code)
+            throw BucketFailure("cannot read \(name): \(cause)")
         }
         let text = String(decoding: content.array, as: UTF8.self)
         guard let token = try Variables.word(in: text, called: name) else {

@@ -17,7 +17,7 @@ struct BucketEnvironmentTests {
         #expect(try tokenService(["AWS_ENDPOINT_URL_STS": "http://sts.test/"]) == "http://sts.test")
     }
 
-    @Test func `an access key goes before a role`() throws {
+    @Test func `an access key takes precedence over a role`() throws {
         #expect(try tokenService(["AWS_ACCESS_KEY_ID": "a", "AWS_SECRET_ACCESS_KEY": "b"]) == nil)
     }
 
