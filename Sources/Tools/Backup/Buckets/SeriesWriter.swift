@@ -28,6 +28,8 @@ public struct SeriesWriter<Store: ObjectStore> {
     private let cluster: String
     /// The series with backups that were not tried yet, the oldest first.
     private var candidates: [BackupSeries]
+    /// Why the newest backup in the bucket is not continued.
+    private var firstObjection: String?
     private var listing = SeriesListing()
     /// The files that the series has with the right bytes.
     private var stored: Set<BackupFile> = []
@@ -35,10 +37,10 @@ public struct SeriesWriter<Store: ObjectStore> {
     public private(set) var series: BackupSeries
     /// The backup that the new one must continue.
     public private(set) var previous: BackupManifest?
-    /// Why the newest backup in the bucket is not continued; nil if an older series is.
-    public private(set) var reasonForNewSeries: String?
     public private(set) var sent: [BackupFile] = []
 
+    /// Nil if a series is continued, or if the bucket has no backup.
+    public var reasonForNewSeries: String? { previous == nil ? firstObjection : nil }
     public var otherSeries: [BackupSeries] { all.filter { $0.name != series.name } }
 
     /// Goes on with the newest series that has a backup, until `chooseSeries` rejects it.
@@ -51,7 +53,7 @@ public struct SeriesWriter<Store: ObjectStore> {
         if let latest = candidates.flatMap({ [$0.name] + $0.backups }).max(), latest >= now {
             throw SeriesFailure.later(latest)
         }
-        try continueNewestCandidate(reason: nil) { _ in nil }
+        try continueNewestCandidate { _ in nil }
         try previous?.expect(cluster: cluster)
     }
 
@@ -61,39 +63,36 @@ public struct SeriesWriter<Store: ObjectStore> {
     public mutating func chooseSeries(objection: (BackupManifest) -> String?) throws {
         guard let previous, let reason = objection(previous) else { return }
         try store.finishUploads()
-        try continueNewestCandidate(reason: reason) { [cluster] in
+        firstObjection = firstObjection ?? reason
+        try continueNewestCandidate { [cluster] in
             $0.cluster == cluster ? objection($0) : "the backup is of another cluster"
         }
     }
 
-    private mutating func continueNewestCandidate(
-        reason: String?, objection: (BackupManifest) -> String?
-    ) throws {
-        var reason = reason
+    private mutating func continueNewestCandidate(objection: (BackupManifest) -> String?) throws {
         while let candidate = candidates.popLast(), let backup = candidate.backups.last {
             do {
                 guard let manifest = try candidate.manifest(of: backup, in: store) else {
                     throw SeriesFailure.vanished(key: candidate.key(ofManifest: backup))
                 }
                 guard objection(manifest) == nil else { continue }
-                (series, previous, listing) = (
-                    candidate, manifest, try candidate.listing(in: store)
-                )
+                (series, previous) = (candidate, manifest)
+                listing = try candidate.listing(in: store)
                 stored = Set(manifest.contents.filter(listing.has))
                 return
             } catch SeriesFailure.unreadable(let key, let failure) {
-                reason = reason ?? "\(key): \(failure)"
+                firstObjection = firstObjection ?? "\(key): \(failure)"
             }
         }
-        try beginSeries(because: reason)
+        try beginSeries()
     }
 
     /// Leaves the backups in the bucket as they are. A series without any is used again.
-    private mutating func beginSeries(because reason: String?) throws {
+    private mutating func beginSeries() throws {
         // A name from the future would make the next backups look early.
         let last = all.last { $0.name < now }
         series = last.flatMap { $0.backups.isEmpty ? $0 : nil } ?? BackupSeries(now)
-        (previous, stored, reasonForNewSeries) = (nil, [], reason)
+        (previous, stored) = (nil, [])
         listing = try series.listing(in: store)
     }
 

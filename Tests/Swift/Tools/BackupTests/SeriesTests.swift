@@ -63,6 +63,18 @@ struct SeriesTests {
         #expect(Set(before).subtracting(bucket.manifests) == [before[0]])
     }
 
+    @Test("a damaged newest manifest is named even if an older series does not fit either")
+    func damagedBesideOlder() throws {
+        var reason: String?
+        for count in 0..<3 {
+            if count == 2 { bucket.stored[bucket.manifests[1]]?.bytes = Bytes([1]) }
+            let next = try bucket.next([1])
+            next.hasOtherHistory = true
+            reason = try next.run().reasonForNewSeries
+        }
+        #expect(reason?.contains("damaged") == true)
+    }
+
     @Test("two clusters that begin a series at the same time do not share it")
     func simultaneous() throws {
         let (first, name) = (try bucket.next([1]), TimeName(bucket.now))
