@@ -48,6 +48,7 @@ class Buckets(unittest.TestCase):
         )
         self.assertEqual(result.returncode, status, result.stderr)
         self.assertNotIn("secret-of", result.stdout + result.stderr)
+        self.warnings = result.stderr
         return json.loads(result.stdout.splitlines()[-1]) if result.stdout else result.stderr
 
     def listed(self):
@@ -109,6 +110,31 @@ class Buckets(unittest.TestCase):
         ]
         self.assertEqual([backup["series"] for backup in made], [real["series"], first["series"]])
         self.assertEqual(self.listed(), [backup["address"] for backup in made])
+        self.assertIn("2 histories", self.control("restore", ADDRESS, "--check", status=1))
+
+    def restore_and_back_up(self, address):
+        with ChatCluster(1) as cluster:
+            self.control("restore", address, cluster=cluster)
+            cluster.start()
+            return self.control("backup", ADDRESS, cluster=cluster)
+
+    def test_the_prefix_names_the_newest_backup_after_restores_that_lose_no_backup(self):
+        self.control("backup", ADDRESS)
+        for _ in range(2):
+            made = self.restore_and_back_up(ADDRESS)
+            self.assertTrue(made["new_series"])
+            self.assertEqual(self.control("restore", ADDRESS, "--check")["time"], made["time"])
+            self.assertIn(f"{made['series']}, the series of a restored cluster", self.warnings)
+        oldest = min(key for key in self.bucket.objects if "/manifest-" in key)
+        self.bucket.objects[oldest] = b"damaged", self.bucket.objects[oldest][1]
+        self.assertIn("3 histories", self.control("restore", ADDRESS, "--check", status=1))
+
+    def test_a_series_must_be_named_after_the_restore_of_an_older_backup(self):
+        older = self.control("backup", ADDRESS)
+        self.cluster.post(self.anna, self.chat, 10)
+        self.control("backup", ADDRESS)
+        self.restore_and_back_up(older["address"])
+        self.assertIn("2 histories", self.control("restore", ADDRESS, "--check", status=1))
 
     def hold_until_sixteen_run(self, held_method):
         """Answers the first 16 such requests for attachments only when all have arrived."""
@@ -165,6 +191,8 @@ class Buckets(unittest.TestCase):
             "AWS_WEB_IDENTITY_TOKEN_FILE": str(token),
         }
         self.assertIn("cannot read the token", self.control("backups", ADDRESS, status=1))
+        # `control` checks that no message repeats a token that stands in the place of its file.
+        self.control("backups", ADDRESS, status=1, AWS_WEB_IDENTITY_TOKEN_FILE=bucket.pod_token)
         for text, cause in [
             ("", "is empty"),
             ("a" * 99_999, "at most 16 KiB"),

@@ -1,5 +1,6 @@
 public import Base
 import Placement
+import Replication
 import Settings
 
 /// A folder gives its backup up only for one of the same history. A successor continues the log
@@ -17,8 +18,21 @@ extension BackupManifest {
         else { throw .otherHistory(group) }
     }
 
-    /// The same for a state: this backup has the group or an ancestor, and the state's timelines
-    /// lead through it. Returns that group of this backup; nil if the state has another history.
+    /// Whether the cluster of this backup has passed through each of the `earlier` ones.
+    ///
+    /// - Parameter readState: gives the state of one group of this backup.
+    public func continues(
+        _ earlier: [BackupManifest], readState: (Group) throws -> Bytes
+    ) throws -> Bool {
+        guard earlier.allSatisfy({ $0.cluster == cluster }) else { return false }
+        return try groups.allSatisfy { group in
+            let timelines = try group.image(in: readState(group)).rules.timelines
+            return earlier.allSatisfy { $0.group(continuedBy: group, timelines: timelines) != nil }
+        }
+    }
+
+    /// This backup's entry for the group or for an ancestor, if the timelines of the group's state
+    /// lead through it; nil if the state has another history.
     func group(continuedBy group: Group, timelines: Timelines) -> Group? {
         let own = Ancestor(group.share, lastIndex: group.index, lastSeal: group.seal)
         let line = (group.descent?.ancestors ?? []) + [own]

@@ -16,6 +16,8 @@ struct StoredBackup {
     let manifest: BackupManifest
     /// Has the files after `fetch`.
     let files: BackupFolder
+    /// Set if the backup was chosen among several series.
+    private(set) var warning: String?
     private let remote: Remote?
 
     /// - Parameter place: a folder; or in a bucket a prefix, a series or a manifest.
@@ -32,11 +34,11 @@ struct StoredBackup {
         }
         let choice = address.removeChoice()
         let bucket = try options.bucket(at: address)
-        let series = try address.access {
-            try choice.map { try BackupSeries($0.series, in: bucket) }
-                ?? Self.onlySeries(in: bucket)
+        let all = try address.access {
+            try choice.map { [try BackupSeries($0.series, in: bucket)] }
+                ?? BackupSeries.all(in: bucket).filter { !$0.backups.isEmpty }
         }
-        guard let series, let backup = choice?.backup ?? series.backups.last,
+        guard let series = all.last, let backup = choice?.backup ?? series.backups.last,
             let manifest = try address.access({ try series.manifest(of: backup, in: bucket) })
         else {
             throw .bad("\(place) has no complete backup: see \"clusterctl backups \(address)\"")
@@ -45,19 +47,48 @@ struct StoredBackup {
         self.manifest = manifest
         files = BackupFolder(
             scratch.folder.path, cluster: manifest.cluster, name: "\(address)/\(series.name)")
-        remote = Remote(bucket: bucket, series: series, scratch: scratch)
+        let remote = Remote(bucket: bucket, series: series, scratch: scratch)
+        self.remote = remote
+        guard all.count > 1 else { return }
+        guard try files.access({ try continues(all.dropLast(), in: remote) }) else {
+            throw Self.ambiguity(of: all, in: bucket)
+        }
+        warning =
+            "this backup is from \(files.name), the series of a restored cluster. If that was a"
+            + " drill, name an older series: see \"clusterctl backups \(address)\""
+    }
+
+    /// Whether the older series all ended before this backup's series began, and this backup
+    /// continues their last backups. Then they are one history, divided only by restores.
+    private func continues(_ older: ArraySlice<BackupSeries>, in remote: Remote) throws -> Bool {
+        var earlier: [BackupManifest] = []
+        for series in older {
+            do {
+                guard let last = series.backups.last, last < remote.series.name,
+                    let manifest = try series.manifest(of: last, in: remote.bucket)
+                else { return false }
+                earlier.append(manifest)
+            } catch SeriesFailure.unreadable {
+                // Its history is unknown, so the operator must choose.
+                return false
+            }
+        }
+        return try manifest.continues(earlier) { group in
+            try fetch([group.state])
+            let state = try files.folder.read(group.stateFile.text)
+            try files.folder.remove(group.stateFile.text)
+            return state
+        }
     }
 
     /// The newest series may be that of a cluster which began empty by mistake, so none is guessed.
-    private static func onlySeries(in bucket: Bucket) throws -> BackupSeries? {
-        let all = try BackupSeries.all(in: bucket).filter { !$0.backups.isEmpty }
-        guard all.count > 1 else { return all.first }
+    private static func ambiguity(of all: [BackupSeries], in bucket: Bucket) -> ControlFailure {
         let lines = all.map { series in
             let newest = series.backups.last.map { ", the newest of \($0)" } ?? ""
             let count = Quantity.counted(series.backups.count, "backup", "backups")
             return "\n  \(bucket.address)/\(series.name)  \(count)\(newest)"
         }
-        throw ControlFailure.bad(
+        return .bad(
             "\(bucket.address) has backups of \(all.count) histories of the cluster. Name one of"
                 + " these series; \"clusterctl backups\" shows which are of a restored cluster:"
                 + lines.joined())

@@ -22,7 +22,7 @@ struct RestoreCommand: Command {
             with this backup and configuration. No node is asked.
             --check needs no configuration; with --config it also checks that the backup fits it.
             Of a bucket it fetches the newest backup into --scratch, or the one whose address
-            "clusterctl backups" shows. If the bucket has several series, name one.
+            "clusterctl backups" shows. If its series have different histories, name one.
             JSON: {cluster, time, shards, membership_groups, runs, bytes, directories}.
             """)
 
@@ -58,6 +58,7 @@ struct RestoreCommand: Command {
         let configuration = onlyChecks && !namesConfiguration ? nil : try options.configuration()
         let backup = try StoredBackup(at: path, buckets.with(configuration))
         defer { withExtendedLifetime(backup) {} }
+        if let warning = backup.warning { console.writeError(warning) }
         let (source, manifest) = (backup.files, backup.manifest)
         var folders: SortedMap<NodeID, Folder> = SortedMap()
         if let configuration {
