@@ -405,8 +405,12 @@ extension PlantedFault {
         case .slownessNotReported: (.plan("slow_machines"), "a problem names a slow node")
         case .distanceIsSlowness: (.plan("three_regions"), "a distant zone is not slow")
         case .idleDiskStaysSlow: (.plan("slow_machines"), "an idle disk is measured again")
-        case .streamTimeoutFixed:
-            (.plan("slow_machines"), "a subscription allows for the round trip")
+        case .slowPairKeepsCoordination:
+            (.plan("slow_machines"), "g0 leaves both ends of a slow link")
+        case .deposedLeaderReturnsSoon:
+            (.plan("slow_machines"), "a node that is often deposed seldom leads")
+        case .peaksAreForgotten:
+            (.plan("slow_machines"), "time-outs allow for the recent round trips")
         case .listTimeoutFixed:
             (.plan("slow_machines"), "a list of chats allows for the round trips")
         case .gatheringTimeoutFixed: (.plan("slow_machines"), "a slow node is not silent")

@@ -5,7 +5,7 @@ import Base
 enum SlowNodeCostsNothing {
     private static let name = "SlowNodeCostsNothing"
     private static let settling = 25 * Nanoseconds.second
-    /// Other work on the machine changes a median by about this much.
+    /// The run notices the answer to a probe up to this much later.
     private static let noise = 20 * Nanoseconds.millisecond
 
     /// It looks only at faults that overlap no other one. Nil for plans without `wideRanges`.

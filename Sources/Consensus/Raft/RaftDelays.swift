@@ -29,7 +29,7 @@ public struct RaftDelays: Hashable, Sendable {
     /// Of the slowest voter that can be reached. It is needed if a faster one cannot vote.
     public var slowest = Delay()
     /// A leader steps down if a round takes longer than this, because the other voters are much
-    /// closer to each other. Nil if it is not known how close they are.
+    /// closer to each other. Nil for no limit.
     public var roundMaximum: Duration?
 
     public init() {}

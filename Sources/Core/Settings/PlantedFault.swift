@@ -581,8 +581,12 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case distanceIsSlowness
     /// An idle disk is not measured again, so it counts as slow after it has recovered.
     case idleDiskStaysSlow
-    /// A node subscribes to a stream again before the answer can have arrived.
-    case streamTimeoutFixed
+    /// One end of a single slow link goes on leading the coordination group.
+    case slowPairKeepsCoordination
+    /// A node that is deposed again and again asks for its groups as soon as ever.
+    case deposedLeaderReturnsSoon
+    /// Time-outs shrink as soon as a spell of long round trips ends.
+    case peaksAreForgotten
     /// A list of chats leaves out the groups behind slow links.
     case listTimeoutFixed
     /// The admin port takes the nodes behind slow links for silent.

@@ -31,7 +31,7 @@ package struct DelayWatch: Sendable {
     /// - Parameter isCorrection: the table replaces the last one, so that each stands for a second.
     package mutating func update(_ table: DelayTable, isCorrection: Bool = false) {
         var table = table
-        for reading in readings.suffix(Self.peakReadingsCount) where !isPlanted(.distanceIsSlowness)
+        for reading in readings.suffix(Self.peakReadingsCount) where !isPlanted(.peaksAreForgotten)
         {
             for (peer, time) in reading.roundTrips {
                 table.peakRoundTrips[peer] = max(time, table.peakRoundTrips[peer] ?? time)

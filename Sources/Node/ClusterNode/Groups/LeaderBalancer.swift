@@ -215,7 +215,7 @@ package struct LeaderBalancer: Sendable {
         let isShort = now - since < Self.shortTenure && reason != .removed
         let count = isShort ? min(tenure.shortCount + 1, Self.shortTenuresMaximum) : 0
         tenures[group] = (nil, count)
-        guard count > 1, !isPlanted(.lateRenewalCounts) else { return }
+        guard count > 1, !isPlanted(.deposedLeaderReturnsSoon) else { return }
         let end = now + Self.transferInterval * (1 << (count - 1))
         pausedUntil[group] = max(end, pausedUntil[group] ?? end)
     }
