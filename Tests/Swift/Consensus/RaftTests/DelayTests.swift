@@ -112,7 +112,7 @@ import Testing
             bench.receive(matched(1, max(last, 21) - 20), from: 4)
             bench.wait(50)
         }
-        bench.step { _ = $0.changeConfiguration(.promote(n(4)), at: $1, into: &$2) }
+        bench.step { _ = $0.change(.promote(n(4)), at: $1, into: &$2) }
         return bench.instance.configuration.isVoter(m(4))
     }
 
