@@ -44,12 +44,7 @@ struct MetricsPage {
                 codes.map { code in (code, overview.problems.count { $0.code == code }) })
         case .nodesTooSlow:
             return .count(Set(overview.problems.filter(\.isTooSlowToElect).map(\.node)).count)
-        case .messages:
-            let accepted = traffic.sends.count
-            return .counts([
-                ("accepted", accepted), ("duplicate", counters.sent - accepted),
-                ("refused", traffic.messagesRefused),
-            ])
+        case .messages: return messages
         case .sendSeconds: return .durations(traffic.sends)
         case .commitSeconds: return .durations(commits)
         case .syncSeconds: return .durations(vitals.syncs)
@@ -100,6 +95,14 @@ struct MetricsPage {
         case .dropped: return .counts(readings.dropped.map { ($0.reason, $0.count) })
         case .buildInfo: return .samples([([plan.version, plan.commit ?? "unknown"], 1)])
         }
+    }
+
+    private var messages: MetricsText.Reading {
+        let accepted = readings.traffic.sends.count
+        return .counts([
+            ("accepted", accepted), ("duplicate", readings.counters.sent - accepted),
+            ("refused", readings.traffic.messagesRefused),
+        ])
     }
 
     /// The replicas of membership groups. An ended one would count what its successors have.
