@@ -246,7 +246,7 @@ public struct Simulation: Sendable {
             let text = "the checks of \(cluster.slow.spells) took more than faultSeconds:"
             cluster.violations.append(Violation("MajorityServes", text + cluster.unfinished))
         case .healing:
-            guard isQuiet, workload.hasCaughtUp, !cluster.network.hasStall(at: cluster.now) else {
+            guard isQuiet, workload.hasCaughtUp, !cluster.hasStall else {
                 return checkTimeLimit(passed, "to complete all operations")
             }
             // Before anybody writes again: a later message would make up for a missing push.

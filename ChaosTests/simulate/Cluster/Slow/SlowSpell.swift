@@ -100,6 +100,9 @@ extension SimulatedCluster {
         applySpells()
     }
 
+    /// A pause or a stalled connection runs its course, also after the faults have ended.
+    var hasStall: Bool { network.hasStall(at: now) || nodes.contains { $0.busyUntil > now } }
+
     /// Sets all machines and links to what the spells say now. Call it at each sweep.
     mutating func applySpells() {
         guard !slow.spells.isEmpty else { return }

@@ -23,8 +23,8 @@ struct PlantedChatFaultTests {
         (plan.faultIntervalMilliseconds, plan.operationIntervalMilliseconds) = (1_500, 200)
         (plan.smallLimitsProbability, plan.isSwarm) = (0, false)
         plan.nemeses = [.killLeader, .killAll, .slowDisk]
-        // Several seeds, since each change of the nodes changes the runs.
-        let seed = (1...50 as ClosedRange<UInt64>).first {
+        // Few seeds have such a read, and each change of the nodes changes which ones.
+        let seed = (150...1_500 as ClosedRange<UInt64>).first {
             Set(Self.violatedRules(with: .readAnsweredWithoutRound, plan, seed: $0))
                 == ["Linearizable"]
         }
