@@ -40,7 +40,7 @@ extension Workload {
         let connection = clients[client].nextConnection()
         clients[client].attempt?.attemptsCount += 1
         clients[client].attempt?.state = .connecting(connection, node: node)
-        clients[client].attempt?.deadline = world.now.advanced(by: Self.answerTimeout)
+        clients[client].attempt?.deadline = world.now.advanced(by: attemptTimeout)
         if clients[client].attempt?.request.access?.credential == .admin {
             world.dialAdminPort(ClientConnection(client, .request, connection), of: node)
         } else {
@@ -57,7 +57,7 @@ extension Workload {
         clients[client].kept = nil
         clients[client].attempt?.lastNode = kept.node
         clients[client].attempt?.attemptsCount += 1
-        clients[client].attempt?.deadline = world.now.advanced(by: Self.answerTimeout)
+        clients[client].attempt?.deadline = world.now.advanced(by: attemptTimeout)
         sendRequest(client, kept.id, kept.node, &world)
         return true
     }
@@ -197,7 +197,7 @@ extension Workload {
         history.attempts.append(
             History.Attempt(
                 client: client, node: node, request: attempt.invoked,
-                times: attempt.deadline.advanced(by: -Self.answerTimeout)...now, status: status))
+                times: attempt.deadline.advanced(by: -attemptTimeout)...now, status: status))
     }
 
     private mutating func retry(_ client: Int, _ world: inout some ClientWorld) {

@@ -49,6 +49,8 @@ public struct Workload: Sendable {
 
     /// Time after which an attempt is repeated at another node.
     public static let answerTimeout = 6 * Nanoseconds.second
+    /// Longer in slow plans that allow long pauses, since creating a chat takes several syncs.
+    let attemptTimeout: Int64
 
     public init(plan: FaultPlan, nemeses: [NemesisKind], chance: Chance) {
         hasSteadyClocks = !(nemeses + plan.steps.map(\.kind)).contains {
@@ -60,6 +62,8 @@ public struct Workload: Sendable {
             history.recentMessagesCount = Int(own.value)
         }
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
+        let slowTimeout = plan.pauseSecondsMaximum * Nanoseconds.second / 3
+        attemptTimeout = max(Self.answerTimeout, plan.hasWideRanges ? slowTimeout : 0)
         memberPercent = plan.memberPercent
         amendPercent = plan.amendPercent
         filePercent = plan.filePercent
