@@ -49,7 +49,8 @@ public struct Workload: Sendable {
 
     /// Time after which an attempt is repeated at another node.
     public static let answerTimeout = 6 * Nanoseconds.second
-    /// Longer in slow plans that allow long pauses, since creating a chat takes several syncs.
+    /// The same in slow plans that allow such pauses, since creating a chat takes several syncs.
+    private static let slowAnswerSeconds: Int64 = 20
     let attemptTimeout: Int64
 
     public init(plan: FaultPlan, nemeses: [NemesisKind], chance: Chance) {
@@ -62,8 +63,9 @@ public struct Workload: Sendable {
             history.recentMessagesCount = Int(own.value)
         }
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
-        let slowTimeout = plan.pauseSecondsMaximum * Nanoseconds.second / 3
-        attemptTimeout = max(Self.answerTimeout, plan.hasWideRanges ? slowTimeout : 0)
+        let isPatient = plan.hasWideRanges && plan.pauseSecondsMaximum > Self.slowAnswerSeconds
+        attemptTimeout =
+            isPatient ? Self.slowAnswerSeconds * Nanoseconds.second : Self.answerTimeout
         memberPercent = plan.memberPercent
         amendPercent = plan.amendPercent
         filePercent = plan.filePercent

@@ -583,7 +583,7 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case idleDiskStaysSlow
     /// One end of a single slow link goes on leading the coordination group.
     case slowPairKeepsCoordination
-    /// A node that is deposed again and again asks for its groups as soon as ever.
+    /// A node that is deposed again and again asks for its groups without waiting longer.
     case deposedLeaderReturnsSoon
     /// Time-outs shrink as soon as a spell of long round trips ends.
     case peaksAreForgotten

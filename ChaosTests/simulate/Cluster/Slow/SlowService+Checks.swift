@@ -97,10 +97,11 @@ extension SlowService {
             throw violation("MajorityServes", failure)
         }
         try expectNoFence(of: Array(cluster.nodes.indices), since: began)
-        let standing = Standing(of: &cluster)
+        // A slower link may close, and the two nodes then take a detour.
         guard let spell, isEvident, spell.value < 4_000 else { return }
+        let standing = Standing(of: &cluster)
         if spell.value > 1_000, spell.nodes.contains(leader(of: GroupNumbers.coordination) ?? -1) {
-            throw violation("SickNodeStepsBack", "one end leads g0")
+            throw violation("SickNodeStepsBack", "a node of the slow link still leads g0")
         }
         if !standing.problems.contains(where: { $0.code == code.rawValue && !$0.isPending }) {
             throw violation("OperatorIsTold", "no problem names the link: \(standing.summary)")

@@ -49,6 +49,7 @@ package struct DelayWatch: Sendable {
         -> RaftDelays
     {
         var delays = table.raftDelays(of: group, voters: voters, settings)
+        // A node whose own links have been fast is spared the look at the earlier tables.
         guard delays.roundMaximum != nil, !table.peakRoundTrips.isEmpty else { return delays }
         delays.roundMaximum = tables.suffix(Self.peakReadingsCount).compactMap {
             $0.raftDelays(of: group, voters: voters, settings).roundMaximum
@@ -84,7 +85,7 @@ package struct DelayWatch: Sendable {
                 continue
             }
             // The end with more such links is at fault. With equal counts, each end names itself.
-            // They may differ by a few readings, because the peer's measurements arrive later.
+            // The counts may differ a little, because the peer's measurements arrive later.
             let excess = linksCount(of: peer, near: time) - linksCount(of: table.own, near: time)
             let isPeers = excess >= Self.steadyReadingsCount
             let (node, end) = isPeers ? (peer, table.own) : (table.own, peer)

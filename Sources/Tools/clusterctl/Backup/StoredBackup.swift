@@ -16,12 +16,14 @@ struct StoredBackup {
     let manifest: BackupManifest
     /// Has the files after `fetch`.
     let files: BackupFolder
-    /// Set if the backup was chosen among several series.
-    private(set) var warning: String?
     private let remote: Remote?
 
+    /// Warns on `console` if it chooses among several series.
+    ///
     /// - Parameter place: a folder; or in a bucket a prefix, a series or a manifest.
-    init(at place: String, _ options: BucketOptions) throws(ControlFailure) {
+    init(at place: String, _ options: BucketOptions, _ console: inout some Console)
+        throws(ControlFailure)
+    {
         guard var address = try BucketAddress(place) else {
             // Only runs need the cluster's name, and the manifest has it.
             guard let manifest = try BackupFolder(place, cluster: "").manifest() else {
@@ -53,9 +55,9 @@ struct StoredBackup {
         guard try files.access({ try continues(all.dropLast(), in: remote) }) else {
             throw Self.ambiguity(of: all, in: bucket)
         }
-        warning =
+        console.writeError(
             "this backup is from \(files.name), the series of a restored cluster. If that was a"
-            + " drill, name an older series: see \"clusterctl backups \(address)\""
+                + " drill, name an older series: see \"clusterctl backups \(address)\"")
     }
 
     /// Whether the older series all ended before this backup's series began, and this backup

@@ -50,7 +50,7 @@ struct LostGroupRecovery {
         let node = try target(for: row, among: responses.answered.map(\.node))
         var plan = Plan(
             group: row, node: node.id, silent: responses.failed.map(\.node.id), source: nil)
-        if let path { plan.source = try source(in: path, for: row, endpoints) }
+        if let path { plan.source = try source(in: path, for: row, endpoints, &console) }
         defer { withExtendedLifetime(plan) {} }
         if !options.printsJSON { console.write(plan.loss) }
         if acceptsLoss {
@@ -100,9 +100,10 @@ struct LostGroupRecovery {
     }
 
     private func source(
-        in path: String, for row: RosterGroup, _ endpoints: AdminEndpoints
+        in path: String, for row: RosterGroup, _ endpoints: AdminEndpoints,
+        _ console: inout some Console
     ) throws(ControlFailure) -> GroupUpload.Source {
-        let backup = try StoredBackup(at: path, buckets.with(endpoints.configuration))
+        let backup = try StoredBackup(at: path, buckets.with(endpoints.configuration), &console)
         let (folder, manifest) = (backup.files, backup.manifest)
         try folder.access { try manifest.expect(cluster: endpoints.configuration.cluster) }
         let timelines = BackupTimelines(manifest.groups.map(\.timeline))

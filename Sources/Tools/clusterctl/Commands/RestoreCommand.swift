@@ -56,9 +56,8 @@ struct RestoreCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let configuration = onlyChecks && !namesConfiguration ? nil : try options.configuration()
-        let backup = try StoredBackup(at: path, buckets.with(configuration))
+        let backup = try StoredBackup(at: path, buckets.with(configuration), &console)
         defer { withExtendedLifetime(backup) {} }
-        if let warning = backup.warning { console.writeError(warning) }
         let (source, manifest) = (backup.files, backup.manifest)
         var folders: SortedMap<NodeID, Folder> = SortedMap()
         if let configuration {

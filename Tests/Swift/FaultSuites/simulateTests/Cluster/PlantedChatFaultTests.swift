@@ -23,7 +23,8 @@ struct PlantedChatFaultTests {
         (plan.faultIntervalMilliseconds, plan.operationIntervalMilliseconds) = (1_500, 200)
         (plan.smallLimitsProbability, plan.isSwarm) = (0, false)
         plan.nemeses = [.killLeader, .killAll, .slowDisk]
-        // Few seeds have such a read, and each change of the nodes changes which ones.
+        // Few seeds have such a read, and each change of the nodes changes which ones. The
+        // search begins shortly before a known one.
         let seed = (150...1_500 as ClosedRange<UInt64>).first {
             Set(Self.violatedRules(with: .readAnsweredWithoutRound, plan, seed: $0))
                 == ["Linearizable"]
