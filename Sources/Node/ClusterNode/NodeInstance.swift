@@ -57,7 +57,9 @@ public struct NodeInstance: Sendable {
     var chatReconciler = ChatReconciler()
     var boxedReconciler: Boxed<GroupReconciler>
     var reconciler: GroupReconciler {
-        _read { yield boxedReconciler.value }
+        // With `_read`, unoptimised code of Swift 6.3 releases a copy of `leaders` through the
+        // accessor's freed frame, and crashes.
+        get { boxedReconciler.value }
         _modify { yield &boxedReconciler.value }
     }
     var boxedRebuilder = Boxed(GroupRebuilder())
