@@ -59,6 +59,8 @@ struct Module {
     var testUses: [String] = []
     /// Folders beside the tests that they read by themselves.
     var testFiles: [String] = []
+    /// Folders of C code in `ChaosTests` that only this module uses.
+    var cTargets: [String] = []
 
     var folder: String { subject == .manual ? name : "\(subject.rawValue)/\(name)" }
     var path: String { subject == .faultSuites ? "ChaosTests/\(name)" : "Sources/\(folder)" }
@@ -274,6 +276,12 @@ let modules: [Module] = [
             "FaultTesting", "Configuration", "ClientCore", "AdminWire", "ChatWire",
             "HTTPWire", "ZooKeeperWire", "Placement", "SystemIO", "ChatTypes", "Base", "Settings",
         ], isProgram: true, optimization: .none),
+    Module(
+        name: "costs", subject: .faultSuites, kind: .test,
+        uses: [
+            "Configuration", "ClusterNode", "Gateway", "PushWire", "Placement", "HistoryStorage",
+            "LogStorage", "Raft", "SystemIO", "Settings", "Base",
+        ], isProgram: true, hasTests: false, cTargets: ["CostProbes"]),
 ]
 
 func module(_ name: String, for user: String) -> (offset: Int, module: Module) {
@@ -389,7 +397,7 @@ let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .rele
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 func target(_ module: Module) -> Target {
-    let uses = dependencies(module.uses)
+    let uses = dependencies(module.uses + module.cTargets)
     // The `fast` flags would put the commit into its module's interface, and programs would be
     // recompiled after each commit.
     let flags: [SwiftSetting] =
@@ -441,6 +449,10 @@ let preloadedTargets: [Target] = preloaded.map {
     .target(name: $0, path: "ChaosTests/\($0)", publicHeadersPath: ".")
 }
 
+let cTargets: [Target] = built.flatMap(\.cTargets).map {
+    .target(name: $0, path: "ChaosTests/\($0)")
+}
+
 /// What the tests of all modules share.
 let testSupport: Target = .testTarget(
     name: "TestSupport", dependencies: ["Base"], path: "Tests/Swift/TestSupport",
@@ -455,6 +467,6 @@ let package = Package(
     // For the library `ChatClient`. The programs need Linux.
     platforms: [.iOS(.v18), .macOS(.v15)],
     products: programs + libraries + preloadedProducts,
-    targets: built.map(target) + plugins + preloadedTargets + testTargets
+    targets: built.map(target) + plugins + preloadedTargets + cTargets + testTargets
         + (testTargets.isEmpty ? [] : [testSupport])
 )

@@ -1,0 +1,1 @@
+CostsCommand.main()
