@@ -1,0 +1,320 @@
+"""The loads. Each prepares a scene, and yields. Then its counted part yields how often it acted."""
+
+import random
+from collections.abc import Callable, Iterator
+
+from cluster import MILLISECOND, SECOND, expect
+from scene import PAIRS, RARE_WORDS, READER_MESSAGES, Scene
+
+Steps = Iterator[int]
+Load = Callable[[Scene], Steps]
+HOUR_SECONDS = 3_600
+
+
+def after_warm_up(act: Callable[[], int]) -> Steps:
+    """Counts the second call, which finds buffers, caches and the runtime's tables filled."""
+    yield act()
+    yield act()
+
+
+def send(scene: Scene) -> Steps:
+    """a message, with no other in flight"""
+    sockets = scene.connect(pair.sender for pair in scene.pairs)
+
+    def act() -> int:
+        for pair, socket in list(zip(scene.pairs, sockets, strict=True)) * 5:
+            scene.send(socket, [scene.draft(pair.chat)])
+        return PAIRS * 5
+
+    return after_warm_up(act)
+
+
+def batch(scene: Scene) -> Steps:
+    """a message, while 16 sockets have 16 in flight each"""
+    sockets = scene.connect(pair.sender for pair in scene.pairs)
+
+    def act() -> int:
+        for _ in range(2):
+            with scene.cluster.awaiting("ok", PAIRS * 16):
+                for pair, socket in zip(scene.pairs, sockets, strict=True):
+                    socket.say(*(scene.draft(pair.chat) for _ in range(16)))
+        return 2 * PAIRS * 16
+
+    return after_warm_up(act)
+
+
+def direct(scene: Scene) -> Steps:
+    """a direct message to another node with typing and both receipts, at 1,000 a second"""
+    cluster, pairs = scene.cluster, scene.make_pairs("talker", 100)
+    senders = scene.connect(pair.sender for pair in pairs)
+    receivers = scene.connect((pair.receiver for pair in pairs), shift=1)
+
+    def act() -> int:
+        with (
+            cluster.awaiting("typing", len(pairs)),
+            cluster.awaiting("entry", 2 * len(pairs)),
+            cluster.awaiting("read receipt", len(pairs)),
+        ):
+            for pair, sender, receiver in zip(pairs, senders, receivers, strict=True):
+                end = cluster.now + MILLISECOND
+                sender.say({"op": "typing", "chat": pair.chat, "on": True})
+                cluster.run(250)
+                seq = scene.send(sender, [scene.draft(pair.chat)])[0]["seq"]
+                receiver.say({"op": "mark", "chat": pair.chat, "delivered": seq})
+                cluster.run(250)
+                receiver.say({"op": "mark", "chat": pair.chat, "read": seq})
+                cluster.run(max(100, end - cluster.now))
+        return len(pairs)
+
+    return after_warm_up(act)
+
+
+def fanout(scene: Scene) -> Steps:
+    """a message to a group whose members are all connected"""
+    members = scene.register("member", scene.sizes.members)
+    (chat,) = scene.make_groups(members[0], members[1:], 1)
+    sockets = scene.connect(members)
+
+    def act() -> int:
+        for number in range(30):
+            with scene.cluster.awaiting("entry", len(members)):
+                scene.send(sockets[number % len(sockets)], [scene.draft(chat)])
+        return 30
+
+    return after_warm_up(act)
+
+
+def connect(scene: Scene) -> Steps:
+    """a new WebSocket up to its welcome, of a user who had none"""
+    users = [user for pair in scene.make_pairs("visitor", 30) for user in pair[1:]]
+
+    def act() -> int:
+        for index in range(30):
+            scene.connect([users.pop()], shift=index)
+        return 30
+
+    return after_warm_up(act)
+
+
+def page(scene: Scene) -> Steps:
+    """50 sealed messages, over HTTP"""
+    chance = random.Random(1)
+
+    def act() -> int:
+        lines = [
+            f"GET /v1/chats/{chat}/messages?limit=50&before={chance.randint(60, READER_MESSAGES)}"
+            for chat in chance.choices(scene.reader_chats, k=72)
+        ]
+        pages = scene.calls((line, scene.reader.token, b"") for line in lines)
+        expect(all(len(each["entries"]) == 50 for each in pages), "a page is short")
+        return len(pages)
+
+    return after_warm_up(act)
+
+
+def chat_list(scene: Scene) -> Steps:
+    """the first 50 of a user's chats, over HTTP"""
+
+    def act() -> int:
+        lists = scene.calls([("GET /v1/chats?limit=50", scene.reader.token, b"")] * 24)
+        wanted = min(50, scene.sizes.chats)
+        expect(all(len(each["chats"]) == wanted for each in lists), "a list is short")
+        return len(lists)
+
+    return after_warm_up(act)
+
+
+def search(scene: Scene) -> Steps:
+    """a word with two hits in all of a user's chats, over HTTP"""
+    # Groups write their indexes after the first search.
+    scene.calls([("GET /v1/search?q=00rare", scene.reader.token, b"")])
+    scene.cluster.run(SECOND)
+
+    def act() -> int:
+        hits, cursors = 0, {f"GET /v1/search?q={n:02}rare": "" for n in range(RARE_WORDS)}
+        while cursors:
+            pages = scene.calls((line + cursors[line], scene.reader.token, b"") for line in cursors)
+            hits += sum(len(each["entries"]) for each in pages)
+            cursors = {
+                line: f"&cursor={each['cursor']}"
+                for line, each in zip(cursors, pages, strict=True)
+                if not each["done"]
+            }
+        expect(hits == 2 * RARE_WORDS, f"the searches have {hits} hits")
+        return RARE_WORDS
+
+    return after_warm_up(act)
+
+
+def notification(scene: Scene) -> Steps:
+    """a message to an absent user, until its notification leaves for the push service"""
+    scene.restart(push={"apns": {"keyID": "K" * 10, "team": "T" * 10, "topic": "org.example"}})
+    pairs = scene.make_pairs("absent", 100)
+    for _, _, user in pairs:
+        body = {"provider": "apns", "token": user.id.zfill(64)}
+        scene.calls([(f"PUT /v1/devices/{user.device}/push", user.token, body)])
+    sockets = scene.connect(pair.sender for pair in pairs)
+
+    def act() -> int:
+        with scene.cluster.awaiting("notification", 50):
+            for _ in range(50):
+                scene.send(sockets.pop(), [scene.draft(pairs.pop().chat)])
+                scene.cluster.run(3 * MILLISECOND)
+        return 50
+
+    return after_warm_up(act)
+
+
+def start(scene: Scene) -> Steps:
+    """a stopped node, until it is ready"""
+    cluster, node = scene.cluster, scene.nodes[-1]
+    scene.disconnect(node)
+    cluster.tell("stop", node)
+    cluster.wait("stop", lambda: cluster.ask("status")[-1] is None)
+    yield 0
+    cluster.tell("start", node)
+    scene.await_readiness()
+    yield 1
+
+
+def amend(scene: Scene, op: str) -> Steps:
+    sockets, chats = scene.connect([scene.writer] * 3), scene.reader_chats
+    targets = ((chat, seq) for seq in range(5, READER_MESSAGES // 2) for chat in chats)
+
+    def act() -> int:
+        for socket, (chat, seq) in zip(sockets * 16, targets, strict=False):
+            scene.send(socket, [scene.draft(chat, op, seq=seq)])
+        return 48
+
+    return after_warm_up(act)
+
+
+def edit(scene: Scene) -> Steps:
+    """an edit of a sealed message, without its purge"""
+    return amend(scene, "edit")
+
+
+def deletion(scene: Scene) -> Steps:
+    """a deletion of a sealed message, without its purge"""
+    return amend(scene, "delete")
+
+
+def expiry(scene: Scene) -> Steps:
+    """an expired message, with the seal, snapshot and purge that it causes"""
+    chat, cluster = scene.reader_chats[0], scene.cluster
+    scene.calls([(f"PATCH /v1/chats/{chat}", scene.writer.token, {"expire_s": 1})])
+    scene.send_as(scene.writer, [scene.draft(chat)])
+    # The purge is due after 23 hours. What else the jump causes is over before the count begins.
+    cluster.tell("skip", 23 * HOUR_SECONDS - 60)
+    yield 0
+    with cluster.awaiting("history.finished_purge", 3):
+        cluster.tell("skip", 120)
+    yield 1
+
+
+def upload(scene: Scene) -> Steps:
+    """a file of 50 kB, with its share of seals and snapshots"""
+    # The log and the seals are small, so that few uploads fill them.
+    log = {"segmentBytes": 1 << 18, "batchBytesMaximum": 1 << 17, "segmentsMaximum": 2}
+    scene.restart(log=log, history={"sealBytes": 1 << 18})
+
+    def act() -> int:
+        for _ in range(2):
+            # A log-in changes the accounts, which then need a snapshot before the log is cut.
+            (user,) = scene.log_in([scene.writer.name])
+            for _ in range(6):
+                scene.upload(user, 1, 50_000, [])
+        return 12
+
+    return after_warm_up(act)
+
+
+def file_deletion(scene: Scene) -> Steps:
+    """one of 10 deletions of sealed files in a second, with seals and snapshots in that second"""
+    files = scene.upload(scene.owner, 10, 100, [])
+    scene.seal()
+    yield 0
+    for file in files:
+        scene.calls([(f"DELETE /v1/attachments/{file}", scene.owner.token, b"")])
+        scene.cluster.run(90 * MILLISECOND)
+    yield len(files)
+
+
+def login(scene: Scene) -> Steps:
+    """a log-in with a new device, without the hashing of its password"""
+    names = [user.name for pair in scene.pairs for user in pair[1:]] * 3
+    return after_warm_up(lambda: len(scene.log_in(names)))
+
+
+def user_search(scene: Scene) -> Steps:
+    """a user by the beginning of the name"""
+
+    def act() -> int:
+        lines = [f"GET /v1/users?q=pair{number:06}" for number in range(24)]
+        pages = scene.calls((line, scene.reader.token, b"") for line in lines)
+        expect(all(len(each["users"]) == 1 for each in pages), "a user was not found")
+        return len(pages)
+
+    return after_warm_up(act)
+
+
+def seal(scene: Scene) -> Steps:
+    """a message in a batch, with its share of a seal, an index and a snapshot after 256 KiB"""
+    scene.restart(history={"sealBytes": 1 << 18})
+    chat, sender, _ = scene.pairs[0]
+    (socket,) = scene.connect([sender])
+
+    def act() -> int:
+        count, runs = 0, scene.runs_count()
+        while scene.runs_count() == runs:
+            expect(count < 10_000, "the group does not seal")
+            count += len(scene.send(socket, [scene.draft(chat) for _ in range(50)]))
+        return count
+
+    return after_warm_up(act)
+
+
+def purge(scene: Scene) -> Steps:
+    """the full purge of a group after a deletion"""
+    scene.send_as(scene.writer, [scene.draft(scene.reader_chats[0], "delete", seq=5)])
+    yield 0
+    with scene.cluster.awaiting("history.finished_purge", 3):
+        scene.purge()
+    yield 1
+
+
+def sweep(scene: Scene) -> Steps:
+    """an hourly search for unused files, when all files are three days old and in use"""
+    # With this setting, the nodes sweep at every third full second.
+    scene.restart(history={"unusedAttachmentSeconds": 60})
+    scene.upload(scene.writer, 1, 100, [])
+    cluster = scene.cluster
+    cluster.tell("skip", 72 * HOUR_SECONDS)
+    cluster.run(200 * MILLISECOND)
+    (user,) = scene.log_in([scene.writer.name])
+    # The end of the unused file shows when they do. The counted second has the next sweep.
+    end = cluster.now + 10 * SECOND
+    while scene.calls([("GET /v1/attachments", user.token, b"")])[0].get("attachments"):
+        expect(cluster.now < end, "no sweep has removed the unused file")
+        cluster.run(100 * MILLISECOND)
+    cluster.run(SECOND)
+    yield 0
+    cluster.run(SECOND)
+    yield 1
+
+
+def idle(scene: Scene) -> Steps:
+    """a second without requests"""
+    yield 0
+    scene.cluster.run(SECOND)
+    yield 1
+
+
+LOADS: dict[str, Load] = {
+    "list" if load is chat_list else load.__name__: load
+    for load in [
+        *(send, batch, direct, fanout, connect, page, chat_list, search, notification, start),
+        *(edit, deletion, expiry, upload, file_deletion, login, user_search),
+        *(seal, purge, sweep, idle),
+    ]
+}

@@ -1,0 +1,231 @@
+"""Counts what one operation costs all nodes together. ChaosTests/costs/costs.docc says how."""
+
+import argparse
+import concurrent.futures
+import dataclasses
+import os
+import pathlib
+import platform
+import shutil
+import subprocess
+import sys
+
+from cluster import Failure, expect
+from counting import Counts, Meter, prepare
+from loads import LOADS
+from scene import Sizes
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PROGRAM = ROOT / os.environ.get("ROOKERY_PROGRAMS", ".build/release") / "costs"
+TABLE = pathlib.Path(__file__).with_name("table.txt")
+COLUMNS = ["instructions", "syncs", "peer_frames", "peer_bytes", "disk_bytes", "read_bytes"]
+RISE_MAXIMUM, GROWTH_MAXIMUM = 1.02, 1.5
+DIMENSIONS = ["groups", "nodes", "accounts", "connected", "history", "files"]
+# The reader has few chats, so that these already lie in different groups at the smaller size.
+GROWTH_SIZES = Sizes(groups=8, accounts=500, files=200, chats=3, members=20)
+Table = dict[str, Counts]
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog="scripts/costs",
+        description=__doc__,
+        epilog="loads:\n" + "\n".join(f"  {name:14}{load.__doc__}" for name, load in LOADS.items()),
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    parser.add_argument("loads", nargs="*", metavar="LOAD", help="only these loads")
+    modes = parser.add_mutually_exclusive_group()
+    for name, meaning in {
+        "check": "fail if a count is over 2 %% above the committed table",
+        "write": "put the counts into the committed table",
+        "growth": "compare with ten times each size, one at a time",
+        "per-node": "print the counts and the memory of an average node, and of the leader of g0",
+    }.items():
+        modes.add_argument(f"--{name}", action="store_true", help=meaning)
+    for name, meaning in {
+        "profile": "write each load's profile to .build/costs",
+        "plant": "waste 3 %% more instructions, which --check must find",
+        "no-valgrind": "count all but the instructions, which is much quicker",
+        "built": "use the program in $ROOKERY_PROGRAMS or .build/release as it is",
+    }.items():
+        parser.add_argument(f"--{name}", action="store_true", help=meaning)
+    parser.add_argument("--only", action="append", choices=DIMENSIONS, help="what --growth grows")
+    parser.add_argument(
+        "--jobs", type=int, choices=range(1, 8), default=2, help="clusters of --growth at a time"
+    )
+    for size in dataclasses.fields(Sizes):
+        meaning = f"default {size.default}; with --growth {getattr(GROWTH_SIZES, size.name)}"
+        parser.add_argument(f"--{size.name}", type=int, metavar="N", help=meaning)
+    options = parser.parse_intermixed_args()
+    given = {key: vars(options)[key] for key in vars(Sizes()) if vars(options)[key] is not None}
+    sizes = options.sizes = dataclasses.replace(
+        GROWTH_SIZES if options.growth else Sizes(), **given
+    )
+    if unknown := set(options.loads) - set(LOADS):
+        parser.error(f"there is no load {min(unknown)}")
+    if not all(0 <= size <= 10_000_000 for size in given.values()):
+        parser.error("sizes go from 0 to 10,000,000")
+    if sizes.nodes < 3 or not 2 <= sizes.chats <= 200 or sizes.members < 2:
+        parser.error("the loads need at least 3 nodes and 2 members, and 2 to 200 chats")
+    if given and (options.check or options.write):
+        parser.error("the committed table has only the default sizes")
+    if options.no_valgrind and (options.write or options.profile or options.plant):
+        parser.error("--write, --profile and --plant need Valgrind")
+    if options.plant and not options.check or options.only and not options.growth:
+        parser.error("--plant needs --check, and --only needs --growth")
+    if options.profile and options.growth:
+        parser.error("--profile takes one size, such as --groups 80, and not --growth")
+    if not options.no_valgrind and not shutil.which("valgrind"):
+        parser.error("install valgrind, or add --no-valgrind")
+    options.loads = options.loads or (["idle", "connect"] if options.per_node else list(LOADS))
+    return options
+
+
+def toolchain() -> str:
+    """What decides the instructions besides the code. The C library chooses routines by AVX2."""
+    swift, valgrind = (
+        subprocess.run([tool, "--version"], capture_output=True, text=True, check=True).stdout
+        for tool in ("swift", "valgrind")
+    )
+    has_avx2 = "avx2" in pathlib.Path("/proc/cpuinfo").read_text()
+    processor = platform.machine() + (" with AVX2" if has_avx2 else "")
+    library = " ".join(platform.libc_ver())
+    return f"{swift.splitlines()[0]}, {library}, {valgrind.strip()}, {processor}"
+
+
+def number(count: float | None) -> str:
+    return "-" if count is None else f"{count:,.{2 if count < 1_000 else 0}f}"
+
+
+def line(name: str, cells: list[str]) -> str:
+    return f"{name:20}" + "".join(f" {cell:>12}" for cell in cells)
+
+
+def row(name: str, counts: Counts, columns: list[str] = COLUMNS) -> str:
+    return line(name, [number(counts.get(column)) for column in columns])
+
+
+def read_table() -> tuple[str, Table]:
+    made_with, head, *rows = TABLE.read_text().splitlines()
+    return made_with, {
+        name: dict(zip(head.split()[1:], map(float, cells), strict=True))
+        for name, *cells in (each.replace(",", "").split() for each in rows)
+    }
+
+
+def rises(table: Table, committed: Table, columns: list[str]) -> list[str]:
+    found = [f"{load} is not in the table" for load in table if load not in committed]
+    for load in filter(committed.__contains__, table):
+        for column in columns:
+            old, new = committed[load][column], table[load][column]
+            if round(new, 2) > old * RISE_MAXIMUM:
+                share = f" ({new / old - 1:+.1%})" if old else ""
+                found.append(f"{load}: {column} rose from {number(old)} to {number(new)}{share}")
+    return found
+
+
+def measure(meter: Meter, load: str, options: argparse.Namespace) -> Counts:
+    reports = ROOT / ".build/costs" if options.profile else None
+    try:
+        counts = meter.measure(load, reports=reports)
+        if options.plant:
+            # A first try shows what the wasted work costs.
+            rise = meter.measure(load, waste=100)["instructions"] / counts["instructions"] - 1
+            counts = meter.measure(load, waste=round(100 * 0.03 / rise))
+    except Failure as failure:
+        raise Failure(f"{load}: {failure}") from None
+    return counts
+
+
+def print_table(options: argparse.Namespace) -> None:
+    made_with, committed = read_table()
+    is_comparable = not options.no_valgrind and made_with == toolchain()
+    table: Table = {}
+    print(line("load", COLUMNS))
+    with prepare(PROGRAM, options.sizes, not options.no_valgrind) as meter:
+        for load in options.loads:
+            table[load], change = measure(meter, load, options), ""
+            if is_comparable and load in committed and options.sizes == Sizes():
+                change = f"  x {table[load]['instructions'] / committed[load]['instructions']:.3f}"
+            print(row(load, table[load]) + change, flush=True)
+    if options.write:
+        table = (committed if is_comparable else {}) | table
+        rows = [row(load, table[load]) for load in LOADS if load in table]
+        TABLE.write_text("\n".join([toolchain(), line("load", COLUMNS), *rows, ""]))
+    if options.check:
+        if not is_comparable and not options.no_valgrind:
+            print(f"skipped: the instructions, because the table has those of {made_with}")
+        found = rises(table, committed, COLUMNS if is_comparable else COLUMNS[1:])
+        expect(not found, "\n".join(["counts have risen; --write accepts that", *found]))
+        print("no count has risen by over 2 %")
+
+
+def factor(old: float, new: float) -> str:
+    if not old:
+        return f"0 to {new:,.0f}" if new else "-"
+    return f"{'! ' if new > old * GROWTH_MAXIMUM else ''}x {new / old:.2f}"
+
+
+def measure_at(sizes: Sizes, options: argparse.Namespace) -> tuple[Table, str]:
+    with prepare(PROGRAM, sizes, not options.no_valgrind) as meter:
+        return {load: measure(meter, load, options) for load in options.loads}, memory(meter)
+
+
+def print_growth(options: argparse.Namespace) -> None:
+    columns = [*COLUMNS[1 if options.no_valgrind else 0 :], "snapshots"]
+    with concurrent.futures.ProcessPoolExecutor(options.jobs) as pool:
+        first, grown = pool.submit(measure_at, options.sizes, options), {}
+        for dimension in options.only or DIMENSIONS:
+            size = 10 * getattr(options.sizes, dimension)
+            sizes = dataclasses.replace(options.sizes, **{dimension: size})
+            grown[f"{dimension} = {size:,}"] = pool.submit(measure_at, sizes, options)
+        base, footer = first.result()
+        rows = [row(load, counts, columns) for load, counts in base.items()]
+        print(options.sizes, line("load", columns), *rows, footer, sep="\n", flush=True)
+        for title, run in grown.items():
+            table, footer = run.result()
+            rows = [
+                line(load, [factor(base[load][column], counts[column]) for column in columns])
+                for load, counts in table.items()
+            ]
+            print("", line(title, columns), *rows, footer, sep="\n", flush=True)
+
+
+def memory(meter: Meter) -> str:
+    counts = meter.memory()
+    mean, leader = counts["memory"] / meter.scene.sizes.nodes, counts["leader memory"]
+    return f"bytes of memory: {mean:,.0f} on an average node, {leader:,} on the leader of g0"
+
+
+def print_per_node(options: argparse.Namespace) -> None:
+    columns = ["turn_ns" if options.no_valgrind else "first_thread", "turns", *COLUMNS[1:-1]]
+    print(options.sizes, line("load", columns), sep="\n")
+    with prepare(PROGRAM, options.sizes, not options.no_valgrind) as meter:
+        for load in options.loads:
+            counts = measure(meter, load, options)
+            mean = {column: counts[column] / options.sizes.nodes for column in columns}
+            print(row(f"{load}, average", mean, columns))
+            print(row(f"{load}, leader", counts, [f"leader {key}" for key in columns]), flush=True)
+        print(memory(meter))
+
+
+def main() -> None:
+    options = parse_arguments()
+    try:
+        if not options.built and "ROOKERY_PROGRAMS" not in os.environ:
+            subprocess.run([ROOT / "scripts/build", "costs"], check=True)
+        expect(PROGRAM.exists(), f"there is no {PROGRAM}; scripts/build costs makes it")
+        if options.profile:
+            (ROOT / ".build/costs").mkdir(parents=True, exist_ok=True)
+        if options.growth:
+            print_growth(options)
+        elif options.per_node:
+            print_per_node(options)
+        else:
+            print_table(options)
+    except (Failure, OSError, subprocess.CalledProcessError) as failure:
+        sys.exit(f"scripts/costs: {failure}")
+
+
+if __name__ == "__main__":
+    main()
