@@ -6,7 +6,7 @@ import { t } from "../page/texts.js";
 import { fire } from "./element-surface.js";
 
 /** Each chat is under one of these filters. They appear only if "All" leaves a chat out. */
-const PANE_FILTERS = /** @type {const} */ ([
+const paneFilters = () => /** @type {const} */ ([
   ["All", t("All")], ["Archived", t("Archived")], ["Requests", t("Requests")],
 ]);
 
@@ -16,7 +16,7 @@ export class ListPane {
   #surface;
   #list;
   #notice = element("div");
-  #chips = PANE_FILTERS.map(([name, label]) => button(label, () => this.#choose(name), "chip"));
+  #chips = paneFilters().map(([name, label]) => button(label, () => this.#choose(name), "chip"));
   #filters = element("div.filters", { role: "group", "aria-label": t("Show") }, this.#chips);
 
   /**
@@ -55,7 +55,7 @@ export class ListPane {
   #drawFilters() {
     /** @type {object[]} */
     const rows = this.#client.chats.list() ?? [];
-    for (const [index, [name]] of PANE_FILTERS.entries()) {
+    for (const [index, [name]] of paneFilters().entries()) {
       const isChosen = this.#list.filter === name;
       const isNeeded = isChosen || name === "All" || rows.some(FILTERS[name]);
       setAttributes(this.#chips[index], { "aria-pressed": `${isChosen}`, hidden: !isNeeded });

@@ -18,7 +18,7 @@ import { uploadRefusals } from "./uploads.js";
 import { formatText, mentionedNames, messageExcerpt, plainText } from "./words.js";
 
 const FOLDED_LENGTH = 2000;
-const SEND_REFUSALS = { not_allowed: t("You cannot write in this chat.") };
+const sendRefusals = () => ({ not_allowed: t("You cannot write in this chat.") });
 const MENU_KEY = "M";
 const BUBBLE_CONTROLS = "a, .text button, .files :is(button, input), .reaction, .replies";
 
@@ -287,7 +287,7 @@ export class Bubble {
 
   #explainRefusal({ error, content }) {
     const file = filesOf(content)[error.file];
-    if (!file) return explain(error, SEND_REFUSALS);
+    if (!file) return explain(error, sendRefusals());
     return `${isolated(file.name)}: ${explain(error, uploadRefusals(this.#context.client))}`;
   }
 

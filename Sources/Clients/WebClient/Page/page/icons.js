@@ -35,12 +35,12 @@ export const ICON_PATHS = {
   waiting: `${circlePath(12, 12, 7)}M12 8v4l2.5 1.5`,
 };
 
-const DELIVERY_WORDS = {
+const deliveryWords = () => ({
   waiting: t("waiting"),
   sent: t("sent"),
   delivered: t("delivered"),
   read: t("read"),
-};
+});
 
 /** Screen readers skip an icon without a label. */
 export function icon(name, label) {
@@ -56,7 +56,7 @@ export function icon(name, label) {
 
 /** The clock or ticks of an own message: "waiting", "sent", "delivered" or "read". */
 export function deliveryIcon(state) {
-  const picture = icon(state === "read" ? "delivered" : state, DELIVERY_WORDS[state]);
+  const picture = icon(state === "read" ? "delivered" : state, deliveryWords()[state]);
   picture.classList.add("delivery", state);
   return picture;
 }

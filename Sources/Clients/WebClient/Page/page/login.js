@@ -6,7 +6,7 @@ import { loadScreens } from "./loader.js";
 import { isolated } from "./names.js";
 import { removeNotifications } from "./notifications.js";
 import { setPreference } from "./preferences.js";
-import { NAME_RULE, PASSWORD_RULE, explain } from "./refusals.js";
+import { nameRule, passwordRule, explain } from "./refusals.js";
 import { currentRoute, takeArrival } from "./routes.js";
 import { t } from "./texts.js";
 
@@ -118,14 +118,14 @@ class Door {
       return this.#enter({ name: name.trim(), password, register: Object.fromEntries(given) });
     };
     const words = { not_allowed: t("For an account, ask the operator of this server.") };
-    const nameHint = `${t("You log in with it.")} ${NAME_RULE}`;
+    const nameHint = `${t("You log in with it.")} ${nameRule()}`;
     const hint = t("Others see it beside your messages.");
     const ways = await this.#ways;
     const content = form(
       { submit, words, fieldOf: { name_taken: "name" } },
       field(t("Display name"), { name: "display_name", autocomplete: "name", dir: "auto", hint }),
       accountNameField({ value: this.#typedName, hint: nameHint }),
-      passwordControls(t("Password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
+      passwordControls(t("Password"), { autocomplete: "new-password", hint: passwordRule() }),
       (ways.password_reset || ways.email_confirmation) && emailField(ways),
       element("button.primary", t("Create account")),
     );

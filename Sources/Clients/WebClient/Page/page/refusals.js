@@ -1,9 +1,10 @@
 import { isolated } from "./names.js";
 import { t } from "./texts.js";
 
-const NOT_YET = t("This server does not have that feature yet. It comes with an upgrade.");
+const needsUpgradeText = () =>
+  t("This server does not have that feature yet. It comes with an upgrade.");
 
-const REFUSALS = {
+const commonRefusals = () => ({
   already_friends: t("You are friends already."),
   disabled: t("This account is disabled. Ask the operator of this server."),
   erased: t("The data of this site was deleted from this browser. Log in again."),
@@ -16,13 +17,13 @@ const REFUSALS = {
   revoked: t("This device was logged out. Log in again."),
   too_large: t("This is too long. Shorten it."),
   too_long: t("This is too long. Shorten it."),
-  unknown_op: NOT_YET,
+  unknown_op: needsUpgradeText(),
   wrong_credentials: t("The name or the password is wrong."),
-};
+});
 
-export const NAME_RULE = t("Up to 64 letters a to z, digits, dots, hyphens and underscores.");
-export const PASSWORD_RULE = t("8 to 128 characters, and not a common password.");
-const FIELD_REFUSALS = {
+export const nameRule = () => t("Up to 64 letters a to z, digits, dots, hyphens and underscores.");
+export const passwordRule = () => t("8 to 128 characters, and not a common password.");
+const fieldRefusals = () => ({
   attachments: t("A file is gone. Attach it again."),
   email: t("This is not an e-mail address."),
   name: t("This name has other characters, or too many."),
@@ -31,22 +32,22 @@ const FIELD_REFUSALS = {
   seq: t("This message has been deleted."),
   thread: t("This thread is not available."),
   // A cluster refuses these fields until its upgrade is finished.
-  directory: NOT_YET,
-  expire_s: NOT_YET,
-  presence: NOT_YET,
-  reach: NOT_YET,
-  user: NOT_YET,
-};
+  directory: needsUpgradeText(),
+  expire_s: needsUpgradeText(),
+  presence: needsUpgradeText(),
+  reach: needsUpgradeText(),
+  user: needsUpgradeText(),
+});
 
 /** Says in words why something failed. `special` has better words for some codes. */
 export function explain(error, special = {}) {
   if (error.field === "otp" && error.retry === "no") return t("This code is wrong or used up.");
   // The app's check has refused a message in its own words.
   if (isolated(error.reason)) return isolated(error.reason);
-  const known = error.explanation ?? special[error.code] ?? REFUSALS[error.code];
+  const known = error.explanation ?? special[error.code] ?? commonRefusals()[error.code];
   if (typeof known === "string") return known;
   if (error.code === "invalid_field") {
-    return FIELD_REFUSALS[error.field] ?? t("This is too long or not valid. Change it.");
+    return fieldRefusals()[error.field] ?? t("This is too long or not valid. Change it.");
   }
   if (error.code === "rate_limited") {
     const seconds = Math.ceil((error.after_ms ?? 1) / 1000);

@@ -11,13 +11,13 @@ import { t } from "./texts.js";
 import { ThreadsButton } from "./threads-button.js";
 import { unlessConfined } from "./ways.js";
 
-const FILTER_LABELS = {
+const filterLabels = () => ({
   All: t("All"),
   Unread: t("Unread"),
   Groups: t("Groups"),
   Archived: t("Archived"),
   Requests: t("Requests"),
-};
+});
 
 /** The left column: the user's own menus, search, filters and the chat list. */
 export class Sidebar {
@@ -42,7 +42,7 @@ export class Sidebar {
     this.#threads = new ThreadsButton(client);
     const buttons = [this.#threads.node, this.#friends, newChat];
     for (const name of Object.keys(FILTERS)) {
-      this.#filters.set(name, button(FILTER_LABELS[name], () => this.#choose(name), "chip"));
+      this.#filters.set(name, button(filterLabels()[name], () => this.#choose(name), "chip"));
     }
     this.node = element(
       "nav.sidebar",
@@ -83,7 +83,7 @@ export class Sidebar {
       setAttributes(chip, { "aria-pressed": `${isChosen}`, hidden });
       if (name !== "Unread" && name !== "Requests") continue;
       const number = () => count > 0 && element("b", ` ${count}`);
-      fillIfChanged(chip, count, () => [FILTER_LABELS[name], number()]);
+      fillIfChanged(chip, count, () => [filterLabels()[name], number()]);
     }
   }
 }

@@ -1,4 +1,5 @@
 // The page's language. The code has the English texts, and `languages/` translates them.
+// An element can change its language, so no module may keep a text in a constant.
 import { preference } from "./preferences.js";
 import { fullAddress } from "./routes.js";
 import { isEmbedded } from "./surface.js";
@@ -8,31 +9,56 @@ import { isEmbedded } from "./surface.js";
 /** Each language, with its own name for itself. */
 export const LANGUAGES = { en: "English", de: "Deutsch", es: "Español", ar: "العربية" };
 const TABLE_WAIT_MILLISECONDS = 5000;
+const RIGHT_TO_LEFT_LANGUAGES = ["ar", "ckb", "dv", "fa", "he", "ps", "sd", "ug", "ur", "yi"];
+
+export let pageLanguage = "en";
+export let pageDirection = "ltr";
+/** The locale for all formats of `Intl`. */
+export let pageLocale = "en";
+/** @type {Record<string, Translation>} */
+let translations = {};
+/** @type {Intl.PluralRules | undefined} */
+let pluralRules;
+/** @type {Record<string, Record<string, Translation>>} */
+const loadedTables = { en: {} };
 
 /** @param {string} tag Such as "de-AT". */
-function languageOf(tag) {
+export function languageOf(tag) {
   return tag.split("-")[0].toLowerCase();
 }
 
-/** @returns {Promise<[string, Record<string, Translation>]>} */
-async function loadLanguage() {
+/** @param {string[]} [added] The languages that an embedding page has added. */
+export function wantedLanguage(added = []) {
   const chosen = isEmbedded ? document.documentElement.lang : preference("language");
   const wishes = [chosen ?? "", ...navigator.languages].map(languageOf);
-  const wanted = wishes.find((wish) => Object.hasOwn(LANGUAGES, wish)) ?? "en";
-  if (wanted === "en") return ["en", {}];
+  return wishes.find((wish) => Object.hasOwn(LANGUAGES, wish) || added.includes(wish)) ?? "en";
+}
+
+/** @param {string} language One of `LANGUAGES`. If its table does not load, there is no result. */
+export async function loadTable(language) {
+  if (loadedTables[language]) return loadedTables[language];
   try {
     const signal = AbortSignal.timeout(TABLE_WAIT_MILLISECONDS);
-    const response = await fetch(fullAddress(`languages/${wanted}.json`), { signal });
-    return [wanted, { ...(await response.json()).texts }];
+    const response = await fetch(fullAddress(`languages/${language}.json`), { signal });
+    return (loadedTables[language] = (await response.json()).texts);
   } catch (error) {
-    console.info("The translation did not load, so the page is in English.", error);
-    return ["en", {}];
+    console.info(`The texts of the language "${language}" did not load.`, error);
+    return undefined;
   }
 }
 
-// All other modules wait for this, so their constants may be texts too.
-export const [pageLanguage, translations] = await loadLanguage();
-export const pageDirection = pageLanguage === "ar" ? "rtl" : "ltr";
+/**
+ * Sets the language of all that is drawn from now on. Without a table, that is English.
+ *
+ * @type {(language: string, table?: Record<string, Translation>) => void}
+ */
+export function useLanguage(language, table) {
+  pageLanguage = table ? language : "en";
+  pageDirection = RIGHT_TO_LEFT_LANGUAGES.includes(pageLanguage) ? "rtl" : "ltr";
+  pageLocale = findLocale();
+  translations = table ?? {};
+  pluralRules = undefined;
+}
 
 /** The page's language, with the clock and the order of dates of the user's region. */
 function findLocale() {
@@ -47,11 +73,7 @@ function findLocale() {
   return `${new Intl.Locale(pageLanguage === "en" ? english : regional, { hourCycle })}`;
 }
 
-/** For all formats of `Intl`. */
-export const pageLocale = findLocale();
-
-/** @type {Intl.PluralRules | undefined} */
-let pluralRules;
+useLanguage(wantedLanguage(), await loadTable(wantedLanguage()));
 
 /**
  * Translates a text and fills its gaps: `t("Reply to {name}", { name })`. A bar separates singular

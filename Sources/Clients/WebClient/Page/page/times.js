@@ -4,8 +4,10 @@ const DAY_MILLISECONDS = 86_400_000;
 
 /** Creating a format takes milliseconds, so each is created when it is first used. */
 function timeFormat(options) {
-  let format;
-  return (time) => (format ??= new Intl.DateTimeFormat(pageLocale, options)).format(time);
+  const formats = {};
+  return (time) => {
+    return (formats[pageLocale] ??= new Intl.DateTimeFormat(pageLocale, options)).format(time);
+  };
 }
 
 export const clockTime = timeFormat({ timeStyle: "short" });

@@ -6,8 +6,8 @@ import { preference, setPreference } from "../page/preferences.js";
 import { t } from "../page/texts.js";
 import { registerPushAgain } from "./subscription.js";
 
-/** @type {Map<string, string>} By the `change` of a frame. */
-const ACCOUNT_NOTICES = new Map([
+/** @type {() => Map<string, string>} By the `change` of a frame. */
+const accountNotices = () => new Map([
   ["login", t("There is a new log-in to your account.")],
   ["password", t("Your password was changed.")],
   ["email", t("Your e-mail address was changed.")],
@@ -15,7 +15,7 @@ const ACCOUNT_NOTICES = new Map([
   ["identities", t("The providers of your account were changed.")],
   ["wrong_otp", t("Somebody has entered your password, and then wrong codes.")],
 ]);
-const UNKNOWN_ACCOUNT_NOTICE = t("There was a log-in or a change to your account elsewhere.");
+const unknownAccountNotice = () => t("There was a log-in or a change to your account elsewhere.");
 const ACCOUNT_TOAST_MILLISECONDS = 6000;
 
 let runningOwnChanges = 0;
@@ -41,7 +41,7 @@ export function watchAccount(client, sidebar, review) {
     if (runningOwnChanges === 0) noteMissedChanges(client);
     const change = preference("account notice");
     fillIfChanged(node, change, () => change && [
-      element("p", ACCOUNT_NOTICES.get(change) ?? UNKNOWN_ACCOUNT_NOTICE),
+      element("p", accountNotices().get(change) ?? unknownAccountNotice()),
       button(t("Review log-ins"), () => [dismiss(), review()], "link"),
       button(t("Dismiss"), dismiss, "link"),
     ]);
@@ -51,7 +51,7 @@ export function watchAccount(client, sidebar, review) {
     setPreference("account notice", change);
     draw();
     // On a phone the chat covers the notice.
-    const text = ACCOUNT_NOTICES.get(change) ?? UNKNOWN_ACCOUNT_NOTICE;
+    const text = accountNotices().get(change) ?? unknownAccountNotice();
     if (!node.offsetParent) showToast(text, ACCOUNT_TOAST_MILLISECONDS);
     withoutNotice(client, async () => {});
   });

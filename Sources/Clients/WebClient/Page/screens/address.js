@@ -8,10 +8,10 @@ import { changeOwnAccount } from "./account-notice.js";
 import { openDialog } from "./modals.js";
 import { withProofFirst } from "./proof.js";
 
-const CONFIRMATION_REFUSALS = {
+const confirmationRefusals = () => ({
   wrong_credentials: t("This code is wrong, too old, or for another account."),
   name_taken: t("Another account has confirmed this address."),
-};
+});
 
 /** @param {import("./security.js").Security} security */
 export function addressControls(security) {
@@ -56,7 +56,7 @@ function confirmationControls({ client, own, finish }) {
   const hint = t("Open the link in the mail, or paste its code here.");
   const again = actionButton(t("Send another code"), sendCode, "plain", {});
   return form(
-    { submit, words: CONFIRMATION_REFUSALS },
+    { submit, words: confirmationRefusals() },
     element("p", t("{address} is not confirmed yet.", { address })),
     field(t("Code from the mail"), { name: "code", required: true, hint, ...typing }),
     element("div.buttons", element("button.primary", t("Confirm")), again),
@@ -72,7 +72,7 @@ function confirmationControls({ client, own, finish }) {
 export function openConfirmation(client, code) {
   async function confirm() {
     await confirmAddress(client, code).catch((error) => {
-      throw Object.assign(error, { explanation: explain(error, CONFIRMATION_REFUSALS) });
+      throw Object.assign(error, { explanation: explain(error, confirmationRefusals()) });
     });
     return [element("p", t("Your address is confirmed."))];
   }

@@ -12,14 +12,14 @@ import { isSubscribed, updateSubscription, wantsNotifications } from "./subscrip
 /** The cluster does not tell a session that it has dropped the token. */
 const SUBSCRIPTION_CHECK_MILLISECONDS = 3_600_000;
 /** The service worker has no table of its own. */
-const NOTICE_WORDS = {
+const noticeWords = () => ({
   unknown: t("Open the app to see what is new."),
   message: t("New message"),
   added: t("added you to this group"),
   friend_request: t("wants to be your friend"),
   file: t("File"),
   files: t("{count} files", { count: "#" }),
-};
+});
 
 /** @type {Map<string, () => void>} By chat: cancels the wait for its notification's expiry. */
 const noticeExpiries = new Map();
@@ -55,7 +55,7 @@ export async function introduceReader(client) {
   await withNotifications(async () => {
     const cache = await caches.open(NOTICE_CACHE);
     const { device } = client.session ?? (await (await cache.match("reader"))?.json()) ?? {};
-    const reader = { user: client.user, device, isSilent: !wantsSound(), words: NOTICE_WORDS };
+    const reader = { user: client.user, device, isSilent: !wantsSound(), words: noticeWords() };
     await cache.put("reader", new Response(JSON.stringify(reader)));
   });
 }
@@ -111,7 +111,7 @@ async function followUnread(client) {
  */
 function isDealtWith(client, { tag: chat, data: seq, body }) {
   // A join counts as read, so additions and friend requests stay until the page is in front.
-  if (body.endsWith(NOTICE_WORDS.added) || chat.startsWith("friend-")) return isInFront();
+  if (body.endsWith(noticeWords().added) || chat.startsWith("friend-")) return isInFront();
   const row = client.chats.get(chat);
   if (!row || row.head < seq) return false;
   const newest = client.chats.newestMessage(chat);

@@ -18,9 +18,9 @@ import { isVoiceNote } from "./voice-note.js";
 const FILE_PAGES_PER_CLICK = 5;
 const FILES_PER_CLICK = 60;
 const FILE_KINDS = {
-  picture: { label: t("Pictures"), none: t("This chat has no pictures.") },
-  other: { label: t("Files"), none: t("This chat has no files.") },
-  voice: { label: t("Voice notes"), none: t("This chat has no voice notes.") },
+  picture: { label: () => t("Pictures"), none: () => t("This chat has no pictures.") },
+  other: { label: () => t("Files"), none: () => t("This chat has no files.") },
+  voice: { label: () => t("Voice notes"), none: () => t("This chat has no voice notes.") },
 };
 
 /** @type {(client: import("../client.js").RookeryClient, chat: string) => void} */
@@ -48,7 +48,7 @@ class ChatFiles {
   #list = element("div.file-list");
   #end = element("div.file-list-end", { tabindex: -1, "aria-live": "polite" });
   #choices = Object.values(FILE_KINDS).map((kind) => {
-    return { kind, node: button(kind.label, () => this.choose(kind), "chip") };
+    return { kind, node: button(kind.label(), () => this.choose(kind), "chip") };
   });
 
   /**
@@ -110,7 +110,7 @@ class ChatFiles {
     }
     const places = this.#places;
     this.#drawList(places.slice(0, this.#wantedCount));
-    const state = [this.#kind, this.#isLoading, this.#failure, places.length];
+    const state = [this.#kind.label(), this.#isLoading, this.#failure, places.length];
     fillIfChanged(this.#end, state, () => this.#endOfList(places.length));
   }
 
@@ -152,7 +152,7 @@ class ChatFiles {
     if (this.#isLoading) return element("small", t("Loading …"));
     if (this.#failure) return [problem(this.#failure), button(t("Try again"), more)];
     if (count > this.#wantedCount) return button(t("Show more"), more);
-    if (isComplete || !oldest) return count === 0 && element("p.quiet", this.#kind.none);
+    if (isComplete || !oldest) return count === 0 && element("p.quiet", this.#kind.none());
     const reach = t("This list goes back to {time}.", { time: dateAndTime(oldest.time) });
     return [element("small", reach), button(t("Show more"), more)];
   }

@@ -6,7 +6,7 @@ import { goTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { dangerButton } from "./controls.js";
 
-export const BLOCK_CONSEQUENCE =
+export const blockConsequence = () =>
   t("This person can no longer write to you. Their requests are declined.");
 
 /**
@@ -23,7 +23,7 @@ export function requestControls(client, { chat, kind, requested_by: sender }) {
   const name = [fullName(client, sender), account && `(${account})`].filter(Boolean).join(" ");
   const wish = kind === "group" ? t("added you to this group") : t("wants to chat with you");
   const decline = actionButton(t("Decline"), () => client.chats.decline(chat).then(() => goTo()));
-  const block = dangerButton(t("Block"), BLOCK_CONSEQUENCE, () => blockUser(client, sender));
+  const block = dangerButton(t("Block"), blockConsequence(), () => blockUser(client, sender));
   return [
     element("p", { role: "status" }, element("b", name), ` ${wish}.`),
     element("small", t("Nobody sees that you have read this until you accept or answer.")),

@@ -10,15 +10,15 @@ import { peoplePicker } from "./finder.js";
 import { openInvitation, shareInvite } from "./invites.js";
 import { copyText, openDialog } from "./modals.js";
 import { notesChat } from "./notes.js";
-import { REACH_REFUSALS } from "./reach.js";
+import { reachRefusals } from "./reach.js";
 
-const CREATION_REFUSALS = {
-  ...REACH_REFUSALS,
+const creationRefusals = () => ({
+  ...reachRefusals(),
   not_allowed: t(
     "You cannot reach everybody whom you chose now. They may not take requests from you, " +
       "or this server may let only its app connect people.",
   ),
-};
+});
 
 /**
  * Opens the dialog of a link to a person or a group. The link is the address only while that dialog
@@ -68,7 +68,7 @@ export function openNewChat(client, name) {
   const copyLink = () => copyText(fullAddress(`#/@${client.people.get(client.user).name}`));
   const ownLink = handleOf(client, client.user) && button(t("Copy my link"), copyLink);
   const buttons = element("div.buttons", start, ownLink);
-  const content = form({ submit, words: CREATION_REFUSALS }, picker, chips, titleField, buttons);
+  const content = form({ submit, words: creationRefusals() }, picker, chips, titleField, buttons);
   draw();
   return openDialog(t("New chat"), !name && chatsWithoutOthers(client), content);
 }

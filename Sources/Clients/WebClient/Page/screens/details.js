@@ -21,7 +21,7 @@ import { blockAndReportRows, personFacts, profileHeader } from "./profile-card.j
 import { setMarkedUnread } from "./unread-marks.js";
 
 /** The personal settings of a chat: how to read each from a row, and how to write it. */
-const CHAT_SETTINGS = [
+const chatSettings = () => [
   {
     icon: "at",
     label: t("Notify only of mentions"),
@@ -134,7 +134,7 @@ export class ChatDetails {
   }
 
   #build() {
-    for (const setting of CHAT_SETTINGS) {
+    for (const setting of chatSettings()) {
       if (setting.kind && setting.kind !== this.#row.kind) continue;
       const change = (isOn) => this.#change(setting.changes(isOn));
       this.#switches.set(setting, toggle(setting.label, false, change, setting.icon));

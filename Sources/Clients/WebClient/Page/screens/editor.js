@@ -9,7 +9,7 @@ import { openDialog } from "./modals.js";
 import { pictureChoice } from "./portraits.js";
 
 const SLOW_MODE_SECONDS = [0, 10, 30, 60, 300, 900, 3600];
-const POSTING_CHOICES = [
+const postingChoices = () => [
   ["all", t("Everybody")],
   ["admins", t("Only admins")],
 ];
@@ -64,7 +64,7 @@ function groupForm({ title, about, post, slow_s }, save) {
     { submit },
     field(t("Title"), { name: "title", value: title, autocomplete: "off", dir: "auto" }),
     field(t("Description"), { name: "about", rows: 3, dir: "auto" }, "textarea", about),
-    choiceField(t("Who may write"), { name: "post" }, POSTING_CHOICES, post),
+    choiceField(t("Who may write"), { name: "post" }, postingChoices(), post),
     choiceField(t("Slow mode"), { name: "slow_s" }, paces.map(pace), slow_s),
     element("div.buttons", element("button.primary", t("Save"))),
   );

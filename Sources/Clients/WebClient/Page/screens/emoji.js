@@ -13,7 +13,7 @@ export const COMMON_EMOJI =
 const EMOJI_COLUMNS = 7;
 const SKIN_TONES = ["", "\u{1f3fb}", "\u{1f3fc}", "\u{1f3fd}", "\u{1f3fe}", "\u{1f3ff}"];
 /** In the order of `emoji.json`. */
-const EMOJI_GROUPS = [
+const emojiGroupTitles = () => [
   t("Smileys"), t("People"), t("Nature"), t("Food"), t("Places"), t("Activities"), t("Objects"),
   t("Symbols"), t("Flags"),
 ];
@@ -71,7 +71,7 @@ function emojiSections(query) {
     const found = findEmoji(query);
     return found.length > 0 ? emojiGrid(found) : element("p.quiet", t("Nothing found"));
   }
-  const titles = [t("Recent"), ...EMOJI_GROUPS];
+  const titles = [t("Recent"), ...emojiGroupTitles()];
   const groups = [recentEmoji().map((symbol) => ({ symbol })), ...emojiOfGroups];
   return groups.map((emoji, index) => [element("h3", titles[index]), emojiGrid(emoji)]);
 }

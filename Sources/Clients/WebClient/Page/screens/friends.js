@@ -7,18 +7,18 @@ import { unlessConfined } from "../page/ways.js";
 import { peoplePicker } from "./finder.js";
 import { openDialog } from "./modals.js";
 import { factRow, optionRow } from "./option-rows.js";
-import { REACH_REFUSALS } from "./reach.js";
+import { reachRefusals } from "./reach.js";
 
-const RELATION_TITLES = {
+const relationTitles = () => ({
   incoming: t("Requests for you"),
   friend: t("Your friends"),
   outgoing: t("Your requests"),
   blocked: t("Blocked"),
-};
+});
 
 /** The ways to change the user's relation to another user, as `[icon, label, action, words]`. */
 function relationChanges({ contacts }, user) {
-  const befriend = (label) => ["addPerson", label, () => contacts.befriend(user), REACH_REFUSALS];
+  const befriend = (label) => ["addPerson", label, () => contacts.befriend(user), reachRefusals()];
   switch (contacts.relation(user)) {
     case "incoming":
       return [befriend(t("Accept")), ["close", t("Decline"), () => contacts.decline(user)]];
@@ -48,12 +48,12 @@ export function relationRows(client, user) {
 
 function messageButton(client, user) {
   const open = async () => goTo(await client.chats.openDirect(user));
-  return actionButton(t("Message"), open, "plain", REACH_REFUSALS);
+  return actionButton(t("Message"), open, "plain", reachRefusals());
 }
 
 export function openFriends(client) {
   const { contacts } = client;
-  const relations = Object.keys(RELATION_TITLES);
+  const relations = Object.keys(relationTitles());
   const related = () => relations.flatMap((relation) => contacts.list(relation));
   const lists = element("div.stack", { tabindex: -1 });
 
@@ -64,7 +64,7 @@ export function openFriends(client) {
 
   function group(relation) {
     const users = contacts.list(relation);
-    return users.length > 0 && section(RELATION_TITLES[relation], users.map(row));
+    return users.length > 0 && section(relationTitles()[relation], users.map(row));
   }
 
   function draw() {

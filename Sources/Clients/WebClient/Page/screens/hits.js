@@ -11,7 +11,7 @@ import { briefTime } from "../page/times.js";
 import { messageExcerpt, plainText } from "../page/words.js";
 import { firstMessageSince } from "./date-jump.js";
 import { markedExcerpt } from "./matches.js";
-import { REACH_REFUSALS } from "./reach.js";
+import { reachRefusals } from "./reach.js";
 import { watchMessageRemoval } from "./removal.js";
 
 /** @typedef {{user: string, name?: string, display_name?: string}} FoundProfile */
@@ -69,7 +69,7 @@ export async function findPeople(client, words, excluded, choose) {
 
 /** @type {(client: any, user: string, choose: (user: string) => unknown) => HTMLElement} */
 function personButton(client, user, choose) {
-  return actionButton(userCard(client, user), () => choose(user), "row", REACH_REFUSALS);
+  return actionButton(userCard(client, user), () => choose(user), "row", reachRefusals());
 }
 
 /**

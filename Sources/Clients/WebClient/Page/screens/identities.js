@@ -11,10 +11,10 @@ import { visitProvider } from "./providers.js";
 
 /** @typedef {{id: string, issuer?: string, linked?: number}} LinkedIdentity */
 
-const LINKING_REFUSALS = {
+const linkingRefusals = () => ({
   name_taken: t("This log-in belongs to an account already."),
   wrong_credentials: t("The provider's answer was refused. Try again."),
-};
+});
 
 /**
  * @param {import("./security.js").Security} security
@@ -71,7 +71,7 @@ export async function linkIdentity(client, provider, identity) {
   // An authorization code works once, so a first attempt without proof could waste it.
   const prove = identity.exchange ? withProofFirst : withProof;
   await prove(client, (proof) => client.account.link(identity, proof)).catch((error) => {
-    throw Object.assign(error, { explanation: explain(error, LINKING_REFUSALS) });
+    throw Object.assign(error, { explanation: explain(error, linkingRefusals()) });
   });
   return t("{name} is linked.", { name: provider.title });
 }

@@ -12,15 +12,15 @@ import { copyText, openDialog } from "./modals.js";
 const INVITE_SECONDS = [3600, 86_400, 604_800];
 const SHARED_INVITE_MILLISECONDS = 7 * 86_400_000;
 const INVITE_USES = [1, 10, 100];
-const LINK_REFUSALS = {
+const linkRefusals = () => ({
   not_allowed: t("You cannot make links. This server may let only its app add people."),
   limit_reached: t("This group has too many links. Revoke one first."),
-};
-const JOIN_REFUSALS = {
+});
+const joinRefusals = () => ({
   not_found: t("This link is no longer valid. Ask an admin of the group for a new one."),
   not_allowed: t("You cannot join this group."),
   limit_reached: t("The group is full, or you have too many chats."),
-};
+});
 
 /** The title greets those who have no account yet, and so cannot ask the cluster for it. */
 function addressOfInvite(invite, title = "") {
@@ -103,7 +103,7 @@ export function openInvites(client, chat) {
   const lifetimes = INVITE_SECONDS.map((seconds) => [seconds, duration(seconds)]);
   const counts = INVITE_USES.map((count) => [count, t("{count} person|{count} people", { count })]);
   const creation = form(
-    { submit, words: LINK_REFUSALS },
+    { submit, words: linkRefusals() },
     choiceField(t("Valid for"), { name: "seconds" }, [...lifetimes, ["", t("No end")]], 604_800),
     choiceField(t("Admits"), { name: "uses" }, [["", t("Any number of people")], ...counts]),
     element("div.buttons", element("button.primary", t("Make a link"))),
@@ -118,7 +118,7 @@ export function openInvitation(client, invite) {
       return offer(await client.groups.previewInvite(invite));
     } catch (error) {
       if (error.retry !== "no") throw error;
-      return [problem(explain(error, JOIN_REFUSALS))];
+      return [problem(explain(error, joinRefusals()))];
     }
   }
 
@@ -133,7 +133,7 @@ export function openInvitation(client, invite) {
     requestAnimationFrame(() => confirm.focus());
     return [
       element("div.profile", picture, element("b", name), size),
-      form({ submit, words: JOIN_REFUSALS }, confirm),
+      form({ submit, words: joinRefusals() }, confirm),
     ];
   }
 

@@ -9,7 +9,7 @@ import { toggle } from "./controls.js";
 import { chime, wantsSound } from "./sound.js";
 import { updateSubscription, wantsNotifications } from "./subscription.js";
 
-const NOTIFICATIONS_BLOCKED =
+const notificationsBlockedText = () =>
   t("This browser has not allowed notifications. Allow them in its settings for this site.");
 
 /**
@@ -44,7 +44,7 @@ function notificationOffer(client) {
   async function accept() {
     if (await chooseNotifications(client, true)) return void updateSubscription(client);
     const close = element("div.buttons", button(t("Close"), () => offer.remove()));
-    offer.replaceChildren(problem(NOTIFICATIONS_BLOCKED), close);
+    offer.replaceChildren(problem(notificationsBlockedText()), close);
   }
 
   // Another tab has answered.
@@ -87,11 +87,11 @@ function notificationControls(client) {
     const isAllowed = await chooseNotifications(client, isOn);
     control.querySelector("input").checked = wantsNotifications();
     if (isAllowed) describe();
-    else note.textContent = NOTIFICATIONS_BLOCKED;
+    else note.textContent = notificationsBlockedText();
   }
 
   async function describe() {
-    note.textContent = Notification.permission === "denied" ? NOTIFICATIONS_BLOCKED : "";
+    note.textContent = Notification.permission === "denied" ? notificationsBlockedText() : "";
     const reach = await updateSubscription(client);
     if (wantsNotifications()) note.textContent = reach;
   }

@@ -2,7 +2,7 @@
 import { element } from "../page/elements.js";
 import { form } from "../page/forms.js";
 import { accountNameField, passwordControls } from "../page/login.js";
-import { PASSWORD_RULE } from "../page/refusals.js";
+import { passwordRule } from "../page/refusals.js";
 import { replaceAddress } from "../page/steps.js";
 import { t } from "../page/texts.js";
 
@@ -44,7 +44,7 @@ export function resetForm(logIns, { name, code }, { enter, giveUp }) {
   const content = form(
     { submit, words },
     accountNameField({ value: name, readonly: true }),
-    passwordControls(t("New password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
+    passwordControls(t("New password"), { autocomplete: "new-password", hint: passwordRule() }),
     element("button.primary", t("Save and log in")),
   );
   return content;

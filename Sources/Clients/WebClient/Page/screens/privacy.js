@@ -9,11 +9,11 @@ import { choiceField, dangerButton, toggle } from "./controls.js";
 import { confirmAction, openDialog } from "./modals.js";
 import { withProof } from "./proof.js";
 
-const REACH_CHOICES = [
+const reachChoices = () => [
   ["everybody", t("Everybody, as a request")],
   ["friends", t("Only friends")],
 ];
-const PRESENCE_CHOICES = [
+const presenceChoices = () => [
   ["contacts", t("Friends and accepted direct chats")],
   ["friends", t("Only friends")],
   ["nobody", t("Nobody")],
@@ -51,8 +51,8 @@ export async function privacyControls(client) {
   const setListed = (directory) => client.people.choose({ directory });
   const listing = t("List me in the directory, if this server has one");
   return [
-    choice(t("Who may start a chat with me or add me"), "reach", REACH_CHOICES),
-    choice(t("Who sees when I am online"), "presence", PRESENCE_CHOICES),
+    choice(t("Who may start a chat with me or add me"), "reach", reachChoices()),
+    choice(t("Who sees when I am online"), "presence", presenceChoices()),
     toggle(listing, stored.directory, setListed, "search"),
   ];
 }

@@ -6,12 +6,12 @@ import { Roster } from "../page/roster.js";
 import { goTo } from "../page/routes.js";
 import { t } from "../page/texts.js";
 import { unlessConfined } from "../page/ways.js";
-import { BLOCK_CONSEQUENCE, blockUser } from "./consent.js";
+import { blockConsequence, blockUser } from "./consent.js";
 import { relationRows } from "./friends.js";
 import { memberRows } from "./member-actions.js";
 import { openDialog } from "./modals.js";
 import { dangerRow, factRow, optionGroup, optionRow } from "./option-rows.js";
-import { REACH_REFUSALS } from "./reach.js";
+import { reachRefusals } from "./reach.js";
 import { openReport } from "./reports.js";
 
 /** @typedef {import("../client.js").RookeryClient} CardClient */
@@ -38,7 +38,7 @@ export function blockAndReportRows(client, user) {
   const report = () => openReport(client, fullName(client, user), { user });
   const isBlocked = client.contacts.relation(user) === "blocked";
   return [
-    !isBlocked && dangerRow("ban", t("Block"), () => blockUser(client, user), BLOCK_CONSEQUENCE),
+    !isBlocked && dangerRow("ban", t("Block"), () => blockUser(client, user), blockConsequence()),
     client.supports("reports") && dangerRow("flag", t("Report"), report),
   ];
 }
@@ -48,7 +48,7 @@ function directChatRow(client, user) {
   // The refusal would blame the other person for the user's own block.
   if (client.contacts.relation(user) === "blocked") return undefined;
   const open = async () => goTo(await client.chats.openDirect(user));
-  const row = optionRow("chat", t("Send a message"), open, REACH_REFUSALS);
+  const row = optionRow("chat", t("Send a message"), open, reachRefusals());
   const partners = (client.chats.list() ?? []).map(partnerOf);
   return partners.includes(user) ? row : unlessConfined(client, row);
 }

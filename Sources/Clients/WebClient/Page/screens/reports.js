@@ -5,7 +5,7 @@ import { t } from "../page/texts.js";
 import { choiceField } from "./controls.js";
 import { openDialog } from "./modals.js";
 
-const REPORT_REASONS = [
+const reportReasons = () => [
   ["spam", t("Spam")],
   ["harassment", t("Harassment")],
   ["illegal", t("Illegal content")],
@@ -25,7 +25,7 @@ export function openReport(client, name, subject) {
   const content = form(
     { submit, words: { limit_reached: t("You have sent many reports. Try again tomorrow.") } },
     element("small", receiver),
-    choiceField(t("Reason"), { name: "reason", autofocus: true }, REPORT_REASONS),
+    choiceField(t("Reason"), { name: "reason", autofocus: true }, reportReasons()),
     field(t("Details"), { name: "text", autocomplete: "off", hint: t("Optional.") }),
     element("div.buttons", element("button.primary", t("Send report"))),
   );

@@ -4,7 +4,7 @@ import { field, form, loading, section } from "../page/forms.js";
 import { emailField } from "../page/login.js";
 import { handleOf } from "../page/names.js";
 import { applyAppearance, preference, setPreference } from "../page/preferences.js";
-import { PASSWORD_RULE } from "../page/refusals.js";
+import { passwordRule } from "../page/refusals.js";
 import { LANGUAGES, pageLanguage, t } from "../page/texts.js";
 import { clusterWays } from "../page/ways.js";
 import { changeOwnAccount } from "./account-notice.js";
@@ -111,7 +111,7 @@ function openPasswordChange(client) {
   const content = form(
     { submit, words, fieldOf: { wrong_credentials: "old" } },
     field(t("Current password"), { ...secret("old", "current-password"), autofocus: true }),
-    field(t("New password"), { ...secret("new", "new-password"), hint: PASSWORD_RULE }),
+    field(t("New password"), { ...secret("new", "new-password"), hint: passwordRule() }),
     element("div.buttons", element("button.primary", t("Change password"))),
   );
   openDialog(t("Password"), content);

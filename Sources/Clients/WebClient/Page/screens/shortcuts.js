@@ -2,7 +2,7 @@ import { element } from "../page/elements.js";
 import { t } from "../page/texts.js";
 import { openDialog } from "./modals.js";
 
-const SHORTCUTS = [
+const shortcutRows = () => [
   [t("Ctrl K"), t("Search")],
   ["Alt ↑ ↓", t("Previous or next chat")],
   ["Alt Shift ↑ ↓", t("Previous or next unread chat")],
@@ -32,5 +32,5 @@ const SHORTCUTS = [
 export function openShortcuts() {
   /** @param {string[]} shortcut */
   const row = ([keys, effect]) => [element("dt", element("kbd", keys)), element("dd", effect)];
-  openDialog(t("Keyboard shortcuts"), element("dl.shortcuts", SHORTCUTS.map(row)));
+  openDialog(t("Keyboard shortcuts"), element("dl.shortcuts", shortcutRows().map(row)));
 }

@@ -6,13 +6,13 @@ import { t } from "../page/texts.js";
 /** @param {string} reason */
 const onlyWhileOpen = (reason) =>
   t("Notifications come only while this page is open, because {reason}", { reason });
-const REACH_WORDS = {
+const reachWords = () => ({
   subscribed: t("Notifications also come while this page is closed."),
   offline: t("Notifications for a closed page are checked when a server answers."),
   withoutServer: onlyWhileOpen(t("this server does not send them.")),
   withoutBrowser: onlyWhileOpen(t("this browser has no push service or cannot reach it.")),
   refused: onlyWhileOpen(t("this server does not accept this browser's push service.")),
-};
+});
 
 export function wantsNotifications() {
   const isChosen = preference("notifications") === "on";
@@ -28,7 +28,7 @@ export function wantsNotifications() {
 export async function updateSubscription(client) {
   if (!canNotify() || (!wantsNotifications() && !preference("subscription"))) return "";
   const { pushManager } = await navigator.serviceWorker.ready;
-  if (!pushManager) return REACH_WORDS.withoutBrowser;
+  if (!pushManager) return reachWords().withoutBrowser;
   try {
     return await navigator.locks.request("rookery subscription", () =>
       wantsNotifications() ? renewSubscription(client, pushManager) : endPush(client, pushManager),
@@ -54,9 +54,9 @@ export function registerPushAgain(client) {
 
 /** @param {Error & {code?: string, retry?: string}} error */
 function describePushFailure({ name, code, retry }) {
-  if (name !== "RookeryError") return REACH_WORDS.withoutBrowser;
-  if (code === "invalid_field") return REACH_WORDS.refused;
-  return retry === "no" ? REACH_WORDS.withoutServer : REACH_WORDS.offline;
+  if (name !== "RookeryError") return reachWords().withoutBrowser;
+  if (code === "invalid_field") return reachWords().refused;
+  return retry === "no" ? reachWords().withoutServer : reachWords().offline;
 }
 
 /**
@@ -65,11 +65,11 @@ function describePushFailure({ name, code, retry }) {
  */
 async function renewSubscription(client, pushManager) {
   const { webpush_key: key } = await client.push.services();
-  if (!key) return REACH_WORDS.withoutServer;
+  if (!key) return reachWords().withoutServer;
   const old = await pushManager.getSubscription();
   const wasRegistered = old !== null && preference("subscription") === markOf(client, old);
   const hasKey = old !== null && serverKeyOf(old) === key;
-  if (wasRegistered && hasKey && (await client.push.isRegistered())) return REACH_WORDS.subscribed;
+  if (wasRegistered && hasKey && (await client.push.isRegistered())) return reachWords().subscribed;
   // The cluster drops a token that the push service calls dead, so that one is of no more use.
   if (wasRegistered || !hasKey) await old?.unsubscribe();
   const options = { userVisibleOnly: true, applicationServerKey: key };
@@ -78,7 +78,7 @@ async function renewSubscription(client, pushManager) {
   setPreference("subscription", "unconfirmed");
   await client.push.register("webpush", JSON.stringify(subscription));
   setPreference("subscription", markOf(client, subscription));
-  return REACH_WORDS.subscribed;
+  return reachWords().subscribed;
 }
 
 /**
