@@ -66,6 +66,7 @@ class Tour(Scene):
 
     def messages(self) -> None:
         call, anna, post = self.call, self.anna, f"POST {self.chat}/messages"
+        call(anna, f"POST {self.chat}/signals", {"name": "a", "data": 1, "to": [self.ben["user"]]})
         rich = message("Look") | {"reply_to": self.seq, "type": "shop/order", "data": [1]}
         rich |= {"mentions": [self.ben["user"]], "mention_all": True, "attachments": [self.file]}
         seq = call(anna, post, rich)["seq"]

@@ -94,6 +94,15 @@ extension RookeryClient {
             .value(SendReceipt.self)
     }
 
+    /// Like `signal`, but over HTTP: it throws a refusal, and with the right `chats` the bot need
+    /// not be a member.
+    public func postSignal(
+        _ name: String, data: JSONValue? = nil, in chat: ChatID, to users: [UserID]? = nil
+    ) async throws(ChatClientFailure) {
+        let request = SignalRequest(name: name, data: data?.encoded(), to: users)
+        try await perform("POST", "/v1/chats/\(chat.digits)/signals", request.encoded())
+    }
+
     /// Deletes a message in any chat. The bot need not be a member.
     public func removeMessage(_ seq: SequenceNumber, from chat: ChatID)
         async throws(ChatClientFailure)

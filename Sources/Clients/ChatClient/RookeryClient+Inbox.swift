@@ -30,13 +30,11 @@ extension RookeryClient {
     public func answerOnce(_ message: ChatMessage, with answer: OutgoingMessage, part: UInt16 = 0)
         async throws(ChatClientFailure)
     {
-        guard part < 4_096 else { throw .invalid("part is \(part), and must be below 4096") }
+        let id = try answerID(for: message, part: part)
         var answer = answer
         answer.thread = answer.thread ?? message.thread
         var draft = try draft(of: answer)
-        // The id must be the same in every release, and in the JavaScript library.
-        draft.clientID = ClientMessageID(
-            time: message.time, random: (UInt64(part), 1 << 60 | message.digest >> 4))
+        draft.clientID = id
         do {
             _ = try await send(draft, to: message.chat)
         } catch {
@@ -45,6 +43,16 @@ extension RookeryClient {
             guard error.code == .clientIDExpired else { throw error }
             try await send(answer, to: message.chat)
         }
+    }
+
+    /// The `client_id` that `answerOnce` uses. The signals of a streamed answer must name it.
+    public nonisolated func answerID(for message: ChatMessage, part: UInt16 = 0)
+        throws(ChatClientFailure) -> ClientMessageID
+    {
+        guard part < 4_096 else { throw .invalid("part is \(part), and must be below 4096") }
+        // The id must be the same in every release, and in the JavaScript library.
+        return ClientMessageID(
+            time: message.time, random: (UInt64(part), 1 << 60 | message.digest >> 4))
     }
 
     func addInboxAlarm(_ alarm: AsyncStream<Void>.Continuation) { inboxAlarms.append(alarm) }

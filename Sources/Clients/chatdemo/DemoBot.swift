@@ -25,14 +25,33 @@ struct DemoBot {
         }
     }
 
-    private func answer(_ message: ChatMessage) async throws(ChatClientFailure) {
-        let isDirect = try await client.chat(message.chat).kind == .direct
-        guard isDirect || message.mentions.contains(client.user) else { return }
+    private func answer(_ message: ChatMessage) async throws {
+        let chat = try await client.chat(message.chat)
+        guard chat.groupSettings?.isSealed != true else { return }
+        guard chat.kind == .direct || message.mentions.contains(client.user) else { return }
         // Two bots would answer each other for ever.
         guard try await !client.profile(of: message.from).isBot else { return }
         let number = message.seq.rawValue
         let tip = Self.tips[Int((number - 2) / 2) % Self.tips.count]
         let text = "That is entry \(number) of this chat, on every device. \(tip)"
+        try await stream(text, answering: message)
         try await client.answerOnce(message, with: OutgoingMessage(text, replyTo: message.seq))
+    }
+
+    /// Shows the text a few words at a time, as a language model would. It fits into one piece.
+    private func stream(_ text: String, answering message: ChatMessage) async throws {
+        let id = try client.answerID(for: message)
+        let words = text.split(separator: " ")
+        var data = JSONObject()
+        data.set("client_id", to: .text("\(id)"))
+        // Every attempt writes the same text, so all can have the same run.
+        data.set("run", to: 0)
+        data.set("piece", to: 0)
+        if let thread = message.thread { data.set("thread", to: .integer(Int64(thread.rawValue))) }
+        for count in stride(from: 0, to: words.count, by: 4) {
+            data.set("text", to: .text(words.prefix(count).joined(separator: " ")))
+            try await client.signal("rookery/partial", data: .object(data), in: message.chat)
+            try await Task.sleep(for: .milliseconds(200))
+        }
     }
 }

@@ -62,6 +62,13 @@ extension Schema {
             "data?": anyJSON,
         ])
 
+    public static let signalRequest: Schema = object(
+        "SignalRequest",
+        [
+            "name": text(bytes: 1...Signal.nameBytesMaximum), "data?": anyJSON,
+            "to?": list(reference, atMost: Signal.recipientsMaximum),
+        ])
+
     private static let signalFrame: Schema = object(
         "SignalFrame", extending: signal, with: ["to?": list(id, atMost: Signal.recipientsMaximum)])
 }

@@ -20,18 +20,9 @@ public struct Signal: Hashable, Sendable {
 
 extension Signal {
     init(_ fields: Fields) throws(ErrorReport) {
-        self.init(
-            chat: try fields.identifier("chat"), name: try fields.text("name"),
-            data: fields.optional("data")?.encoded())
-        guard (1...Self.nameBytesMaximum).contains(name.utf8.count) else {
-            throw .invalidField("name", "must have 1 to \(Self.nameBytesMaximum) bytes")
-        }
-        if let data, data.count > Self.dataBytesMaximum {
-            var report = ErrorReport(
-                .tooLarge, "data: \(data.count) bytes, \(Self.dataBytesMaximum) at most")
-            report.field = "data"
-            throw report
-        }
+        let chat: ChatID = try fields.identifier("chat")
+        let content = try SignalRequest(contentOf: fields)
+        self.init(chat: chat, name: content.name, data: content.data)
     }
 
     /// - Parameter people: writes the sender or the recipients.

@@ -51,7 +51,7 @@ struct ExternalReferences: Sendable {
     ]
     /// The members of a body that have one id or a list of ids.
     private static let bodyMembers: [(name: String, kind: ExternalReference.Kind)] = [
-        ("user", .user), ("members", .user), ("mentions", .user), ("chat", .chat),
+        ("user", .user), ("members", .user), ("mentions", .user), ("to", .user), ("chat", .chat),
     ]
 
     private var users: [Bytes] = []

@@ -46,7 +46,7 @@ struct SocketSession: Sendable {
     var home: NodeID
     var requests = RequestQueue()
     var attention = Attention()
-    var signals = RateLimit(of: .signals, perSecond: 10, burst: 10)
+    var signals = RateLimit.ofSignals(.signals)
     /// When the last message of the client arrived.
     var lastReceivedAt: Instant
     /// When the server closes the connection after a `goaway`.

@@ -84,6 +84,7 @@ extension GatewayInstance {
         case .settle(let holds, let result, let last):
             settle(holds, after: result)
             return take(last, of: operation, for: context)
+        case .signal(let call, let users): return passOn(call, recipients: users, for: context)
         case .download(let download): begin(download, for: context)
         case .continueWith(let next): return start(next, for: context)
         case .restart(let type, let request): return start(type, request, for: context)

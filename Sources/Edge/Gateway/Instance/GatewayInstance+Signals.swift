@@ -12,9 +12,11 @@ struct PendingSignal: Sendable {
     let sender: UserID
     /// The sender's other devices are not told of typing.
     let isTyping: Bool
+    /// The call that waits for the outcome. A frame is answered only if it is refused.
+    var call: RequestContext?
 }
 
-// Typing and signals. Nothing stores them, and nothing waits for them.
+// Typing and signals. Nothing stores them, and nothing waits for their delivery.
 extension GatewayInstance {
     mutating func passOnTyping(_ isOn: Bool, in chat: ChatID, from connection: ConnectionID) {
         guard let user = connections[connection]?.identity.user else { return }
@@ -35,28 +37,51 @@ extension GatewayInstance {
             counters.limited += 1
             return refuse(verdict.report, id: nil, on: connection)
         }
-        let text = ServerFrame.signal(signal, from: identity.user, device: identity.device)
-            .encoded()
+        findRecipients(of: PendingSignal(signal, from: identity, on: connection), among: users)
+    }
+
+    /// Returns the call's result, or nil if an answer must arrive first.
+    mutating func passOn(
+        _ call: PostSignal, recipients: [UserID]?, for context: RequestContext
+    ) -> OperationResult? {
+        let now = now.monotonic
+        let verdict = call.isKey ? .passed : shared.passSignal(of: call.sender.user, at: now)
+        guard verdict == .passed else {
+            counters.limited += 1
+            return .refused(verdict.report)
+        }
+        var signal = PendingSignal(call.signal, from: call.sender, on: context.connection)
+        signal.call = context
+        if let recipients { return sendUnlessBlocked(signal, to: recipients) }
+        findRecipients(of: signal, among: call.users)
+        return nil
+    }
+
+    private mutating func findRecipients(of signal: PendingSignal, among users: [UserID]?) {
         let query = MessageQuery.recipients(
-            chat: signal.chat, user: identity.user, among: users, at: self.now.wall)
-        ask(
-            .query(query, chat: signal.chat),
-            .signal(
-                PendingSignal(
-                    text: text, connection: connection, chat: signal.chat, sender: identity.user,
-                    isTyping: false)))
+            chat: signal.chat, user: signal.sender, among: users, at: now.wall)
+        ask(.query(query, chat: signal.chat), .signal(signal))
     }
 
     mutating func recipientsFound(_ answer: ClusterResponse, for signal: PendingSignal) {
         guard case .page(.recipients(let members)) = answer else {
-            return refuse(ErrorReport(answer), id: nil, on: signal.connection)
+            return conclude(signal, with: .refused(ErrorReport(answer)))
         }
         let users = members.filter { !signal.isTyping || $0 != signal.sender }
+        if let result = sendUnlessBlocked(signal, to: users) { conclude(signal, with: result) }
+    }
+
+    /// Returns nil if the blocks must be looked up first.
+    private mutating func sendUnlessBlocked(_ signal: PendingSignal, to users: [UserID])
+        -> OperationResult?
+    {
         guard format >= .third, users.contains(where: { $0 != signal.sender }) else {
-            return send(signal, to: users)
+            send(signal, to: users)
+            return .noContent
         }
         let sign = SignOfLife(.signal, of: signal.sender, in: signal.chat, to: users)
         ask(.lookUp(.privacy(.withheld([sign]))), .audience(signal, users))
+        return nil
     }
 
     /// Without an answer anybody may have blocked the sender, so nobody gets the frame.
@@ -64,14 +89,28 @@ extension GatewayInstance {
         _ answer: ClusterResponse, for signal: PendingSignal, to users: [UserID]
     ) {
         guard case .found(.withheld(let lists, _)) = answer, let excluded = lists.first else {
-            return refuse(ErrorReport(answer), id: nil, on: signal.connection)
+            return conclude(signal, with: .refused(ErrorReport(answer)))
         }
         let isExcluded = Set(excluded)
         send(signal, to: users.filter { !isExcluded.contains($0) })
+        conclude(signal, with: .noContent)
+    }
+
+    private mutating func conclude(_ signal: PendingSignal, with result: OperationResult) {
+        if let call = signal.call { return finish(call, result) }
+        if case .refused(let report) = result { refuse(report, id: nil, on: signal.connection) }
     }
 
     private mutating func send(_ signal: PendingSignal, to users: [UserID]) {
         sendIfPossible(signal.text, to: users, except: signal.connection)
         tellNodes(of: users, isDeferrable: signal.isTyping) { .frame(signal.text, to: $0) }
+    }
+}
+
+extension PendingSignal {
+    fileprivate init(_ signal: Signal, from sender: Identity, on connection: ConnectionID) {
+        self.init(
+            text: ServerFrame.signal(signal, from: sender.user, device: sender.device).encoded(),
+            connection: connection, chat: signal.chat, sender: sender.user, isTyping: false)
     }
 }

@@ -8,7 +8,7 @@ import ChatWire
 struct RateLimit: Sendable {
     /// What is counted.
     enum Subject: Hashable, Sendable {
-        case connection, address, user, signals, admissions
+        case connection, address, user, signals, signalCalls, admissions
     }
 
     /// The limit as a refusal names it.
@@ -29,6 +29,11 @@ struct RateLimit: Sendable {
         interval = perSecond == 0 ? .zero : .nanoseconds(1_000_000_000 / Int64(perSecond))
         terms = Terms(
             perSecond: Int32(clamping: perSecond), burst: Int32(clamping: burst), subject: subject)
+    }
+
+    /// The limit of a session's `signal` frames, and of a user's calls that send signals.
+    static func ofSignals(_ subject: Subject) -> RateLimit {
+        RateLimit(of: subject, perSecond: 10, burst: 10)
     }
 
     enum Verdict: Hashable, Sendable {
@@ -72,6 +77,7 @@ extension RateLimit.Terms {
         case .address: limit(of: .address, "requests", "gateway.requestsPerAddressPerSecond")
         case .user: limit(of: .caller, "requests", "gateway.requestsPerUserPerSecond")
         case .signals: limit(of: .connection, "signals", nil)
+        case .signalCalls: limit(of: .caller, "signals", nil)
         case .admissions: limit(of: .node, "new sessions", "gateway.admissionsPerSecondMaximum")
         }
     }

@@ -42,14 +42,25 @@ struct SharedLimits: Sendable {
         pass("\(user)", as: .user, perSecond: perSecond, at: now)
     }
 
+    mutating func passSignal(of user: UserID, at now: Instant) -> RateLimit.Verdict {
+        let key = key("signals of \(user)")
+        return count(key, against: .ofSignals(.signalCalls), at: now)
+    }
+
     private mutating func pass(
         _ name: String, as subject: RateLimit.Subject, perSecond: Int, at now: Instant
     ) -> RateLimit.Verdict {
         // A changed limit starts a new count.
         let key = key(name) &+ UInt64(perSecond)
-        var rate =
-            rates[key]
-            ?? RateLimit(of: subject, perSecond: perSecond, burst: perSecond * Self.burstSeconds)
+        let limit = RateLimit(
+            of: subject, perSecond: perSecond, burst: perSecond * Self.burstSeconds)
+        return count(key, against: limit, at: now)
+    }
+
+    private mutating func count(_ key: UInt64, against limit: RateLimit, at now: Instant)
+        -> RateLimit.Verdict
+    {
+        var rate = rates[key] ?? limit
         let verdict = rate.pass(at: now)
         if verdict == .passed {
             rates.keep(rate, for: key, until: now + .seconds(Self.burstSeconds), at: now)

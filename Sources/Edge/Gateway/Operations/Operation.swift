@@ -87,6 +87,8 @@ enum Step: Sendable {
     case postByKey(Post)
     /// The same after its attachments were checked, with the holds to settle after it.
     indirect case postHeld(Post, [AttachmentHold])
+    /// Pass a signal on. Without `recipients`, the sender must be a member who may write.
+    indirect case signal(PostSignal, recipients: [UserID]?)
     /// Answer with the bytes of an attachment.
     case download(Download)
     /// Answer with the first tokens of a log-in. `name` is the one that the user has typed.

@@ -7,7 +7,9 @@ import MembershipWire
 import MessageWire
 
 extension OperationTable {
-    static let postOperations: [any Operation.Type] = [PostMessage.self, RemoveMessages.self]
+    static let postOperations: [any Operation.Type] = [
+        PostMessage.self, RemoveMessages.self, PostSignal.self,
+    ]
 }
 
 /// Repeated HTTP requests do not come here: `HTTPSession.Call` keeps what they need.

@@ -257,6 +257,7 @@ private struct Tour {
         let members = try await bot.members(of: chat)
         #expect(members.members.map(\.role) == [.member, .member])
         #expect(members.externalIDs == [ida: "ida"])
+        try await bot.postSignal("packing", data: 3, in: chat, to: [ida])
         try await bot.post(OutgoingMessage("Shipped"), to: chat)
         #expect(try await anna.history(of: chat).map(\.from) == [bot.user])
         try await bot.deleteChat(chat)

@@ -203,6 +203,7 @@ struct RoleTests {
                     #""op":"react","emoji":"👍","on":false,"user":"\#(author(for: role))""#,
                     in: chat(of: role))
             case "PUT /v1/chats/{id}/marks": #"{"read":1}"#
+            case "POST /v1/chats/{id}/signals": #"{"name":"ring"}"#
             case "PUT /v1/chats/{id}/threads/{id}": #"{"following":true}"#
             case "POST /v1/chats/{id}/messages": cluster.draft(7, "hello")
             case let other where !other.hasPrefix("GET"): "{}"

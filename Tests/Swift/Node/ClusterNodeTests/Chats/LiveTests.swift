@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import ClusterNode
 import HTTPWire
@@ -176,6 +177,48 @@ final class LiveTests {
         #expect(try news(1) == [.typing(chat: chat, user: anna.user, isOn: true), frame, frame])
         #expect(try news(3) == [frame])
         #expect(try news(0).isEmpty && news(2).isEmpty)
+    }
+
+    private func signal(in chat: ChatID, _ fields: String = "", by sender: Person) throws -> Int {
+        try cluster.status(
+            "POST /v1/chats/\(chat.digits)/signals", #"{"name":"x"\#(fields)}"#, by: sender)
+    }
+
+    private func sendersOfSignals(to phone: Int) throws -> [UserID] {
+        try news(phone).compactMap { frame -> UserID? in
+            if case .signal(_, let user, _) = frame { user } else { nil }
+        }
+    }
+
+    @Test("a key that manages chats signals in groups of others, but not past a block")
+    func signalsOfAKey() throws {
+        let key = try cluster.createKey("shop", may: [.chats, .write])
+        let group = try cluster.createGroup(anna, [ben], at: 0)
+        let body = #"{"kind":"group","sealed":true,"members":["\#(ben.user.digits)"]}"#
+        let created = try cluster.call(APIRoute("POST", "/v1/chats"), Bytes(body), by: anna, at: 0)
+        let sealed = try ConversationAnswer(decoding: created.body).chat
+        let named = #","to":["\#(ben.user.digits)","\#(cleo.user.digits)"]"#
+        #expect(try signal(in: group, named, by: key) == 204)
+        #expect(try signal(in: chat, by: key) == 404)
+        #expect(try signal(in: sealed, by: key) == 404)
+        try call("PUT", "/v1/blocks/\(key.user.digits)", by: anna)
+        #expect(try signal(in: group, by: key) == 204)
+        #expect(try sendersOfSignals(to: 1) == [key.user, key.user])
+        #expect(try sendersOfSignals(to: 0).isEmpty && sendersOfSignals(to: 2).isEmpty)
+    }
+
+    @Test("calls that send signals have a size limit, and for users a rate limit")
+    func limitsOfSignalCalls() throws {
+        let key = try cluster.createKey("shop", may: [.write]).acting(for: anna.user)
+        let large = #","data":"\#(String(repeating: "a", count: Signal.dataBytesMaximum))""#
+        #expect(try signal(in: chat, large, by: anna) == 413)
+        #expect(try signal(in: chat, #","to":1"#, by: anna) == 400)
+        let ofUser = try (0..<30).map { _ in try signal(in: chat, by: anna) }
+        let ofKey = try (0..<30).map { _ in try signal(in: chat, by: key) }
+        #expect(Set(ofUser.prefix(10)) == [204] && Set(ofUser) == [204, 429])
+        #expect(Set(ofKey) == [204])
+        let passed = (ofUser + ofKey).filter { $0 == 204 }.map { _ in anna.user }
+        #expect(try sendersOfSignals(to: 1) == passed)
     }
 
     @Test("non-members and blocked users cannot type or signal")
