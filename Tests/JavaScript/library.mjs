@@ -518,6 +518,127 @@ check("the outbox uploads files in order, and removes a picture's metadata", asy
 const until = (view, holds) =>
   new Promise((resolve) => (holds() ? resolve() : view.onChange(() => holds() && resolve())));
 
+/** Stands in for a model. It writes its second word when `gate` resolves. */
+async function* model(gate) {
+  yield "The";
+  await gate;
+  yield " ferry";
+}
+
+async function chatWithBot(settings) {
+  const [anna, bot] = await Promise.all([person(), open({ key })]);
+  const chat = await anna.chats.createGroup({ members: [bot.user], ...settings });
+  await Promise.all([bot.chats.refresh(chat), anna.people.fetch(bot.user)]);
+  return { anna, bot, chat };
+}
+
+check("fifty streamed answers at once add fifty entries", async () => {
+  const { anna, bot, chat } = await chatWithBot();
+  await anna.sendConfirmed(chat, "When?");
+  const [[question], timeline] = [await bot.messages.list(chat), anna.open(chat)];
+  const refusals = [];
+  bot.on("frame", (frame) => frame.op === "error" && refusals.push(frame));
+  const gate = until(timeline, () => timeline.partial.length >= 3);
+  await Promise.all(numbered(50).map((_, part) => bot.answerOnce(question, model(gate), { part })));
+  await until(timeline, () => timeline.entries.at(-1).seq >= question.seq + 50);
+  const { entries } = await anna.call("GET", `/v1/chats/${chat}/messages?after=2&limit=99`);
+  assert.deepEqual(texts(entries), Array(50).fill("The ferry"));
+  assert.deepEqual([timeline.partial, refusals], [[], []]);
+});
+
+check("a streamed answer in a thread begins as typing, and a reader stops it", async () => {
+  const { anna, bot, chat } = await chatWithBot();
+  const { seq: thread } = await anna.sendConfirmed(chat, "Trip");
+  await anna.sendConfirmed(chat, "When?", { thread });
+  const [[, question], replies] = [await bot.messages.list(chat), anna.openThread(chat, thread)];
+  const typing = next(anna, "typing", () => anna.typing.users(chat).includes(bot.user));
+  const answered = bot.answerOnce(question, model(new Promise(() => {})));
+  await Promise.all([typing, until(replies, () => replies.partial[0]?.stoppable)]);
+  assert.equal(replies.partial, replies.partial);
+  anna.stopAnswer(replies.partial[0]);
+  await Promise.all([answered, until(replies, () => replies.partial.length === 0)]);
+  assert.deepEqual(texts(replies.entries), ["Trip", "When?", "The"]);
+});
+
+check("nothing is streamed in a sealed chat", async () => {
+  const { bot, chat } = await chatWithBot({ sealed: true });
+  network = mock.fn(realFetch);
+  const question = { chat, time: Date.now(), digest: "0".repeat(16) };
+  await assert.rejects(bot.answerOnce(question, model()), { retry: "no" });
+  assert.ok(!network.mock.calls.some((call) => call.arguments[1].body?.includes("partial")));
+});
+
+check("a back end's answer is streamed into a group of others", async () => {
+  const [{ ben, chat }, { backEnd }] = await Promise.all([pair(), open({ key })]);
+  const timeline = ben.open(chat);
+  await ben.people.find("echo");
+  const seen = until(timeline, () => timeline.partial[0]).then(() => timeline.partial[0]);
+  await backEnd.post(chat, { text: model(seen) });
+  const [{ text, stoppable, client_id }, [stored]] = [await seen, await ben.messages.list(chat)];
+  assert.deepEqual([text, stoppable], ["The", false]);
+  assert.deepEqual([stored.text, stored.client_id], ["The ferry", client_id]);
+});
+
+check("a streamed answer outlasts a node without the call, and many refusals", async () => {
+  const { anna, bot, chat } = await chatWithBot();
+  let [signals, posts] = [0, 0];
+  const refused = new Promise((resolve) => {
+    network = (url, request) => {
+      if (url.endsWith("/signals")) {
+        resolve((signals += 1));
+        return refusal(404, "unknown_op");
+      }
+      if (!url.endsWith("/messages") || ++posts > 5) return realFetch(url, request);
+      return Response.json({ code: "rate_limited", retry: "same", after_ms: 80 }, { status: 429 });
+    };
+  });
+  await bot.backEnd.post(chat, { text: model(refused) });
+  assert.deepEqual([signals, texts(await anna.messages.list(chat))], [1, ["The ferry"]]);
+});
+
+check("a burst of signals is paced, and refusals are reported", async () => {
+  const { anna, ben, chat } = await pair();
+  const arrived = [];
+  const all = next(ben, "frame", ({ op, data }) => op === "signal" && arrived.push(data) === 20);
+  for (const number of numbered(20)) anna.signal(chat, "move", number);
+  await Promise.race([all, next(anna, "frame", ({ op }) => op === "error")]);
+  assert.deepEqual(arrived.sort(), numbered(20).sort());
+  anna.signal("999999", "move");
+  assert.equal((await next(anna, "error")).code, "not_found");
+  for (const number of numbered(120)) anna.signal(chat, "move", number);
+  assert.match((await next(anna, "error")).message, /100 signals are waiting/);
+});
+
+check("a back end posts although its clock is fast", async () => {
+  const [{ ben, chat }, realNow] = [await pair(), Date.now];
+  mock.method(Date, "now", () => realNow() + 120_000);
+  await (await open({ key })).backEnd.post(chat, { text: "Early" });
+  assert.deepEqual(texts(await ben.messages.list(chat)), ["Early"]);
+});
+
+check("texts and files travel without the globals that React Native lacks", async (context) => {
+  const { anna, chat } = await pair();
+  for (const [owner, name] of [
+    [globalThis, "crypto"], [AbortSignal, "any"], [AbortSignal, "timeout"],
+    [AbortSignal.prototype, "throwIfAborted"], [Response.prototype, "body"],
+    [Blob.prototype, "arrayBuffer"],
+  ]) {
+    const original = Object.getOwnPropertyDescriptor(owner, name);
+    context.after(() => Object.defineProperty(owner, name, original));
+    delete owner[name];
+  }
+  await anna.sendConfirmed(chat, "Hello");
+  const controller = new AbortController();
+  const { signal } = controller;
+  const { id } = await anna.attachments.upload(new Blob(["a map"]), { signal });
+  const file = await anna.attachments.download(id, { signal, offset: 2 });
+  assert.equal(await new Response(file).text(), "map");
+  const aborted = anna.attachments.download(id, { signal });
+  controller.abort();
+  await assert.rejects(aborted, { name: "AbortError" });
+  assert.ok(!readFileSync("node_modules/rookery-client/client.js", "utf8").includes("import.meta"));
+});
+
 check("a thread pages, and its count follows pushes, deletions and expiry", async () => {
   const { anna, ben, chat } = await pair();
   const { seq: thread } = await anna.sendConfirmed(chat, "First");

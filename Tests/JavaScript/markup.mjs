@@ -119,6 +119,28 @@ test("a backslash goes only if a mark would act without it", () => {
   assert.ok(escapes > 20, `${escapes} escapes`);
 });
 
+test("only bots get headings, rules and tables", () => {
+  const table = (rows) => `‹div.table ‹table ${rows.map((row) => `‹tr ${row}›`).join("")}››`;
+  for (const [text, shown] of Object.entries({
+    "# a *b*\n\n### c\n---\n#d": "‹h3 a ‹strong b››‹h4 c›‹hr ›#d",
+    "| a | b |\n|:-:|--:|\n| <i> | c\\|d | e |\n\nf": `${table([
+      "‹th.centred a›‹th.trailing b›", "‹td.centred <i>›‹td.trailing c|d›‹td e›",
+    ])}f`,
+    "a | b\n--|-\n| **c": table(["‹th a›‹th b›", "‹td **c›"]),
+    "|![a](https://a.org)|\n|-": table(["‹th !‹span a ›(‹a https://a.org/›)›"]),
+    "a | b\nc | d": "a | b\nc | d",
+    "```\n# a\n```": "‹code.block # a›",
+  })) {
+    assert.equal(outline(parseText(text, TARGETS, { isOfBot: true })), shown);
+    assert.doesNotMatch(outline(parse(text)), /‹(h|table)/);
+  }
+  for (const piece of ["|", "|-", "|-\n", "- ", "-", " ", "# a\n", "a|\n", "\\|", "> |-\n"]) {
+    const start = process.cpuUsage();
+    parseText("a|b\n".padEnd(100_000, piece) + "x", TARGETS, { isOfBot: true });
+    assert.ok(process.cpuUsage(start).user < 1e6, piece);
+  }
+});
+
 test("time is linear and nesting is shallow", () => {
   const depth = (parts) =>
     parts.reduce((most, part) => Math.max(most, part.tag ? 1 + depth(part.parts) : 0), 0);

@@ -13,9 +13,15 @@ LIBRARY = HERE.parents[1] / "Sources/Clients/WebClient/Page/client"
 @unittest.skipUnless(shutil.which("node"), "needs node")
 class Timeline(unittest.TestCase):
     def test_a_late_page_does_not_replace_newer_entries(self):
+        self.run_script("timeline.mjs")
+
+    def test_streamed_answers_survive_a_bad_network_and_bad_input(self):
+        self.run_script("streams.mjs")
+
+    def run_script(self, name):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(LIBRARY, folder / "client")
         (folder / "package.json").write_text('{"type": "module"}')
-        command = ["node", shutil.copy(HERE / "timeline.mjs", folder)]
+        command = ["node", shutil.copy(HERE / name, folder)]
         result = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertEqual(result.returncode, 0, result.stdout + result.stderr)

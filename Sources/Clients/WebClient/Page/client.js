@@ -40,6 +40,7 @@
  *     logout      reason      the log-in ended: "logout", "revoked", "disabled" or "erased"
  */
 import { Account } from "./client/account.js";
+import { AnswerStreams, isStreamed } from "./client/answer-streams.js";
 import { Attachments } from "./client/attachments.js";
 import { BackEnd } from "./client/back-end.js";
 import { Chats } from "./client/chats.js";
@@ -63,6 +64,7 @@ import { readOptions } from "./client/options.js";
 import { Outbox } from "./client/outbox.js";
 import { OwnAccount } from "./client/own-account.js";
 import { OwnData } from "./client/own-data.js";
+import { PARTIAL_SIGNAL, PartialAnswers, STOP_SIGNAL } from "./client/partial-answers.js";
 import { People } from "./client/people.js";
 import { Presence } from "./client/presence.js";
 import { Properties } from "./client/properties.js";
@@ -70,6 +72,7 @@ import { Push } from "./client/push.js";
 import { Receipts } from "./client/receipts.js";
 import { Requests } from "./client/requests.js";
 import { Sealed } from "./client/sealed.js";
+import { signalSender } from "./client/signals.js";
 import { openStore } from "./client/store.js";
 import { SharedConnection } from "./client/tabs.js";
 import { Thread } from "./client/thread.js";
@@ -81,6 +84,8 @@ export { LogIns, RookeryError };
 
 const CLOSE_TIMEOUT_MILLISECONDS = 10_000;
 const MESSAGE_FILES_MAXIMUM = 16;
+/** A session may send ten signals in a second. */
+const PARTIAL_FRAMES_PER_SECOND = 9;
 
 /**
  * Logs in, or continues the stored log-in if there are no credentials. That needs no network.
@@ -127,6 +132,8 @@ export async function connect(options = {}) {
 class Client {
   #context;
   #history;
+  #streams;
+  #sendSignal;
   #closed = null;
   #erasure = null;
 
@@ -153,6 +160,9 @@ class Client {
     const context = { user: account.user, events, store, link, server, features, expiry };
     this.#context = context;
     context.marks = new Marks(context);
+    context.partials = new PartialAnswers(events, this);
+    this.#streams = new AnswerStreams(events, this, PARTIAL_FRAMES_PER_SECOND);
+    this.#sendSignal = signalSender(context);
     this.#history = new StoredHistory(context);
     /** The id of the user. */
     this.user = account.user;
@@ -255,14 +265,31 @@ class Client {
    * answer to a reply goes into that reply's thread.
    *
    * @param {{chat: string, time: number, digest: string, thread?: number}} message
-   * @param {string} text
+   * @param {string | AsyncIterable<string>} text Readers see an iterable grow.
    * @param {{part?: number}} [fields] And those of `send`.
    */
   async answerOnce(message, text, { part = 0, ...fields } = {}) {
-    this.typing.stop(message.chat);
-    const content = { thread: message.thread, ...fields, text };
-    const queued = this.outbox.add(message.chat, content, answerID(message, part));
-    return confirmation(this.#context, this.outbox, await queued);
+    const [{ chat }, { link }, client_id] = [message, this.#context, answerID(message, part)];
+    const content = { thread: message.thread, ...fields };
+    this.typing.stop(chat);
+    const store = async (whole) => {
+      const queued = await this.outbox.add(chat, { ...content, text: whole }, client_id);
+      return confirmation(this.#context, this.outbox, queued);
+    };
+    if (!isStreamed(text)) return store(text);
+    const isUnsealed = () => this.chats.get(chat) && !this.chats.get(chat).sealed;
+    return this.#streams.send(text, {
+      fields: () => ({ chat, client_id, thread: content.thread, stoppable: true }),
+      isReady: () => link.isOnline && !link.isCongested && isUnsealed(),
+      signal: (data) => link.notify({ op: "signal", chat, name: PARTIAL_SIGNAL, data }),
+      store,
+      endsWithClient: true,
+    });
+  }
+
+  /** Asks the bot to end an answer of a timeline's `partial`, and to store the text so far. */
+  stopAnswer({ chat, from, client_id }) {
+    this.signal(chat, STOP_SIGNAL, { client_id }, [from]);
   }
 
   /** Opens a `Timeline` of the chat at its newest entries, or around `seq`. Close it after use. */
@@ -300,7 +327,7 @@ class Client {
 
   /** Sends `data` to the connected devices of the chat's members, or of the users in `to`. */
   signal(chat, name, data, to) {
-    this.#context.link.notify({ op: "signal", chat, name, data, to });
+    this.#sendSignal({ chat, name, data, to });
   }
 
   /** Makes any call of the HTTP API over the connection. Resolves to the body of the answer. */

@@ -1,3 +1,4 @@
+import { deadlineSignal, throwIfAborted } from "./aborting.js";
 import { ChunkSize } from "./chunks.js";
 import { RookeryError } from "./errors.js";
 import { measurePicture } from "./formats.js";
@@ -42,7 +43,7 @@ export class Attachments {
     name = name?.replace(/\p{Cc}/gu, " ") || "file";
     while (new Blob([name]).size > 255) name = name.replace(/./su, "");
     const { server } = this.#context;
-    signal?.throwIfAborted();
+    throwIfAborted(signal);
     const isBegun = Boolean(id);
     if (isBegun && !this.isStored(id)) throw new RookeryError({ code: "not_found", retry: "no" });
     id ||= (await server.call("POST", "/v1/attachments", { name, type, size })).attachment;
@@ -60,7 +61,7 @@ export class Attachments {
         const chunk = await readChunk(file, offset, chunkSize.bytes);
         const start = performance.now();
         await put(chunk).catch((failure) => {
-          chunkSize.failed(chunk.byteLength);
+          chunkSize.failed(chunk.byteLength ?? chunk.size);
           throw failure;
         });
         chunkSize.succeeded(performance.now() - start);
@@ -91,13 +92,19 @@ export class Attachments {
       const headers = start + size > 0 ? { Range: `bytes=${start + size}-` } : {};
       const cache = expires ? "no-store" : undefined;
       const response = await this.#fetch(id, { headers, signal, cache });
-      const reader = response.body.getReader();
+      const reader = response.body?.getReader?.();
       if (response.status !== 206) start = size = parts.length = 0;
       if (size + Number(response.headers.get("Content-Length")) > bytesMaximum) {
-        await reader.cancel();
+        await reader?.cancel();
         throw new RookeryError({ code: "too_large", retry: "no" });
       }
       type = response.headers.get("Content-Type");
+      if (!reader) {
+        // Without streams, an interrupted download starts again.
+        parts.push(await response.blob());
+        size += parts.at(-1).size;
+        return;
+      }
       for (let part; (part = (await reader.read()).value); size += part.length) parts.push(part);
     });
     return new Blob(parts).slice(offset - start, size, type ?? "");
@@ -125,10 +132,10 @@ export class Attachments {
     for (let failures = 0, isRepeat = false; ; isRepeat = true) {
       const [before, url] = [position(), endpoints.all[0]];
       try {
-        signal?.throwIfAborted();
+        throwIfAborted(signal);
         return await transfer(isRepeat);
       } catch (failure) {
-        signal?.throwIfAborted();
+        throwIfAborted(signal);
         const error = failure.retry ? failure : RookeryError.offline(failure.message);
         failures = position() > before || !link.isOnline ? 0 : failures + 1;
         if (!error.isTemporary || link.isStopped || failures === FAILURES_MAXIMUM) throw error;
@@ -144,7 +151,7 @@ export class Attachments {
     const response = await fetch(`${endpoints.all[0]}/v1/attachments/${path}`, {
       ...options,
       headers: { ...options.headers, Authorization: `Bearer ${token}` },
-      signal: AbortSignal.any([...ends, AbortSignal.timeout(TRANSFER_MILLISECONDS)]),
+      signal: deadlineSignal(TRANSFER_MILLISECONDS, ends),
     });
     if (response.ok) return response;
     // Older nodes advise against repeating a request that was too slow.
@@ -160,5 +167,6 @@ export class Attachments {
 
 /** `fetch` would report a file that has changed as a lost connection. */
 function readChunk(file, offset, bytes) {
-  return file.slice(offset, offset + bytes).arrayBuffer().catch(refuseUnreadable);
+  const chunk = file.slice(offset, offset + bytes);
+  return chunk.arrayBuffer?.().catch(refuseUnreadable) ?? chunk;
 }

@@ -1,8 +1,13 @@
+import { AnswerStreams, isStreamed } from "./answer-streams.js";
 import { createClientID, randomHex } from "./identifiers.js";
 import { deleteMessagesOf } from "./messages.js";
+import { PARTIAL_SIGNAL } from "./partial-answers.js";
 import { pause } from "./timing.js";
 
 const BACK_END_ATTEMPTS_MAXIMUM = 4;
+const BACK_END_PAUSE_MILLISECONDS_MAXIMUM = 2000;
+const PARTIAL_CALLS_PER_SECOND_MAXIMUM = 200;
+const PARTIAL_CALL_MILLISECONDS = 3000;
 
 /** @param {string} id An app's id may hold any character, so paths and headers need it encoded. */
 function encodeID(id) {
@@ -15,18 +20,20 @@ function encodeID(id) {
  */
 export class BackEnd {
   #account;
-  #clock;
+  #client;
   #events;
+  #streams;
 
   /**
    * @param {import("./account.js").Account} account
-   * @param {{time: number}} clock
+   * @param {{time: number, session: any, chats: any, isClosed: boolean}} client
    * @param {import("./events.js").Events} events
    */
-  constructor(account, clock, events) {
+  constructor(account, client, events) {
     this.#account = account;
-    this.#clock = clock;
+    this.#client = client;
     this.#events = events;
+    this.#streams = new AnswerStreams(events, client, PARTIAL_CALLS_PER_SECOND_MAXIMUM);
   }
 
   /** @type {(user: object) => Promise<string>} */
@@ -84,8 +91,9 @@ export class BackEnd {
     return this.#callChat("DELETE", chat, `/members/${encodeID(user)}`);
   }
 
-  /** @type {(chat: string, message: object, options?: {onBehalfOf?: string}) => Promise<object>} */
+  /** @type {(chat: string, message: any, options?: {onBehalfOf?: string}) => Promise<object>} */
   post(chat, message, options) {
+    if (isStreamed(message?.text)) return this.#stream(chat, message, options?.onBehalfOf);
     return this.#callChat("POST", chat, "/messages", message, options);
   }
 
@@ -108,26 +116,82 @@ export class BackEnd {
    * @param {{onBehalfOf?: string}} [options]
    */
   async call(method, path, body, { onBehalfOf } = {}) {
-    const { endpoints, token, hasKey } = this.#account;
-    if (!hasKey) throw new TypeError("client.backEnd needs a log-in with a server key");
+    return this.#request(method, path, body, { onBehalfOf });
+  }
+
+  #requireKey() {
+    if (this.#account.hasKey) return this.#account;
+    throw new TypeError("client.backEnd needs a log-in with a server key");
+  }
+
+  /**
+   * @param {string} method
+   * @param {string} path
+   * @param {Record<string, any> | undefined} body
+   * @param {{onBehalfOf?: string, streamID?: string}} options A streamed answer has its id already,
+   *     and is repeated until the client closes, because the caller does not have its text.
+   */
+  async #request(method, path, body, { onBehalfOf, streamID }) {
+    const { endpoints, token } = this.#requireKey();
     // Anything else would change the host that gets the key.
     if (!path.startsWith("/")) throw new TypeError(`the path must begin with "/": ${path}`);
     /** @type {Record<string, string>} */
     const headers = onBehalfOf === undefined ? {} : { "On-Behalf-Of": encodeID(onBehalfOf) };
     if (method === "POST") headers["Idempotency-Key"] = randomHex(32);
-    if (method === "POST" && path.endsWith("/messages")) {
-      body = { client_id: createClientID(this.#clock.time), ...body };
-    }
+    let mayChooseID = method === "POST" && path.endsWith("/messages") && !body?.client_id;
+    if (mayChooseID) body = { ...body, client_id: streamID ?? createClientID(this.#client.time) };
     for (let attempt = 1; ; attempt += 1) {
       try {
         const answer = await endpoints.fetch(method, path, { body, token, headers });
         if (answer.ignored) this.#events.emit("ignored", { method, path, fields: answer.ignored });
         return answer;
       } catch (/** @type {any} */ error) {
-        if (!error.isTemporary || attempt === BACK_END_ATTEMPTS_MAXIMUM) throw error;
-        await pause(error.after_ms ?? 250 * attempt);
+        if (mayChooseID && ["client_id_early", "client_id_expired"].includes(error.code)) {
+          // Before its first session, the client has only this machine's clock.
+          body = { ...body, client_id: createClientID(error.time) };
+          mayChooseID = false;
+          continue;
+        }
+        const persists = streamID && !this.#client.isClosed;
+        if (!error.isTemporary || (attempt >= BACK_END_ATTEMPTS_MAXIMUM && !persists)) throw error;
+        await pause(error.after_ms ?? Math.min(250 * attempt, BACK_END_PAUSE_MILLISECONDS_MAXIMUM));
       }
     }
+  }
+
+  /** @type {(chat: string, message: any, onBehalfOf?: string) => Promise<object>} */
+  async #stream(chat, message, onBehalfOf) {
+    const [{ endpoints, token }, client] = [this.#requireKey(), this.#client];
+    const path = `/v1/chats/${encodeID(chat)}`;
+    let [id, isReady] = [message.client_id?.toLowerCase(), false];
+    // The id is made as late as possible, when the client probably knows the cluster's time.
+    const clientID = () => (id ??= createClientID(client.time));
+    // Readers show only the answers of bots.
+    if (onBehalfOf === undefined) {
+      this.fetchChat(chat).then(
+        (row) => ([chat, isReady] = [row.chat, !row.sealed]),
+        // The bot is no member then, so the node refuses its signals if the chat is sealed.
+        (error) => (isReady = error.code === "not_found"),
+      );
+    }
+    return this.#streams.send(message.text, {
+      fields: () => {
+        const stoppable = Boolean(client.session && client.chats.get(chat));
+        return { chat, client_id: clientID(), thread: message.thread, stoppable };
+      },
+      isReady: () => isReady,
+      signal: async (data) => {
+        const [body, timeout] = [{ name: PARTIAL_SIGNAL, data }, PARTIAL_CALL_MILLISECONDS];
+        isReady = false;
+        const sent = endpoints.fetch("POST", `${path}/signals`, { body, token, timeout });
+        // A lasting refusal ends the signals. An older node, for example, lacks the call.
+        isReady = await sent.then(() => true, (error) => error.isTemporary);
+      },
+      store: (text) => {
+        const options = { onBehalfOf, streamID: clientID() };
+        return this.#request("POST", `${path}/messages`, { ...message, text }, options);
+      },
+    });
   }
 
   /**

@@ -68,6 +68,10 @@ export class Connection {
     this.#current?.session.notify(frame);
   }
 
+  get isCongested() {
+    return this.#current?.session.isCongested;
+  }
+
   get #isStopped() {
     return this.#lifetime.signal.aborted;
   }

@@ -1,3 +1,4 @@
+import { deadlineSignal } from "./aborting.js";
 import { RookeryError } from "./errors.js";
 import { fetchJSON } from "./http.js";
 
@@ -67,7 +68,7 @@ export class Endpoints {
  */
 async function refusesOrigin(url) {
   if (!globalThis.location || `${url}/`.startsWith(`${location.origin}/`)) return false;
-  const signal = AbortSignal.timeout(ORIGIN_PROBE_MILLISECONDS);
+  const signal = deadlineSignal(ORIGIN_PROBE_MILLISECONDS);
   const isReadable = (/** @type {string} */ path) =>
     fetch(url + path, { signal, cache: "no-store" }).then(() => true, () => false);
   return (await isReadable("/icon.svg")) && !(await isReadable("/v1/logins")) && !signal.aborted;

@@ -1,5 +1,7 @@
+/** The result is unique but no secret, because React Native has only `Math.random`. */
 export function randomHex(digits) {
-  const values = crypto.getRandomValues(new Uint8Array(digits));
+  const zeros = new Uint8Array(digits);
+  const values = globalThis.crypto?.getRandomValues?.(zeros) ?? zeros.map(() => Math.random() * 16);
   return Array.from(values, (value) => (value % 16).toString(16)).join("");
 }
 

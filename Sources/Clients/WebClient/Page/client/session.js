@@ -6,6 +6,7 @@ const WELCOME_TIMEOUT_MILLISECONDS = 5000;
 const PONG_TIMEOUT_MILLISECONDS = 10_000;
 /** How long a request may meet silence before a ping tests the connection. */
 const SILENCE_MILLISECONDS = 2000;
+const WAITING_SIGNALS_MAXIMUM = 100;
 
 /** One session on one node: requests, their pace, and the heartbeat. */
 export class Session {
@@ -16,6 +17,8 @@ export class Session {
   #listener;
   #transport;
   #pace;
+  /** Signals have a lower limit of their own, and other frames overtake those that wait for it. */
+  #signalPace = new Pace({ messages_per_second: 10, messages_burst: 10 });
   #heartbeat;
   #deadline = null;
   #silence = null;
@@ -50,8 +53,19 @@ export class Session {
     return this.#answers.expect(id);
   }
 
+  /** Whether frames wait for a rate limit. */
+  get isCongested() {
+    return this.#pace.waitingCount + this.#signalPace.waitingCount > 0;
+  }
+
   notify(frame) {
-    this.#pace.run(() => this.isClosed || this.#transport.send(frame));
+    const send = () => this.#pace.run(() => this.isClosed || this.#transport.send(frame));
+    if (frame.op !== "signal") return send();
+    if (this.#signalPace.waitingCount < WAITING_SIGNALS_MAXIMUM) return this.#signalPace.run(send);
+    const message = `${WAITING_SIGNALS_MAXIMUM} signals are waiting already`;
+    const refusal = { op: "error", code: "rate_limited", retry: "same", message };
+    // A listener that sends the signal again must not recurse.
+    setTimeout(() => this.#listener.receive(refusal));
   }
 
   /** Closes the session unless a frame arrives in time. */
@@ -64,6 +78,7 @@ export class Session {
     if (this.isClosed) return;
     this.isClosed = true;
     clearInterval(this.#heartbeat);
+    this.#signalPace.clear();
     this.#clearDeadlines();
     this.#transport?.close();
     this.#answers.abandonAll();

@@ -36,6 +36,11 @@ export class SharedConnection {
     return this.#connection !== null;
   }
 
+  /** Whether frames wait for a rate limit. Only the holder knows. */
+  get isCongested() {
+    return Boolean(this.#connection?.isCongested);
+  }
+
   get isStopped() {
     return this.#lifetime.signal.aborted;
   }

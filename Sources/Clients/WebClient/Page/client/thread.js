@@ -64,6 +64,7 @@ export class Thread {
         if (sent.chat === chat) this.#accepted.push(sent);
       }),
       events.on("outbox", () => this.#changed()),
+      events.on("partial", (/** @type {string} */ changed) => changed === chat && this.#changed()),
       events.on("cleared", () => this.#changed()),
       events.on("expiry", () => this.#changed()),
       events.on("chats", catchUp),
@@ -95,6 +96,13 @@ export class Thread {
     const all = [...this.#accepted, ...outbox.list(this.chat)];
     const own = all.filter(({ content }) => content.thread === this.thread);
     return this.#lists.of("unsent", withoutArrived(own, this.#replies, user));
+  }
+
+  get partial() {
+    const through = Math.max(this.#through, this.#lastSeq);
+    /** @type {{thread?: number}[]} */
+    const answers = this.#context.partials.list(this.chat, this.#replies, through);
+    return this.#lists.of("partial", answers.filter(({ thread }) => thread === this.thread));
   }
 
   /** @param {number} [seq] */

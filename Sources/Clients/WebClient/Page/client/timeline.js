@@ -56,6 +56,7 @@ export class Timeline {
       events.on("chats", () => this.isFollowing && this.hasNewer && catchUp()),
       events.on("sent", (message) => message.chat === chat && this.#accepted.push(message)),
       events.on("outbox", (changed) => changed === chat && this.#changed()),
+      events.on("partial", (changed) => changed === chat && this.#changed()),
       events.on("cleared", (cleared) => cleared === chat && this.#changed()),
       events.on("expiry", () => this.#changed()),
       events.on("reset", () => this.#load(() => this.#fetchWindow())),
@@ -80,6 +81,12 @@ export class Timeline {
   get unsent() {
     const messages = [...this.#accepted, ...this.#context.outbox.list(this.chat)];
     return this.#lists.of("unsent", withoutArrived(messages, this.#window, this.#context.user));
+  }
+
+  /** The answers that bots are streaming. An entry replaces one by its sender and `client_id`. */
+  get partial() {
+    const answers = this.#context.partials.list(this.chat, this.#window, this.#lastSeq);
+    return this.#lists.of("partial", answers);
   }
 
   get hasOlder() {

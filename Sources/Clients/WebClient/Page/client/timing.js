@@ -58,6 +58,15 @@ export class Pace {
     this.#capacity = this.#tokens = rate === 0 ? Infinity : Math.max(1, burst * 0.8);
   }
 
+  get waitingCount() {
+    return this.#queue.length;
+  }
+
+  /** Drops the actions that wait. */
+  clear() {
+    this.#queue = [];
+  }
+
   run(action) {
     this.#queue.push(action);
     this.#drain();

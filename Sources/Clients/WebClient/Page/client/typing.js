@@ -14,7 +14,9 @@ export class Typing {
 
   constructor(context) {
     const { events } = (this.#context = context);
-    events.onFrame("typing", (frame) => (frame.on ? this.#add(frame) : this.#remove(frame)));
+    const update = (frame) => (frame.on ? this.#add(frame) : this.#remove(frame));
+    events.onFrame("typing", update);
+    events.on("bot typing", update);
     events.onFrame("entry", ({ chat, from }) => this.#remove({ chat, user: from }));
     events.on("status", () => this.#typists.forEach((typist) => this.#remove(typist)));
   }

@@ -14,7 +14,7 @@ export function messageActions(context, message) {
   };
   const thread = context.openThread && !message.thread && (!deleted || message.replies) &&
     action("T", "thread", t("Reply in thread"), () => context.openThread(seq), true);
-  if (message.unsent) return [];
+  if (message.unsent || message.isPartial) return [];
   if (deleted) return thread ? [thread] : [];
   const isAdmin = isAdminOf(client, chat);
   const isDirect = client.chats.get(chat)?.kind === "direct";

@@ -12,6 +12,7 @@ import { menuListeners } from "./presses.js";
 import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
 import { linkTo } from "./routes.js";
+import { StreamedText } from "./streamed-text.js";
 import { t } from "./texts.js";
 import { clockTime, dateAndTime, exactTime } from "./times.js";
 import { uploadRefusals } from "./uploads.js";
@@ -33,7 +34,7 @@ export function quotation(client, entry) {
 }
 
 /**
- * One message. Its text is drawn again only after an edit, or if the app's check has changed it.
+ * One message. Its text is drawn again only if it grows, is edited, or the app's check changes it.
  * Name, time and ticks change around it.
  */
 export class Bubble {
@@ -52,6 +53,7 @@ export class Bubble {
   #fileIDs;
   #album = {};
   #forwarded = null;
+  #streamed = null;
   #text = element("div.text");
   #stamp = element("span.stamp", { dir: "ltr" });
   #refusal = element("div.refusal");
@@ -59,10 +61,8 @@ export class Bubble {
   constructor(context, item) {
     const { client, timeline } = (this.#context = context);
     this.#isInGroup = client.chats.get(timeline.chat).kind !== "direct";
-    const hasQuote = item.reply_to && item.reply_to !== timeline.thread;
-    this.#quote = hasQuote && element("a.quote", linkTo(timeline.chat, item.reply_to));
     const words = element("div.words", { dir: "auto" }, this.#text, this.#stamp);
-    const parts = [this.#sender, this.#quote, words, this.#refusal];
+    const parts = [this.#sender, words, this.#refusal];
     this.#body = element("div.bubble", parts);
     const listeners = {
       onkeydown: (event) => this.#handleKey(event),
@@ -76,20 +76,23 @@ export class Bubble {
     };
     const picture = this.#isInGroup && !item.isOwn && this.#picture;
     this.node = element("article.message", listeners, picture, this.#body);
+    if (!item.isPartial) return;
+    this.#streamed = new StreamedText(context, item, this.node, () => this.#drawText());
+    this.#stamp.before(this.#streamed.stopButton);
   }
 
   /** `quoted` is the message that this one replies to, if it is known. */
   draw(item, { isFirst, isLast, quoted }) {
-    const { isOwn, unsent, deleted, edited, changed, reactions } = (this.#item = item);
+    const { isOwn, unsent, reactions } = (this.#item = item);
     const name = isOwn ? t("You") : fullName(this.#context.client, item.from);
     const isBot = !isOwn && this.#context.client.people.get(item.from)?.bot;
     setClasses(this.node, { own: isOwn, first: isFirst, failed: unsent?.error });
-    const mentioned = mentionedNames(this.#context.client, item);
-    fillIfChanged(this.#text, [edited, deleted, changed, mentioned], () => this.#textNodes());
+    this.#drawText();
+    const hasQuote = item.reply_to && item.reply_to !== this.#context.timeline.thread;
+    if (hasQuote || this.#quote) this.#drawQuote(quoted);
     if (item.attachments || this.#files) this.#drawFiles(item);
     if (item.data?.forwarded || this.#forwarded) this.#drawForwarded();
     this.#drawStamp(isBot ? t("{name} (bot)", { name }) : name);
-    if (this.#quote) this.#drawQuote(quoted);
     if (this.#tools) this.#drawTools();
     if (this.#context.openThread && item.seq) this.#drawReplies();
     if (reactions || this.#reactions) this.#drawReactions();
@@ -155,6 +158,11 @@ export class Bubble {
   }
 
   #drawStamp(name) {
+    if (this.#item.isPartial) {
+      const typist = { names: name, count: 1 };
+      this.node.ariaLabel = t("{names} is typing …|{names} are typing …", typist);
+      return;
+    }
     const { client, timeline } = this.#context;
     const { isOwn, unsent, deleted, edited, changed, seq, time, expires } = this.#item;
     const delivery = isOwn && !unsent?.error && !deleted && this.#delivery;
@@ -233,12 +241,23 @@ export class Bubble {
     this.#isTabStop = null;
   }
 
+  #drawText() {
+    const [{ client }, item] = [this.#context, this.#item];
+    const streamed = this.#streamed?.update(item);
+    const people = [mentionedNames(client, item), client.people.get(item.from)?.bot];
+    const state = [item.edited, item.deleted, item.changed, people, streamed];
+    fillIfChanged(this.#text, state, () => this.#textNodes(streamed?.text));
+  }
+
   /** A message of any `type` is shown by its text. */
-  #textNodes() {
+  #textNodes(streamedText) {
     const { text, more } = this.#item;
     const missing = describeMissingText(this.#item);
     this.#isTabStop = null;
     if (missing) return !this.#item.attachments && element("i.quiet", missing);
+    if (streamedText) {
+      return formatText(this.#context.client, { ...this.#item, text: streamedText, more: false });
+    }
     const isFolded = more || text.length > FOLDED_LENGTH;
     const unfold = async () => {
       const { edited, seq } = this.#item;
@@ -253,7 +272,11 @@ export class Bubble {
   }
 
   #drawQuote(quoted) {
-    const { client } = this.#context;
+    const { client, timeline } = this.#context;
+    if (!this.#quote) {
+      this.#quote = element("a.quote", linkTo(timeline.chat, this.#item.reply_to));
+      this.#sender.after(this.#quote);
+    }
     setAttributes(this.#quote, { hidden: Boolean(this.#item.deleted) });
     const state = quoted && [fullName(client, quoted.from), quoted.edited, quoted.deleted];
     fillIfChanged(this.#quote, [state, quoted && mentionedNames(client, quoted)], () => {

@@ -126,7 +126,7 @@ export class EntryRows {
     });
   }
 
-  /** Entries that have words, and then the unsent messages in the shape of entries. */
+  /** Entries that have words, then unsent messages and growing answers in the shape of entries. */
   #items() {
     const { client, timeline } = this.#context;
     const hasWords = (entry) => entry.kind === "message" || describeChange(client, entry);
@@ -134,14 +134,18 @@ export class EntryRows {
       const unsent = client.outbox.live(snapshot);
       return { ...unsent.content, kind: "message", from: client.user, time: unsent.time, unsent };
     };
-    const unsent = timeline.isFollowing || !timeline.hasNewer ? timeline.unsent : [];
+    const showsEnd = timeline.isFollowing || !timeline.hasNewer;
+    const unsent = showsEnd ? timeline.unsent : [];
+    const growing = timeline.partial
+      .filter(({ thread }) => showsEnd && thread === timeline.thread)
+      .map((answer) => ({ ...answer, kind: "message", isPartial: true }));
     const items = this.#itemsOfEntries;
     const { read, unread } = this.#opened;
     const isUnread = ({ seq, from }) => unread > 0 && seq > read && from !== client.user;
     const shown = foldEntries(this.#context, timeline.entries.filter(hasWords), isUnread);
     // A refusal must not hide in a thread that is closed.
     const waiting = unsent.filter((one) => one.content.thread === timeline.thread || one.error);
-    return [...shown, ...waiting.map(asEntry)].map((entry) => {
+    return [...shown, ...waiting.map(asEntry), ...growing].map((entry) => {
       const [kind, isOwn] = [shownKind(client, timeline, entry), entry.from === client.user];
       if (items.get(entry)?.kind !== kind) items.set(entry, { ...entry, kind, isOwn });
       return items.get(entry);

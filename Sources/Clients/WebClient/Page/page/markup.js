@@ -5,9 +5,10 @@ import { UNSPACED_SCRIPT, endOfLink, linkPart } from "./links.js";
 /**
  * @typedef {string | MarkedText} TextPart
  * @typedef {{tag: string, parts: TextPart[], href?: string, value?: string, title?: string,
- *     user?: string}} MarkedText
+ *     user?: string, tabindex?: number}} MarkedText
  * @typedef {Map<string, string | undefined>} MentionTargets Users by the keys of their names.
  * @typedef {{users: MentionTargets, lengths: number[]}} NameIndex The longest names come first.
+ * @typedef {{names: NameIndex, isOfBot: boolean}} Dialect
  */
 
 const NESTING_MAXIMUM = 6;
@@ -16,6 +17,11 @@ export const LOOKAROUND_LENGTH = 64;
 const QUOTE_START = /^>( |$|(?=>+ ))/;
 const ITEM_START = /^ ?(?:[-*]|(0|[1-9]\d{0,2})[.)]) (?=\S)/;
 const FENCE_START = /^([^`]*)(`{3,20})([^`]*)$/;
+const HEADING_START = /^(#{1,6}) +(?=\S)/;
+const RULE_LINE = /^ {0,3}([-*_])( ?\1){2,200} *$/;
+/** The second line of a table. It may be unfinished while an answer streams. */
+const TABLE_DIVIDER = /^(?=.*\|)(?=.*-)[ |:-]+$/;
+const TABLE_COLUMNS_MAXIMUM = 32;
 /** @type {Record<string, string | undefined>} */
 const TAGS_OF_MARKS = {
   "*": "strong", "**": "strong", "***": "strong.slanted",
@@ -42,16 +48,21 @@ export function nameKey(name) {
   return name.replaceAll("İ", "i").toLowerCase();
 }
 
-/** @type {(text: string, targets?: MentionTargets) => TextPart[]} */
-export function parseText(text, targets = new Map()) {
+/**
+ * Only bots get headings, rules and tables. People type these signs without meaning them.
+ *
+ * @type {(text: string, targets?: MentionTargets, options?: {isOfBot?: boolean}) => TextPart[]}
+ */
+export function parseText(text, targets = new Map(), { isOfBot = false } = {}) {
   const lengths = [...new Set([...targets.keys()].map(({ length }) => length))]
     .filter((length) => length <= LOOKAROUND_LENGTH)
     .sort((left, right) => right - left);
-  return parseBlocks(text.split(/\r?\n/), 0, { users: targets, lengths });
+  return parseBlocks(text.split(/\r?\n/), 0, { names: { users: targets, lengths }, isOfBot });
 }
 
-/** @type {(lines: string[], depth: number, names: NameIndex) => TextPart[]} */
-function parseBlocks(lines, depth, names) {
+/** @type {(lines: string[], depth: number, dialect: Dialect) => TextPart[]} */
+function parseBlocks(lines, depth, dialect) {
+  const { names, isOfBot } = dialect;
   const parts = /** @type {TextPart[][]} */ ([]);
   const paragraph = /** @type {string[]} */ ([]);
   const lastFence = lines.findLastIndex((line) => line.includes("```"));
@@ -75,7 +86,7 @@ function parseBlocks(lines, depth, names) {
     const rest = takeLines((line) => line.startsWith("  "));
     const indent = new RegExp(`^ {0,${Math.max(rest[0]?.search(/\S/) ?? 0, 2)}}`);
     const content = [line.slice(start.length), ...rest.map((line) => line.replace(indent, ""))];
-    return { tag: "li", value, parts: parseBlocks(content, depth + 1, names) };
+    return { tag: "li", value, parts: parseBlocks(content, depth + 1, dialect) };
   }
 
   /** @type {(fence: string, first: string) => MarkedText} */
@@ -96,10 +107,14 @@ function parseBlocks(lines, depth, names) {
   while (next < lines.length) {
     const line = lines[next++];
     const [, before, fence, after] = FENCE_START.exec(line) ?? [];
-    if (depth < NESTING_MAXIMUM && QUOTE_START.test(line)) {
+    const block = isOfBot && parseBotBlock(line, lines[next] ?? "", takeLines, names);
+    if (block) {
+      endParagraph(block);
+      takeLines((line) => !line.trim());
+    } else if (depth < NESTING_MAXIMUM && QUOTE_START.test(line)) {
       const quoted = [line, ...takeLines((line) => QUOTE_START.test(line))];
       const content = quoted.map((line) => line.replace(QUOTE_START, ""));
-      endParagraph({ tag: "blockquote", parts: parseBlocks(content, depth + 1, names) });
+      endParagraph({ tag: "blockquote", parts: parseBlocks(content, depth + 1, dialect) });
     } else if (depth < NESTING_MAXIMUM && ITEM_START.test(line)) {
       const items = [listItem(line)];
       while (ITEM_START.test(lines[next] ?? "")) items.push(listItem(lines[next++]));
@@ -113,6 +128,43 @@ function parseBlocks(lines, depth, names) {
   }
   endParagraph();
   return parts.flat();
+}
+
+/**
+ * Returns the heading, rule or table that begins at `line`, if there is one.
+ *
+ * @param {string} line
+ * @param {string} following
+ * @param {(belongs: (line: string) => boolean) => string[]} takeLines
+ * @param {NameIndex} names
+ * @returns {MarkedText | undefined}
+ */
+function parseBotBlock(line, following, takeLines, names) {
+  const spans = (/** @type {string} */ text) => new SpanParser(text, names).parse();
+  const [start, marks] = HEADING_START.exec(line) ?? [];
+  // The page's own headings have the first two levels.
+  if (start) return { tag: marks?.[2] ? "h4" : "h3", parts: spans(line.slice(start.length)) };
+  if (RULE_LINE.test(line)) return { tag: "hr", parts: [] };
+  const isRow = (/** @type {string} */ text) =>
+    text.includes("|") && tableCells(text).length <= TABLE_COLUMNS_MAXIMUM;
+  if (!TABLE_DIVIDER.test(following) || !isRow(line) || !isRow(following)) return undefined;
+  const alignments = tableCells(following).map(
+    (cell) => cell.endsWith("-:") && (cell.startsWith(":") ? ".centred" : ".trailing"),
+  );
+  const rows = [line, ...takeLines(isRow).slice(1)].map((text, row) => ({
+    tag: "tr",
+    parts: tableCells(text).map((cell, column) => {
+      return { tag: (row === 0 ? "th" : "td") + (alignments[column] || ""), parts: spans(cell) };
+    }),
+  }));
+  // A wide table scrolls, also by keyboard.
+  return { tag: "div.table", tabindex: 0, parts: [{ tag: "table", parts: rows }] };
+}
+
+/** @param {string} line */
+function tableCells(line) {
+  const inner = line.trim().replace(/^\||(?<!\\)\|$/g, "");
+  return inner.split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll("\\|", "|"));
 }
 
 function isInWord(letter = "") {

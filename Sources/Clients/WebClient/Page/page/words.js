@@ -19,7 +19,8 @@ export function mentionedNames(client, { mentions }) {
 }
 
 /** Only the message's fields decide what is a mention, because only they notify. */
-function parseMessage(client, { text = "", mentions = [], mention_all, more }, limit) {
+function parseMessage(client, { text = "", mentions = [], mention_all, more, from }, limit) {
+  const options = { isOfBot: from && client.people.get(from)?.bot };
   const targets = mentionTargets(mentions.map((user) => client.people.get(user)), mention_all);
   let room = limit;
   function shown(part) {
@@ -35,7 +36,7 @@ function parseMessage(client, { text = "", mentions = [], mention_all, more }, l
   const start = text.slice(0, limit + OVERHANG_LENGTH);
   // The library and the cluster cut previews too. Code that has lost its end stays as typed.
   const end = more || text.length >= limit ? startOfOpenCode(start) : start.length;
-  return [...parseText(start.slice(0, end), targets), start.slice(end)].flatMap(shown);
+  return [...parseText(start.slice(0, end), targets, options), start.slice(end)].flatMap(shown);
 }
 
 /** Where the last line has a backtick without a partner, else the end of the text. */
@@ -92,6 +93,7 @@ function linkTarget(href) {
 export function plainText(client, message, limit) {
   const plain = (part) => {
     const words = part.parts?.map(plain).join("") ?? part;
+    if (/^(h|t[hd])/.test(part.tag)) return ` ${words} `;
     const lead = part.value ? `${part.value}.` : { li: "•", blockquote: ">" }[part.tag];
     return /^li|block/.test(part.tag) ? ` ${lead ?? part.title ?? ""} ${words} ` : words;
   };
