@@ -95,6 +95,8 @@ extension PlantedFault {
         case .partOffsetIgnored:
             (.plan("conversations"), "a download has the bytes that were asked for")
         case .purgeTakesNeighbour: (.plan("conversations"), "a purge takes only deleted texts")
+        case .partialPurgeHidesFullOne:
+            (.swiftTest, "a run is spared only if every purge that it has missed spares it")
         case .expiryJudgedByLogTime: (.plan("expiry"), "no expired text is served")
         case .editOutlivesMessage: (.plan("expiry"), "an edit expires with its message")
         case .purgeTrustsOneClock: (.plan("expiry"), "no text is destroyed early")

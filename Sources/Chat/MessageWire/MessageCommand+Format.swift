@@ -7,6 +7,7 @@ extension MessageCommand {
         if case .moveHook(_, _, let postponed) = self, !postponed.isEmpty {
             return format >= .fifth
         }
+        if case .expiry(.purgeExpired) = self { return format >= .fifth }
         if format >= .fourth { return true }
         if needsFourthFormat { return false }
         if format >= .third { return true }

@@ -155,7 +155,7 @@ public struct MessageMachine: ReplicatedMachine {
             sheets: chats.sheets, unwritten: chats.unwritten, open: chats.open)
     }
 
-    private var appendix: Appendix {
+    var appendix: Appendix {
         Appendix(attachments: attachments, uses: uses, erasures: chats.erasures)
     }
 
@@ -172,7 +172,7 @@ public struct MessageMachine: ReplicatedMachine {
 
     public var wantsSeal: Bool {
         // A leader makes no lookups before the first seal.
-        chats.erasures.isPurgeOrdered || !attachments.removed.isEmpty
+        chats.erasures.wantsSeal || isRemovalDue(at: applied.time)
             || lastSeal.number == 0 && needsDates || openScans.justifySeal
     }
 
@@ -222,9 +222,10 @@ public struct MessageMachine: ReplicatedMachine {
 
     private mutating func seal(stamp: UInt64) -> MessageOutcome {
         let seal = lastSeal.next(stamp: stamp)
-        expire(bySeal: seal.number)
-        chats.erasures.seal(seal.number)
+        let expired = expire(bySeal: seal.number)
+        chats.erasures.seal(seal.number, expiringFrom: expired)
         var changes = attachments.seal(seal.number)
+        changes.removedParts = takeRemovedPartsIfDue()
         changes.purge = purge
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
         (totals.openMessages, totals.openBytes, openScans) = (0, 0, OpenScans())

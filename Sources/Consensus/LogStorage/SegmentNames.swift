@@ -27,8 +27,9 @@ public enum SegmentNames {
     }
 
     static func number(ofSetAside name: FileName) -> UInt64? {
+        guard name.text.hasPrefix("damaged-") else { return nil }
         let parts = name.text.split(separator: "-", maxSplits: 2)
-        guard parts.count == 3, parts[0] == "damaged", let number = UInt64(parts[1]),
+        guard parts.count == 3, let number = UInt64(parts[1]),
             number < LogLimits.numbersEnd, let segment = FileName(String(parts[2])),
             sequence(ofSegment: segment) != nil
         else { return nil }

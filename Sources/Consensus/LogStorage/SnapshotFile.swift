@@ -48,8 +48,9 @@ public struct SnapshotFile: Hashable, Sendable {
 
     /// The group and index in a snapshot's name; nil for all other files, unfinished ones included.
     public static func identify(_ name: FileName) -> (group: ReplicaGroupID, index: LogIndex)? {
+        guard name.text.hasPrefix("snapshot-") else { return nil }
         let parts = name.text.split(separator: "-", omittingEmptySubsequences: false)
-        guard parts.count == 3, parts[0] == "snapshot",
+        guard parts.count == 3,
             let group = ReplicaGroupID(digits: String(parts[1])),
             let index = LogIndex(digits: String(parts[2]))
         else { return nil }

@@ -141,10 +141,19 @@ public protocol HistoryPurge: Sendable {
     /// The seal at which it was ordered. It covers what was deleted before.
     var generation: UInt64 { get }
 
+    /// The lowest seal that this purge, or an earlier one after `seal`, must rewrite.
+    ///
+    /// - Precondition: `seal < generation`.
+    func lowestSeal(ofPurgesAfter seal: UInt64) -> UInt64
+
     /// - Parameter seal: what was deleted up to here is in none of the chunks. Always the same.
     mutating func purged(
         _ chunk: EntryChunk, cleanThrough seal: UInt64
     ) throws(DecodeFailure) -> EntryChunk
+}
+
+extension HistoryPurge {
+    public func lowestSeal(ofPurgesAfter seal: UInt64) -> UInt64 { 0 }
 }
 
 public struct SealChanges: Sendable {

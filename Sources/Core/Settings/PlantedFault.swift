@@ -111,6 +111,8 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case partOffsetIgnored
     /// A purge also takes the text of the message after a deleted one.
     case purgeTakesNeighbour
+    /// A partial purge spares runs that an earlier, full one has not rewritten yet.
+    case partialPurgeHidesFullOne
 
     // MARK: Replicas
 

@@ -7,6 +7,8 @@ public enum ExpiryCommand: Hashable, Sendable {
     case tick
     /// Like `MessageCommand.purge`, and also destroys expired messages.
     case purge(ExpiryOrder)
+    /// Destroys expired messages, and lets deleted texts wait for their own purge. Since format 5.
+    case purgeExpired(ExpiryOrder)
     /// The operator says that log time is right, although it has jumped.
     case acceptTime
     /// Gives all replicas the times of messages with files from before format 3. The state lacks
@@ -76,6 +78,7 @@ extension ExpiryCommand: ByteCodable {
         case .releaseFiles(let files): writer.write(tag: 4, files)
         case .forgetFiles(let claims): writer.write(tag: 5, claims)
         case .forgetDeletedChats(let generation): writer.write(tag: 180, generation)
+        case .purgeExpired(let order): writer.write(tag: 239, order)
         }
     }
 
@@ -88,6 +91,7 @@ extension ExpiryCommand: ByteCodable {
         case 4: self = .releaseFiles(try reader.read())
         case 5: self = .forgetFiles(try reader.readList())
         case 180: self = .forgetDeletedChats(generation: try reader.read())
+        case 239: self = .purgeExpired(try reader.read())
         case let tag: throw reader.unknown("command of expiry", tag: tag)
         }
     }

@@ -80,7 +80,61 @@ struct AttachmentRecord: Sendable {
         claims.removeAll { $0.place == place && $0.time < end }
     }
 
-    // MARK: Bytes
+    // MARK: In memory
+
+    /// A short form that is never stored or sent. The times of claims count from `created`.
+    var packed: Bytes {
+        var writer = ByteWriter(reserving: 256)
+        writer.writeVarint(upload.owner.rawValue)
+        writer.writeVarint(count: upload.name.count)
+        writer.writeRaw(upload.name)
+        writer.writeVarint(count: upload.type.count)
+        writer.writeRaw(upload.type)
+        writer.write(upload.bytesCount)
+        writer.write(optional: created)
+        writer.writeVarint(count: claims.count)
+        for claim in claims {
+            writer.write(claim.place)
+            writer.writeVarint(signed: claim.time.milliseconds &- (created?.milliseconds ?? 0))
+        }
+        writer.writeVarint(count: holds.count)
+        for hold in holds { writer.write(hold.ticket, hold.place, hold.time) }
+        for part in parts {
+            writer.writeVarint(UInt64(part.group.rawValue))
+            writer.writeVarint(part.seal)
+            writer.write(part.bytesCount, part.hash)
+        }
+        return writer.take()
+    }
+
+    init(unpacking row: Bytes, of id: AttachmentID) throws(DecodeFailure) {
+        var reader = ByteReader(row)
+        upload = Upload(
+            owner: UserID(try reader.readVarint()),
+            name: try reader.readRaw(try reader.readVarintCount()),
+            type: try reader.readRaw(try reader.readVarintCount()), bytesCount: try reader.read())
+        created = try reader.readOptional()
+        let start = created?.milliseconds ?? 0
+        for _ in 0..<(try reader.readVarintCount()) {
+            let (place, age) = (
+                try reader.read(AttachmentPlace.self), try reader.readSignedVarint()
+            )
+            claims.append((place, WallTime(milliseconds: start &+ age)))
+        }
+        for _ in 0..<(try reader.readVarintCount()) {
+            holds.append(
+                Hold(ticket: try reader.read(), place: try reader.read(), time: try reader.read()))
+        }
+        while !reader.isAtEnd {
+            let part = AttachmentPart(
+                group: ReplicaGroupID(UInt32(try reader.readVarint())),
+                seal: try reader.readVarint(), attachment: id, offset: UInt32(storedBytes),
+                bytesCount: try reader.read(), hash: try reader.read())
+            parts.append(part)
+        }
+    }
+
+    // MARK: In snapshots
 
     /// All but the parts.
     func encodeHead(into writer: inout ByteWriter) {

@@ -18,10 +18,10 @@ struct AttachmentTable: Sendable {
     /// How long a hold keeps an expired file. It is longer than a request may take by default.
     private static let holdSeconds = 15
 
-    private(set) var records = BucketedMap<AttachmentID, AttachmentRecord>()
+    private(set) var records = AttachmentRecords()
     /// The bytes of the parts that are no files yet.
     private(set) var unwritten = SortedMap<AttachmentPart, Bytes>()
-    /// Sealed parts of the attachments that have ended since the last seal.
+    /// Sealed parts of the attachments that have ended, until a seal removes their files.
     private(set) var removed: [AttachmentPart] = []
     /// It follows from the records, so snapshots do not contain it.
     private var owners = BucketedMap<UserID, Owner>()
@@ -31,6 +31,13 @@ struct AttachmentTable: Sendable {
     init() {}
 
     var isEmpty: Bool { records.isEmpty && removed.isEmpty }
+
+    /// About the memory of the records and the owners' lists.
+    var memoryBytes: Int {
+        var bytes = records.memoryBytes
+        owners.visitAll { bytes += 80 + $1.uploads.capacity * MemoryLayout<UploadPlace>.stride }
+        return bytes
+    }
 
     /// - Parameter isDated: whether the record keeps this time, as it does since format 3.
     mutating func create(
@@ -198,11 +205,9 @@ struct AttachmentTable: Sendable {
     }
 
     mutating func removeAll(of owner: UserID, seal: UInt64) {
-        guard owners[owner] != nil else { return }
+        guard let own = owners[owner]?.uploads.map(\.attachment) else { return }
         owners[owner] = nil
-        var own: [AttachmentID] = []
-        records.visitAll { id, record in if record.upload.owner == owner { own.append(id) } }
-        for id in own { remove(id, seal: seal) }
+        for id in own.sorted(by: { $0.sortKey < $1.sortKey }) { remove(id, seal: seal) }
     }
 
     /// The attachments of these partitions. The others are not removed: their files stay.
@@ -234,13 +239,17 @@ struct AttachmentTable: Sendable {
 
     // MARK: Seals
 
-    /// Returns the parts that the seal adds and removes.
+    /// Returns the parts that the seal adds.
     mutating func seal(_ number: UInt64) -> SealChanges {
         var changes = SealChanges()
         changes.addedParts = unwritten.filter { $0.key.seal == number }.map { ($0.key, $0.value) }
-        changes.removedParts = removed
-        (removed, openBytes) = ([], 0)
+        openBytes = 0
         return changes
+    }
+
+    mutating func takeRemoved() -> [AttachmentPart] {
+        defer { removed = [] }
+        return removed
     }
 
     mutating func sealWasWritten(_ number: UInt64) {

@@ -1,5 +1,6 @@
 internal import Base
 internal import MessageWire
+internal import Settings
 
 /// Which messages of a group have attachments in their present state.
 struct AttachmentUses: Sendable {
@@ -10,12 +11,34 @@ struct AttachmentUses: Sendable {
         var lifetime: Lifetime?
     }
 
+    private struct Position: Comparable, Sendable {
+        let chat: ChatID
+        let seq: SequenceNumber
+
+        static func < (left: Self, right: Self) -> Bool {
+            (left.chat.sortKey, left.seq) < (right.chat.sortKey, right.seq)
+        }
+    }
+
+    /// Within an attachment and a chat, the newest message comes first.
+    private struct Use: Comparable, Sendable {
+        let attachment: AttachmentID
+        let chat: ChatID
+        var seq = SequenceNumber(.max)
+
+        static func < (left: Self, right: Self) -> Bool {
+            (left.attachment, left.chat, right.seq) < (right.attachment, right.chat, left.seq)
+        }
+    }
+
     /// In the `seq` of a message with a lifetime, so that others keep the bytes of format 2.
     private static let lifetimeBit: UInt64 = 1 << 63
 
-    private var messages = BucketedMap<ChatID, SortedMap<SequenceNumber, Message>>()
-    /// The same by attachment and chat, ascending.
-    private var places = BucketedMap<AttachmentID, SortedMap<ChatID, [SequenceNumber]>>()
+    private var messages = PackedMap<Position>()
+    /// An index by attachment, without values.
+    private var places = PackedMap<Use>()
+    /// An index of the messages whose lifetime has an end, without values.
+    private var expiring = PackedMap<Position>()
     /// The messages without a lifetime.
     private(set) var undatedCount = 0
 
@@ -23,168 +46,181 @@ struct AttachmentUses: Sendable {
 
     var isEmpty: Bool { messages.isEmpty }
     var count: Int { places.count }
+    var memoryBytes: Int { messages.memoryBytes + places.memoryBytes + expiring.memoryBytes }
 
-    /// The last message of the chat that has the attachment.
-    func newest(of attachment: AttachmentID, in chat: ChatID) -> SequenceNumber? {
-        places[attachment]?[chat]?.last
+    /// The last message of the chat that has the attachment, and has not expired.
+    func newest(
+        of attachment: AttachmentID, in chat: ChatID, _ expiry: Expiry = Expiry()
+    ) -> SequenceNumber? {
+        var found: SequenceNumber?
+        places.visit(from: Use(attachment: attachment, chat: chat)) { use, _ in
+            guard use.attachment == attachment, use.chat == chat else { return false }
+            if expiry.isUsed, expiry.hasEnded(message(use.seq, in: chat)?.lifetime) { return true }
+            found = use.seq
+            return false
+        }
+        return found
     }
 
     func has(_ attachment: AttachmentID, in chat: ChatID, at seq: SequenceNumber) -> Bool {
-        messages[chat]?[seq]?.attachments.contains(attachment) == true
+        places[Use(attachment: attachment, chat: chat, seq: seq)] != nil
     }
 
-    /// The last message of the chat that has the attachment, and has not expired.
-    func newest(of attachment: AttachmentID, in chat: ChatID, _ expiry: Expiry) -> SequenceNumber? {
-        places[attachment]?[chat]?.last { !expiry.hasEnded(messages[chat]?[$0]?.lifetime) }
+    private func message(_ seq: SequenceNumber, in chat: ChatID) -> Message? {
+        messages[Position(chat: chat, seq: seq)].map(Message.unpack)
     }
 
+    /// Replaces what is known of the message.
+    ///
     /// - Parameter seq: of the message, also if an edit gives it the attachments. So only those who
     ///   can read the message get them.
     mutating func add(_ message: Message, in chat: ChatID, at seq: SequenceNumber) {
         guard !message.attachments.isEmpty else { return }
-        if messages[chat] == nil { messages[chat] = SortedMap() }
-        messages.update(chat) { $0[seq] = message }
+        if !isPlanted(.removedFileShown) { remove(seq, in: chat) }
+        let position = Position(chat: chat, seq: seq)
+        messages[position] = message.packed
         if message.lifetime == nil { undatedCount += 1 }
+        if message.lifetime?.end != nil { expiring[position] = Bytes() }
         for attachment in message.attachments {
-            if places[attachment] == nil { places[attachment] = SortedMap() }
-            places.update(attachment) { $0[chat, default: []].insertInOrder(seq) }
+            places[Use(attachment: attachment, chat: chat, seq: seq)] = Bytes()
         }
     }
 
     /// Some messages without a lifetime, by chat.
     func undated(limit: Int) -> [(ChatID, [SequenceNumber])] {
         var (found, left) = ([(ChatID, [SequenceNumber])](), limit)
-        messages.visit { chat, all in
-            let own = Array(all.lazy.filter { $0.value.lifetime == nil }.map(\.key).prefix(left))
-            if !own.isEmpty { found.append((chat, own)) }
-            left -= own.count
+        messages.visit(from: Position(chat: ChatID(0), seq: .zero)) { position, row in
+            guard Message.unpack(row).lifetime == nil else { return true }
+            if found.last?.0 != position.chat { found.append((position.chat, [])) }
+            found[found.count - 1].1.append(position.seq)
+            left -= 1
             return left > 0
         }
         return found
     }
 
     mutating func date(_ place: EntryPlace) {
-        guard let message = messages[place.chat]?[place.seq], message.lifetime == nil else {
-            return
-        }
-        messages.update(place.chat) { $0[place.seq]?.lifetime = Lifetime(start: place.time) }
-        undatedCount -= 1
+        guard var dated = message(place.seq, in: place.chat), dated.lifetime == nil else { return }
+        dated.lifetime = Lifetime(start: place.time)
+        add(dated, in: place.chat, at: place.seq)
     }
 
     /// Makes the expiry of a message final, whatever the clocks and the retention say later.
     /// Returns false if the message has not expired, or has no attachments.
     mutating func confirmExpiry(of seq: SequenceNumber, in chat: ChatID, _ expiry: Expiry) -> Bool {
-        guard expiry.hasEnded(messages[chat]?[seq]?.lifetime) else { return false }
-        messages.update(chat) { $0[seq]?.lifetime?.end = .zero }
+        guard var ended = message(seq, in: chat), expiry.hasEnded(ended.lifetime) else {
+            return false
+        }
+        ended.lifetime?.end = .zero
+        add(ended, in: chat, at: seq)
         return true
     }
 
     /// Returns the claims for which no message remains.
-    mutating func removeAll(where isOver: (Lifetime) -> Bool) -> [AttachmentClaim] {
+    mutating func removeAll(purgedBy expiry: Expiry) -> [AttachmentClaim] {
         var claims: [AttachmentClaim] = []
-        let before = messages
-        before.visitAll { chat, all in
-            guard all.values.contains(where: { $0.lifetime.map(isOver) == true }) else { return }
-            // Removing the oldest ones one by one would move all others each time.
-            var kept = SortedMap<SequenceNumber, Message>()
-            for (seq, message) in all {
-                guard message.lifetime.map(isOver) == true else {
-                    kept[seq] = message
-                    continue
-                }
-                removePlaces(of: message, in: chat, at: seq)
-                claims += message.attachments.filter { newest(of: $0, in: chat) == nil }
-                    .map { AttachmentClaim($0, for: .messages(of: chat)) }
-            }
-            messages[chat] = kept.isEmpty ? nil : kept
+        let hadRetention = expiry.horizons.contains { $0.sentThrough != .distantPast }
+        for position in (hadRetention ? messages : expiring).keys {
+            let (chat, seq) = (position.chat, position.seq)
+            guard let ended = message(seq, in: chat), ended.lifetime.map(expiry.isPurged) == true
+            else { continue }
+            remove(seq, in: chat)
+            claims += ended.attachments.filter { newest(of: $0, in: chat) == nil }
+                .map { AttachmentClaim($0, for: .messages(of: chat)) }
         }
         return claims
     }
 
     /// Returns the chat's claims, ascending by attachment.
     mutating func removeAll(in chat: ChatID) -> [AttachmentClaim] {
-        guard let all = messages[chat] else { return [] }
-        // From the end, so that no removal moves the other messages.
-        for seq in all.keys.reversed() { remove(seq, in: chat) }
-        return Set(all.values.flatMap(\.attachments)).sorted().map {
-            AttachmentClaim($0, for: .messages(of: chat))
+        var (own, attachments) = ([SequenceNumber](), [AttachmentID]())
+        messages.visit(from: Position(chat: chat, seq: .zero)) { position, row in
+            guard position.chat == chat else { return false }
+            own.append(position.seq)
+            attachments += Message.unpack(row).attachments
+            return true
         }
+        for seq in own { remove(seq, in: chat) }
+        return Set(attachments).sorted().map { AttachmentClaim($0, for: .messages(of: chat)) }
+    }
+
+    mutating func removeAll(of sender: UserID) {
+        var own: [Position] = []
+        messages.visitAll { if Message.unpack($1).sender == sender { own.append($0) } }
+        for position in own { remove(position.seq, in: position.chat) }
     }
 
     mutating func remove(_ seq: SequenceNumber, in chat: ChatID) {
-        guard let message = messages.update(chat, { $0.removeValue(forKey: seq) }) ?? nil else {
-            return
-        }
-        if messages[chat]?.isEmpty == true { messages[chat] = nil }
-        if message.lifetime == nil { undatedCount -= 1 }
-        removePlaces(of: message, in: chat, at: seq)
-    }
-
-    private mutating func removePlaces(of message: Message, in chat: ChatID, at seq: SequenceNumber)
-    {
-        for attachment in message.attachments {
-            places.update(attachment) { chats in
-                chats.update(chat) { $0.removeInOrder(seq) }
-                if chats[chat]?.isEmpty == true { chats[chat] = nil }
-            }
-            if places[attachment]?.isEmpty == true { places[attachment] = nil }
+        guard let removed = message(seq, in: chat) else { return }
+        let position = Position(chat: chat, seq: seq)
+        messages[position] = nil
+        if removed.lifetime == nil { undatedCount -= 1 }
+        if removed.lifetime?.end != nil { expiring[position] = nil }
+        for attachment in removed.attachments {
+            places[Use(attachment: attachment, chat: chat, seq: seq)] = nil
         }
     }
 
     /// The messages of the chats in these partitions.
     func keeping(_ partitions: PartitionRange) -> AttachmentUses {
         var kept = AttachmentUses()
-        messages.visitAll { chat, all in
-            guard partitions.contains(.of(chat: chat)) else { return }
-            for (seq, message) in all { kept.add(message, in: chat, at: seq) }
+        messages.visitAll { position, row in
+            guard partitions.contains(.of(chat: position.chat)) else { return }
+            kept.add(Message.unpack(row), in: position.chat, at: position.seq)
         }
         return kept
     }
 
-    /// Stops the process unless `places` and `undatedCount` follow from the messages.
+    /// Stops the process unless the indexes and `undatedCount` follow from the messages.
     func checkInvariants() {
         let counted = keeping(.allPartitions)
         invariant(
             undatedCount == counted.undatedCount,
             "\(undatedCount) of \(counted.undatedCount) messages count as undated")
-        invariant(count == counted.count, "\(count) of \(counted.count) attachments count as used")
-        counted.places.visitAll { attachment, chats in
-            invariant(places[attachment] == chats, "the uses of \(attachment) are wrong")
-        }
-    }
-
-    mutating func removeAll(of sender: UserID) {
-        var own: [(ChatID, SequenceNumber)] = []
-        messages.visitAll { chat, all in
-            for (seq, message) in all where message.sender == sender { own.append((chat, seq)) }
-        }
-        for (chat, seq) in own { remove(seq, in: chat) }
+        invariant(places.keys == counted.places.keys, "the uses of attachments are wrong")
+        invariant(expiring.keys == counted.expiring.keys, "the expiring messages are wrong")
     }
 }
 
-extension [SequenceNumber] {
-    fileprivate mutating func insertInOrder(_ seq: SequenceNumber) {
-        let place = indices.lowerBound { self[$0] < seq }
-        insert(seq, at: place)
+extension AttachmentUses.Message {
+    /// A short form that is never stored or sent.
+    fileprivate var packed: Bytes {
+        var writer = ByteWriter(reserving: 64)
+        writer.writeVarint(sender.rawValue)
+        writer.write(optional: lifetime)
+        for attachment in attachments { writer.write(attachment) }
+        return writer.take()
     }
 
-    fileprivate mutating func removeInOrder(_ seq: SequenceNumber) {
-        let place = indices.lowerBound { self[$0] < seq }
-        if place < count, self[place] == seq { remove(at: place) }
+    fileprivate static func unpack(_ row: Bytes) -> Self {
+        var (reader, attachments) = (ByteReader(row), [AttachmentID]())
+        do throws(DecodeFailure) {
+            let sender = UserID(try reader.readVarint())
+            let lifetime = try reader.readOptional(Lifetime.self)
+            while !reader.isAtEnd { attachments.append(try reader.read()) }
+            return Self(sender: sender, attachments: attachments, lifetime: lifetime)
+        } catch {
+            unreachable("the attachments of a message are unreadable: \(error)")
+        }
     }
 }
 
 extension AttachmentUses: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.writeVarint(count: messages.count)
-        messages.visitAll { chat, all in
-            writer.write(chat)
-            writer.writeVarint(count: all.count)
-            for (seq, message) in all {
-                let word = seq.rawValue | (message.lifetime == nil ? 0 : Self.lifetimeBit)
-                writer.write(word, message.sender, message.attachments)
-                if let lifetime = message.lifetime { writer.write(lifetime) }
+        var counts = SortedMap<UInt64, Int>()
+        messages.visitAll { position, _ in counts[position.chat.sortKey, default: 0] += 1 }
+        writer.writeVarint(count: counts.count)
+        var chat: ChatID?
+        messages.visitAll { position, row in
+            if chat != position.chat {
+                chat = position.chat
+                writer.write(position.chat)
+                writer.writeVarint(count: counts[position.chat.sortKey] ?? 0)
             }
+            let message = Message.unpack(row)
+            let word = position.seq.rawValue | (message.lifetime == nil ? 0 : Self.lifetimeBit)
+            writer.write(word, message.sender, message.attachments)
+            if let lifetime = message.lifetime { writer.write(lifetime) }
         }
     }
 

@@ -24,18 +24,23 @@ struct PartReading: EntryReading {
 extension MessageMachine {
     public var attachmentsCount: Int { attachments.records.count }
     public var attachmentBytes: Int { attachments.storedBytes }
+    /// About the memory of all records and uses of attachments. It takes time for each of them.
+    public var attachmentMemoryBytes: Int { attachments.memoryBytes + uses.memoryBytes }
 
     /// The claims that were made before `end`, of some attachments from `start` on.
     ///
+    /// - Parameter oldest: leaves out earlier claims, unless they are lapsed or those of uploads.
     /// - Returns: also where to go on; nil after the last attachment.
     public func claims(
-        madeBefore end: WallTime, from start: AttachmentID
+        madeBefore end: WallTime, since oldest: WallTime? = nil, from start: AttachmentID
     ) -> (claims: [AttachmentClaim], next: AttachmentID?) {
         var (claims, count) = ([AttachmentClaim](), 0)
         let next = attachments.records.visit(from: start) { id, record in
             guard count < 4_096, claims.count < 512 else { return false }
             count += 1
             for claim in record.claims where claim.time < end {
+                let isOld = claim.time != .zero && claim.time < oldest ?? claim.time
+                if isOld, claim.place != .upload { continue }
                 claims.append(AttachmentClaim(id, for: claim.place))
             }
             return true
@@ -65,7 +70,7 @@ extension MessageMachine {
             guard owner == user else { return .refused(.attachmentMissing) }
             attachments.remove(id, seal: seal)
             // The files of the log may still have the bytes, and only a purge replaces those.
-            chats.erasures.noteRemoval(at: time)
+            chats.erasures.noteRemoval(at: time, under: rules)
         }
         return .marked
     }

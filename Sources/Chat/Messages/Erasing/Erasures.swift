@@ -15,15 +15,19 @@ struct Erasures: Sendable {
     private var sealed = SortedMap<UInt64, Bytes>()
     private var open: [UInt8] = []
     private var replaced = ReplacedTexts()
-    /// When the first text was deleted or replaced that no purge covers.
+    /// When the first text was deleted or replaced that may still be on the disks.
     private(set) var pendingSince: WallTime?
-    /// Whether the next seal is that of a purge.
+    /// Whether only `noteRemoval` has set `pendingSince`, so that the purge can be partial.
+    private var isOnlyLogPending = false
+    /// Whether the next seal is that of a purge which takes all that is pending.
     private(set) var isPurgeOrdered = false
-    private(set) var generation: UInt64 = 0
+    private var extents = PurgeExtents()
+    /// The span of log time in which seals leave the files of ended attachments on the disks.
+    var removalPause: Range<WallTime>?
     var schedule = ExpirySchedule()
     /// The leader tells the groups that store them. It has one claim at least.
     private(set) var expiredFiles: ExpiredFiles?
-    /// Whether a chat was deleted since the last purge.
+    /// Whether a chat was deleted since the last full purge.
     private var hasDeletedChats = false
     /// Whether a purge has covered such chats. The leader tells the membership groups.
     private(set) var hasPurgedChats = false
@@ -32,13 +36,20 @@ struct Erasures: Sendable {
 
     var isEmpty: Bool {
         users.isEmpty && sealed.isEmpty && open.isEmpty && replaced.isEmpty && pendingSince == nil
-            && generation == 0 && schedule.isEmpty
+            && generation == 0 && schedule.isEmpty && removalPause == nil
     }
+
+    /// The seal of the last purge. A partial one counts too, because it takes deleted texts out of
+    /// the runs that it rewrites.
+    var generation: UInt64 { extents.generation }
+
+    /// Whether the next seal is that of any purge.
+    var wantsSeal: Bool { isPurgeOrdered || schedule.isOrdered }
 
     var purge: (any HistoryPurge)? {
         guard generation > 0 else { return nil }
         return MessagePurge(
-            generation: generation, users: users, deleted: sealed, edited: replaced.sealed,
+            extents: extents, users: users, deleted: sealed, edited: replaced.sealed,
             expiry: Expiry(horizons: schedule.horizons))
     }
 
@@ -68,7 +79,7 @@ struct Erasures: Sendable {
         writer.writeVarint(chat.rawValue)
         writer.writeVarint(seq.rawValue)
         writer.withUnsafeBytes { open += $0 }
-        pendingSince = pendingSince ?? time
+        noteText(at: time)
     }
 
     mutating func noteDeletion(of chat: ChatID, at time: WallTime) {
@@ -86,17 +97,24 @@ struct Erasures: Sendable {
         of seq: SequenceNumber, in chat: ChatID, to state: AmendedState, at time: WallTime
     ) {
         replaced.note(state, of: seq, in: chat)
-        pendingSince = pendingSince ?? time
+        noteText(at: time)
     }
 
     /// - Parameter seal: the next one.
     mutating func erase(_ user: UserID, seal: UInt64, at time: WallTime) {
         users[user] = users[user] ?? seal
-        pendingSince = pendingSince ?? time
+        noteText(at: time)
+    }
+
+    /// A text has ended that any run may have.
+    private mutating func noteText(at time: WallTime) {
+        (pendingSince, isOnlyLogPending) = (pendingSince ?? time, false)
     }
 
     /// Something has ended that no run has, but the files of the log may.
-    mutating func noteRemoval(at time: WallTime) { pendingSince = pendingSince ?? time }
+    mutating func noteRemoval(at time: WallTime, under rules: MessageRules) {
+        if pendingSince == nil { (pendingSince, isOnlyLogPending) = (time, rules.isFifthFormat) }
+    }
 
     mutating func noteExpired(_ files: ExpiredFiles) {
         guard !files.claims.isEmpty else { return }
@@ -125,14 +143,20 @@ struct Erasures: Sendable {
         if hasDeletedChats, order.isByOperator { expiredFiles?.order = order }
     }
 
-    mutating func orderPurge() { isPurgeOrdered = pendingSince != nil }
+    mutating func orderPurge() { (isPurgeOrdered, removalPause) = (pendingSince != nil, nil) }
 
-    mutating func seal(_ number: UInt64) {
+    /// - Parameter expired: the lowest seal with messages that this seal's horizon covers, if it
+    ///   has a horizon.
+    mutating func seal(_ number: UInt64, expiringFrom expired: UInt64?) {
         if !open.isEmpty { sealed[number] = Bytes(open) }
         open = []
         replaced.seal(number)
-        guard isPurgeOrdered else { return }
-        (generation, pendingSince, isPurgeOrdered) = (number, nil, false)
+        guard isPurgeOrdered || expired != nil else { return }
+        let lowestSeal = isPurgeOrdered && !isOnlyLogPending ? 0 : expired ?? number
+        extents.add(generation: number, from: lowestSeal)
+        removalPause = nil
+        guard lowestSeal == 0 || isOnlyLogPending else { return }
+        (pendingSince, isOnlyLogPending, isPurgeOrdered) = (nil, false, false)
         (hasPurgedChats, hasDeletedChats) = (hasPurgedChats || hasDeletedChats, false)
     }
 }
@@ -142,6 +166,11 @@ extension Erasures: ByteCodable {
     private static let replacedBit: UInt8 = 2
     private static let deletedChatsBit: UInt8 = 4
     private static let purgedChatsBit: UInt8 = 8
+    /// Only format 5 sets this bit and the higher ones.
+    private static let onlyLogBit: UInt8 = 16
+    private static let extentsBit: UInt8 = 32
+    private static let lowestSealsBit: UInt8 = 64
+    private static let pauseBit: UInt8 = 128
 
     func encode(into writer: inout ByteWriter) {
         writer.writeList(Array(users)) { $0.write($1.key, $1.value) }
@@ -153,8 +182,15 @@ extension Erasures: ByteCodable {
         var flags: UInt8 = (isPurgeOrdered ? 1 : 0) | (replaced.isEmpty ? 0 : Self.replacedBit)
         if hasDeletedChats { flags |= Self.deletedChatsBit }
         if hasPurgedChats { flags |= Self.purgedChatsBit }
+        if isOnlyLogPending { flags |= Self.onlyLogBit }
+        if extents.isNewestPartial { flags |= Self.extentsBit }
+        if schedule.hasLowestSeals { flags |= Self.lowestSealsBit }
+        if removalPause != nil { flags |= Self.pauseBit }
         writer.write(pendingSince, flags, generation)
         if !replaced.isEmpty { writer.write(replaced) }
+        if extents.isNewestPartial { writer.write(extents) }
+        if schedule.hasLowestSeals { schedule.encodeLowestSeals(into: &writer) }
+        if let removalPause { writer.write(removalPause.lowerBound, removalPause.upperBound) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -168,13 +204,20 @@ extension Erasures: ByteCodable {
         }
         open = try reader.readCounted().array
         if try reader.skipAdditionTag() { (schedule, expiredFiles) = try reader.readFields() }
-        let flags: UInt8
-        (pendingSince, flags, generation) = try reader.readFields()
-        try reader.expect(flags < Self.purgedChatsBit << 1, "flags of erasures")
+        let (since, flags, newest): (WallTime?, UInt8, UInt64) = try reader.readFields()
+        (pendingSince, isOnlyLogPending) = (since, flags & Self.onlyLogBit != 0)
         isPurgeOrdered = flags & 1 == 1
         hasDeletedChats = flags & Self.deletedChatsBit != 0
         hasPurgedChats = flags & Self.purgedChatsBit != 0
         if flags & Self.replacedBit != 0 { replaced = try reader.read() }
+        if newest > 0 { extents.add(generation: newest, from: 0) }
+        if flags & Self.extentsBit != 0 { extents = try reader.read() }
+        try reader.expect(generation == newest, "the generation of the last purge")
+        if flags & Self.lowestSealsBit != 0 { try schedule.readLowestSeals(from: &reader) }
+        guard flags & Self.pauseBit != 0 else { return }
+        let (start, end): (WallTime, WallTime) = try reader.readFields()
+        try reader.expect(start < end, "a pause between removals")
+        removalPause = start..<end
     }
 }
 

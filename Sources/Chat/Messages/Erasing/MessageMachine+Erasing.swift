@@ -24,7 +24,7 @@ extension MessageMachine {
         case .delete?:
             // Without their message, expired files would be ordinary uploads again.
             if uses.confirmExpiry(of: target, in: chat, rules.expiry) {
-                chats.erasures.schedule.note(end: applied.time)
+                planPurge(at: applied.time)
             } else {
                 uses.remove(target, in: chat)
             }
@@ -59,7 +59,9 @@ extension MessageMachine {
         let seal = lastSeal.number + 1
         chats.erase(user, at: applied.time)
         uses.removeAll(of: user)
+        let before = attachments.removed.count
         attachments.removeAll(of: user, seal: seal)
+        if attachments.removed.count > before { chats.erasures.removalPause = nil }
     }
 
     /// Names all members who are behind in the erased user's chats, also in those that the user has

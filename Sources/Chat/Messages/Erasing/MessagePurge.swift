@@ -6,7 +6,7 @@ internal import Settings
 /// Replaces the content of deleted messages, of their edits and of erased users by its hash, and
 /// likewise expired messages, what edits have replaced, and all entries of deleted chats.
 struct MessagePurge: HistoryPurge {
-    let generation: UInt64
+    let extents: PurgeExtents
     let users: SortedMap<UserID, UInt64>
     let deleted: SortedMap<UInt64, Bytes>
     let edited: SortedMap<UInt64, Bytes>
@@ -14,6 +14,12 @@ struct MessagePurge: HistoryPurge {
     /// The messages of `deleted` and `edited`, which the worker unpacks at its first step. Only
     /// used for look-ups.
     var targets: [ChatID: [SequenceNumber: AmendedState]]?
+
+    var generation: UInt64 { extents.generation }
+
+    func lowestSeal(ofPurgesAfter seal: UInt64) -> UInt64 {
+        extents.lowestSeal(ofPurgesAfter: seal)
+    }
 
     mutating func purged(
         _ chunk: EntryChunk, cleanThrough seal: UInt64

@@ -5,8 +5,8 @@ internal import Settings
 /// When a group must purge expired messages, and how far it has (see `Expiry`).
 ///
 /// Messages in runs are not in memory, so the schedule keeps nothing for a single message. It has
-/// two times for each day on which something expires. That is enough to say when a purge is due,
-/// and the purge finds the messages as it reads the runs.
+/// two times and a seal for each day on which something expires. That is enough to say when a purge
+/// is due and which runs it can spare, and the purge finds the messages as it reads the others.
 ///
 /// A leader orders a purge with an `ExpiryOrder`, and the next seal makes a horizon of it. The
 /// clocks of a majority can be wrong together, so the schedule has two safeguards:
@@ -19,10 +19,17 @@ internal import Settings
 /// - A changed retention hides messages at once, but destroys them only after a grace time (see
 ///   `PurgeOrders`), unless the operator orders a purge.
 struct ExpirySchedule: Sendable {
+    private struct Day: Sendable {
+        /// The first and the last time at which something expires.
+        var ends: ClosedRange<WallTime>
+        /// No earlier seal has one of these messages. It is 0 if one is from before format 5.
+        var lowestSeal: UInt64
+    }
+
     static let dayMilliseconds: Int64 = 86_400_000
 
-    /// For each day on which messages expire that no purge covers: the first and the last time.
-    private var days = SortedMap<Int64, ClosedRange<WallTime>>()
+    /// The days on which messages expire that no purge covers.
+    private var days = SortedMap<Int64, Day>()
     /// The horizons, oldest first. One that a later horizon includes is dropped, so few remain.
     private(set) var horizons: [ExpiryHorizon] = []
     /// The retention at the last command, and since when it has had this value.
@@ -39,6 +46,7 @@ struct ExpirySchedule: Sendable {
     var isActive: Bool { !days.isEmpty || retentionSeconds > 0 }
 
     var isEmpty: Bool { !isActive && horizons.isEmpty && order == nil }
+    var isOrdered: Bool { order != nil }
 
     /// Call it before each command while the schedule is active or there is a retention.
     mutating func follow(from before: WallTime, to now: WallTime, retentionSeconds seconds: Int) {
@@ -54,17 +62,19 @@ struct ExpirySchedule: Sendable {
     mutating func acceptTime() { jumpedFrom = nil }
 
     /// Records that a message or a file needs a purge from this time on.
-    mutating func note(end: WallTime) {
+    mutating func note(end: WallTime, inSeal seal: UInt64) {
         let day = end.milliseconds / Self.dayMilliseconds
-        let known = days[day] ?? end...end
-        days[day] = min(known.lowerBound, end)...max(known.upperBound, end)
+        let known = days[day] ?? Day(ends: end...end, lowestSeal: seal)
+        days[day] = Day(
+            ends: min(known.ends.lowerBound, end)...max(known.ends.upperBound, end),
+            lowestSeal: min(known.lowestSeal, seal))
     }
 
     /// No message that needs a purge expires before this time; nil if there is none.
     ///
     /// - Parameter newest: no message of the group is younger.
     func firstEnd(upTo newest: WallTime) -> WallTime? {
-        let own = days.first?.value.lowerBound
+        let own = days.first?.value.ends.lowerBound
         let purged = horizons.last?.sentThrough ?? .distantPast
         guard retentionSeconds > 0, purged < newest else { return own }
         let retained = max(purged.advanced(bySeconds: retentionSeconds), retentionSince)
@@ -73,14 +83,17 @@ struct ExpirySchedule: Sendable {
 
     /// Returns false if the next seal has no expired messages to destroy, or must not do so.
     mutating func take(_ wanted: ExpiryOrder, at now: WallTime) -> Bool {
-        let isDue = days.first.map { $0.value.lowerBound <= min(wanted.through, now) } == true
+        let isDue = days.first.map { $0.value.ends.lowerBound <= min(wanted.through, now) } == true
         guard jumpedFrom == nil, isDue || retentionSeconds > 0 else { return false }
         if order?.isByOperator != true || wanted.isByOperator { order = wanted }
         return true
     }
 
-    /// Makes a horizon of the order, if there is one, and returns that order.
-    mutating func seal(_ number: UInt64, at now: WallTime) -> ExpiryOrder? {
+    /// Makes a horizon of the order, if there is one. Returns that order, and the lowest seal that
+    /// may have messages which the horizon newly covers.
+    mutating func seal(_ number: UInt64, at now: WallTime) -> (
+        order: ExpiryOrder, lowestSeal: UInt64
+    )? {
         guard var order = order.take(), jumpedFrom == nil else { return nil }
         if !isPlanted(.purgeTrustsOneClock) { order.through = min(order.through, now) }
         let time = order.through
@@ -91,26 +104,43 @@ struct ExpirySchedule: Sendable {
             ? time.advanced(bySeconds: -retentionSeconds) : .distantPast
         horizons.removeAll { $0.endedThrough <= time && $0.sentThrough <= sent }
         horizons.append(ExpiryHorizon(seal: number, endedThrough: time, sentThrough: sent))
-        days.removePrefix { _, ends in ends.upperBound <= time }
-        if let (day, ends) = days.first, ends.lowerBound <= time {
-            days[day] = time.advanced(byMilliseconds: 1)...ends.upperBound
+        let due = days.values.prefix { $0.ends.lowerBound <= time }
+        // An import can put messages of any age into any seal, so a retention spares no run.
+        let lowestSeal = sent == .distantPast ? due.reduce(number) { min($0, $1.lowestSeal) } : 0
+        days.removePrefix { _, day in day.ends.upperBound <= time }
+        if let (key, day) = days.first, day.ends.lowerBound <= time {
+            days[key]?.ends = time.advanced(byMilliseconds: 1)...day.ends.upperBound
         }
-        return order
+        return (order, lowestSeal)
     }
 }
 
 extension ExpirySchedule: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.write(list: days.values.flatMap { [$0.lowerBound, $0.upperBound] })
+        writer.write(list: days.values.flatMap { [$0.ends.lowerBound, $0.ends.upperBound] })
         writer.write(horizons, jumpedFrom, order)
         writer.writeVarint(count: retentionSeconds)
         if retentionSeconds > 0 { writer.write(retentionSince) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        for end in try reader.readList() as [WallTime] { note(end: end) }
+        for end in try reader.readList() as [WallTime] { note(end: end, inSeal: 0) }
         (horizons, jumpedFrom, order) = try reader.readFields()
         retentionSeconds = Int(try reader.readVarint(upTo: UInt64(Int.max)))
         if retentionSeconds > 0 { retentionSince = try reader.read() }
+    }
+
+    /// The lowest seals are stored apart, so that a schedule of format 4 keeps its bytes.
+    var hasLowestSeals: Bool { days.values.contains { $0.lowestSeal > 0 } }
+
+    func encodeLowestSeals(into writer: inout ByteWriter) {
+        for day in days.values { writer.writeVarint(day.lowestSeal) }
+    }
+
+    mutating func readLowestSeals(from reader: inout ByteReader) throws(DecodeFailure) {
+        for key in days.keys {
+            let seal = try reader.readVarint()
+            days[key]?.lowestSeal = seal
+        }
     }
 }

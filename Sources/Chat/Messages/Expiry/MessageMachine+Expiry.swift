@@ -20,7 +20,7 @@ extension MessageMachine {
     /// The earliest time at which a message expires that no ordered purge covers. Nil while such
     /// purges wait.
     public var firstUnpurgedExpiry: WallTime? {
-        guard timeBeforeJump == nil, !chats.erasures.isPurgeOrdered else { return nil }
+        guard timeBeforeJump == nil, !chats.erasures.wantsSeal else { return nil }
         return chats.erasures.schedule.firstEnd(upTo: newestEntryTime)
     }
 
@@ -28,8 +28,14 @@ extension MessageMachine {
     public func wantsTick(at now: WallTime) -> Bool {
         let schedule = chats.erasures.schedule
         guard schedule.retentionSeconds == chats.retentionSeconds, !needsDates else { return true }
+        if isRemovalDue(at: now), !isRemovalDue(at: applied.time) { return true }
         let hour = now.advanced(bySeconds: -3_600)...now.advanced(bySeconds: 3_600)
         return schedule.isActive && !hour.contains(applied.time)
+    }
+
+    /// The command that destroys expired messages while no deleted text is due.
+    public func purgeOfExpired(by order: ExpiryOrder) -> ExpiryCommand {
+        rules.isFifthFormat ? .purgeExpired(order) : .purge(order)
     }
 
     /// The next files whose messages a purge has destroyed, or whose chats were deleted. `unused`
@@ -50,10 +56,11 @@ extension MessageMachine {
         case .tick: break
         case .purge(let order):
             if chats.erasures.schedule.take(order, at: applied.time) {
-                chats.erasures.noteRemoval(at: applied.time)
+                chats.erasures.noteRemoval(at: applied.time, under: rules)
             }
             chats.erasures.passOn(order)
             chats.erasures.orderPurge()
+        case .purgeExpired(let order): _ = chats.erasures.schedule.take(order, at: applied.time)
         case .acceptTime: chats.erasures.schedule.acceptTime()
         case .date(let messages):
             for message in messages {
@@ -75,18 +82,25 @@ extension MessageMachine {
     /// Plans the purge of a message. A message that only the retention ends needs no entry in the
     /// schedule, unless it is older than what the last purge has covered.
     mutating func noteEnd(of lifetime: Lifetime) {
-        if let end = lifetime.end { chats.erasures.schedule.note(end: end) }
+        if let end = lifetime.end { planPurge(at: end) }
         if chats.erasures.schedule.horizons.contains(where: { lifetime.start <= $0.sentThrough }) {
-            chats.erasures.schedule.note(end: applied.time)
+            planPurge(at: applied.time)
         }
     }
 
+    /// Plans a purge for something that the next seal gets, or that no run has.
+    mutating func planPurge(at end: WallTime) {
+        let seal = rules.isFifthFormat ? lastSeal.number + 1 : 0
+        chats.erasures.schedule.note(end: end, inSeal: seal)
+    }
+
     /// If a purge of expired messages was ordered, gives this seal its horizon, and lists the files
-    /// whose last message the horizon covers.
-    mutating func expire(bySeal number: UInt64) {
-        guard let order = chats.erasures.schedule.seal(number, at: applied.time) else { return }
-        let claims = uses.removeAll(where: chats.expiry.isPurged)
-        chats.erasures.noteExpired(ExpiredFiles(claims, by: order))
+    /// whose last message the horizon covers. Returns the lowest seal that the purge must rewrite.
+    mutating func expire(bySeal number: UInt64) -> UInt64? {
+        guard let due = chats.erasures.schedule.seal(number, at: applied.time) else { return nil }
+        let claims = uses.removeAll(purgedBy: chats.expiry)
+        chats.erasures.noteExpired(ExpiredFiles(claims, by: due.order))
+        return due.lowestSeal
     }
 
     private mutating func release(_ files: ExpiredFiles) {
@@ -98,9 +112,9 @@ extension MessageMachine {
         // deleted texts, which needs no schedule and does not stop when the clocks jump.
         let isDeletion = files.order.isForDeletion && rules.isFourthFormat
         guard files.order.isByOperator || isDeletion else {
-            return chats.erasures.schedule.note(end: applied.time)
+            return planPurge(at: applied.time)
         }
-        chats.erasures.noteRemoval(at: applied.time)
+        chats.erasures.noteRemoval(at: applied.time, under: rules)
         if files.order.isByOperator { chats.erasures.orderPurge() }
     }
 

@@ -12,7 +12,7 @@ extension AttachmentPart {
 
     /// Nil for all other files, unfinished parts included.
     public init?(_ file: FileName) {
-        let words = file.text.split(separator: "-", omittingEmptySubsequences: false)
+        let words = file.text.utf8.split(separator: UInt8(ascii: "-")).map { Substring($0) }
         guard words.count == 7, let group = UInt32(words[1]), let seal = UInt64(words[2]),
             let id = UInt64(words[3], radix: 16), let offset = UInt32(words[4]),
             let count = UInt32(words[5]), let hash = UInt64(words[6], radix: 16)

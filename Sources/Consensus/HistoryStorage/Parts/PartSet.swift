@@ -2,7 +2,7 @@ import Base
 
 /// The parts of one group's attachments on this disk.
 struct PartSet: Sendable {
-    /// Parts by their seals, so that no change moves many of them.
+    /// Parts by their seals, so that no change moves many of them. Each list is ascending.
     struct Index: Sendable {
         private var seals = SortedMap<UInt64, [AttachmentPart]>()
 
@@ -10,7 +10,15 @@ struct PartSet: Sendable {
         var first: AttachmentPart? { seals.first?.value.first }
         var count: Int { seals.values.reduce(0) { $0 + $1.count } }
 
-        func contains(_ part: AttachmentPart) -> Bool { seals[part.seal]?.contains(part) == true }
+        func contains(_ part: AttachmentPart) -> Bool { position(of: part) != nil }
+
+        private func position(of part: AttachmentPart) -> Int? {
+            guard let list = seals[part.seal] else { return nil }
+            // The order ignores the group, so different parts can have the same rank.
+            let start = list.indices.lowerBound { list[$0] < part }
+            let found = list[start...].firstIndex { $0 == part || $0 > part }
+            return found.flatMap { list[$0] == part ? $0 : nil }
+        }
 
         /// Begins at the end: parts are fetched in ascending order, so the untried ones are there.
         func isSubset(of other: Index) -> Bool {
@@ -31,14 +39,16 @@ struct PartSet: Sendable {
         }
 
         mutating func insert(_ part: AttachmentPart) {
-            if !contains(part) { seals[part.seal, default: []].append(part) }
+            guard !contains(part) else { return }
+            let place = seals[part.seal].map { list in list.indices.lowerBound { list[$0] < part } }
+            seals[part.seal, default: []].insert(part, at: place ?? 0)
         }
 
         /// Returns false if it was not there.
         @discardableResult
         mutating func remove(_ part: AttachmentPart) -> Bool {
-            guard contains(part) else { return false }
-            seals.update(part.seal) { $0.removeAll { $0 == part } }
+            guard let place = position(of: part) else { return false }
+            seals[part.seal, default: []].remove(at: place)
             if seals[part.seal]?.isEmpty == true { seals[part.seal] = nil }
             return true
         }

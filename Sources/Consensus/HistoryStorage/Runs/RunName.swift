@@ -32,6 +32,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
 
     /// Nil for all other files, unfinished runs included.
     public init?(_ file: FileName) {
+        guard file.text.hasPrefix(Self.prefix) else { return nil }
         var parts = file.text.split(separator: "-", omittingEmptySubsequences: false)
         var partitions: PartitionRange?
         if parts.count >= 8 {
@@ -69,8 +70,14 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
             + (partitions.map { "-p\($0.lowerBound)-\($0.upperBound - 1)" } ?? "")
     }
 
-    /// Whether the run may have texts that the purge of this generation covers.
-    func awaitsPurge(_ purge: UInt64) -> Bool { first <= purge && generation < purge }
+    /// The purges up to this seal have nothing left to take out of the run.
+    var cleanThrough: UInt64 { max(generation, first - 1) }
+
+    /// Whether this purge, or an earlier one that the run has missed, must rewrite the run.
+    func awaitsPurge(_ purge: (any HistoryPurge)?) -> Bool {
+        guard let purge, cleanThrough < purge.generation else { return false }
+        return purge.lowestSeal(ofPurgesAfter: cleanThrough) <= last.number
+    }
 
     /// Whether this run makes the other needless for a replica that can read both. If they have the
     /// same seals, the run of the later purge wins, and then the one with fewer chats of other

@@ -41,9 +41,9 @@ extension HistoryStore {
             partitions: first.group == group ? nil : state.descent?.share.partitions)
         var merger = RunMerger(of: runs, into: name, cluster: cluster, settings: settings)
         let stale = runs.map(\.name).filter { $0.generation < name.generation }
-        if let purge, let clean = stale.map({ max($0.generation, $0.first - 1) }).min() {
+        if let purge, let clean = stale.map(\.cleanThrough).min() {
             merger.purge = (purge, cleanThrough: clean)
-            if stale.contains(where: { $0.first <= purge.generation }) { isPurging = true }
+            if stale.contains(where: { $0.awaitsPurge(purge) }) { isPurging = true }
         }
         merging = job
         jobs[job] = .merging(Merging(group: group, output: RunOutput(name, by: job), inputs: runs))
@@ -133,10 +133,10 @@ extension [Run] {
 extension HistoryStore.Group {
     var purgeGeneration: UInt64 { purge?.generation ?? 0 }
 
-    /// The runs that may have texts which the last purge covers.
+    /// The runs that a purge must still rewrite.
     var unpurged: [Run] {
-        guard let generation = purge?.generation else { return [] }
-        return (runs.readable + runs.lingering).filter { $0.name.awaitsPurge(generation) }
+        guard let purge else { return [] }
+        return (runs.readable + runs.lingering).filter { $0.name.awaitsPurge(purge) }
     }
 
     /// The merges that are due, then the purges, then the trims.

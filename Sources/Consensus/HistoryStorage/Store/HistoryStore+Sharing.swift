@@ -155,7 +155,7 @@ extension HistoryStore {
         let scope = scope(of: group)
         for (id, other) in groups where id != group {
             runs += other.runs.all.filter {
-                scope.includes($0.name) && $0.name.awaitsPurge(state.purgeGeneration)
+                scope.includes($0.name) && $0.name.awaitsPurge(state.purge)
                     && !runs.contains($0)
             }
         }

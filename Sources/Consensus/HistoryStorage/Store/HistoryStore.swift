@@ -132,7 +132,7 @@ public struct HistoryStore: Sendable {
     /// The size of each search index. Only used for look-ups.
     var indexBytes: [RunName: Int] = [:]
     /// Whether a purge has come or a run was purged, and the end was not reported yet.
-    var isPurging = false
+    public internal(set) var isPurging = false
     var scrub: Scrub?
     var nextScrub: Instant?
     /// When all fetched parts would have arrived at the permitted rate.
@@ -164,7 +164,10 @@ public struct HistoryStore: Sendable {
         self.transfer = transfer
         self.indexer = indexer
         self.random = random
-        let names = files.contents.keys.filter(RunName.isHistory)
+        var (parts, names) = ([AttachmentPart](), [FileName]())
+        for file in files.contents.keys where RunName.isHistory(file) {
+            if let part = AttachmentPart(file) { parts.append(part) } else { names.append(file) }
+        }
         leftovers = []
         // After a power cut, the end of a file may have other bytes than were written.
         let unsyncedBytes = 2 * (settings.stepBytes + RunLayout.pageSpanBytes)
@@ -189,7 +192,7 @@ public struct HistoryStore: Sendable {
                 indexBytes[name] = files.byteCount(of: name.indexFile)
             }
         }
-        for part in names.compactMap(AttachmentPart.init).sorted() {
+        for part in parts.sorted() {
             groups[part.group, default: Group()].parts.add(part)
         }
     }
@@ -227,6 +230,7 @@ public struct HistoryStore: Sendable {
             $0.parts.replace(with: contents.parts, at: seal.number)
             $0.purge = contents.purge
         }
+        if groups[group]?.unpurged.isEmpty == false { isPurging = true }
         resumeIndexing(of: group)
     }
 
@@ -433,7 +437,7 @@ public struct HistoryStore: Sendable {
         let repaired = state.runs.takeRepaired()
         let useless = state.runs.takeUselessAhead(
             at: awaited == nil ? state.runs.seal : state.runs.wanted,
-            purge: state.purge?.generation ?? 0)
+            purge: state.purge)
         let displaced = state.runs.takeDisplaced(sparing: runsInUse(state, at: now))
         let arrived = state.hasArrived ? nil : awaited
         state.hasArrived = state.hasArrived || awaited != nil
@@ -457,7 +461,7 @@ public struct HistoryStore: Sendable {
         let isCovered =
             name.last.number <= wanted.number && !holes.contains { $0.overlaps(name.seals) }
         let isForeign = wanted.number > 0 && name.last.lineage != wanted.lineage
-        guard isCovered || isForeign || name.awaitsPurge(state.purge?.generation ?? 0) else {
+        guard isCovered || isForeign || name.awaitsPurge(state.purge) else {
             return
         }
         state.partial = nil

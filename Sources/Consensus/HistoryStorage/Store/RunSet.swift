@@ -195,14 +195,14 @@ struct RunSet: Sendable {
 
     /// Takes the runs that are ahead and within a confirmed one. Also takes unconfirmed ones that
     /// a start with a snapshot at `end` would trust or refuse, or that a purge covers.
-    mutating func takeUselessAhead(at end: Seal, purge generation: UInt64) -> [Run] {
+    mutating func takeUselessAhead(at end: Seal, purge: (any HistoryPurge)?) -> [Run] {
         let useless = ahead.filter { run in
             let name = run.name
             if confirmed.contains(where: { $0 != name && $0.contains(name) }) { return true }
             guard end.number > 0, !confirmed.contains(name) else { return false }
             let reach = isPlanted(.fetchedRunsDiscarded) ? name.first : name.last.number
             return reach <= end.number || name.last.lineage != end.lineage
-                || name.awaitsPurge(generation)
+                || name.awaitsPurge(purge)
         }
         ahead.removeAll(where: useless.contains)
         confirmed.removeAll { name in useless.contains { $0.name == name } }

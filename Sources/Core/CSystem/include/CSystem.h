@@ -16,6 +16,7 @@
 
 // GNU functions, declared by hand: defining _GNU_SOURCE here would change types that the overlay
 // has already imported.
+extern int malloc_trim(size_t padding);
 extern int accept4(int descriptor, struct sockaddr *address, socklen_t *length, int flags);
 
 // Calls a variadic function, such as curl_easy_setopt, with one number or address.

@@ -33,7 +33,8 @@ extension NodeInstance {
                 replicas.recoveredRemoval(of: group.id, in: found.term)
                 continue
             }
-            storage.restored(group.id, snapshot: found.snapshot?.file)
+            storage.restored(
+                group.id, snapshot: found.snapshot?.file, bytes: images[group.id]?.body.count ?? 0)
             let blueprint = ReplicaBlueprint(
                 group, found, images[group.id], initialVoters: voters, seed: seed)
             do throws(DecodeFailure) { try addReplica(blueprint, at: moment) } catch {

@@ -142,8 +142,7 @@ extension NodeInstance {
         rebuilder.timeDidAdvance(to: now)
         guard isReady else { return }
         storage.renewLog(afterErasures: replicas.takeErasures(), at: now, plan.settings.history)
-        let isPurging = replicas.groups.contains { history.unpurgedRunsCount(of: $0) > 0 }
-        storage.renewLog(duringPurges: isPurging, at: now, plan.settings.history)
+        storage.renewLog(duringPurges: history.isPurging, at: now, plan.settings.history)
         history.follow(replicas.groups, tables: tables, replicas: replicas)
         history.discardOrphans(
             of: plan.node, tables: tables, replicas: replicas, storage: storage, isFenced: isFenced,

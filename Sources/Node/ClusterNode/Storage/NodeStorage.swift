@@ -71,7 +71,12 @@ package struct NodeStorage: Sendable {
     private var purgeDeadline: Instant?
     private let cluster: UInt64
     let segmentBytes: Int
-    let segmentsMaximum: Int
+    private let segmentsMaximum: Int
+    /// The size of each group's newest snapshot.
+    private var snapshotBytes = SortedMap<ReplicaGroupID, Int>() {
+        didSet { allSnapshotsBytes = snapshotBytes.values.reduce(0, +) }
+    }
+    private var allSnapshotsBytes = 0
     /// The batch of the newest record.
     private var lastRecord: StorageToken
     /// The batch that makes the recovered log durable again.
@@ -158,8 +163,9 @@ package struct NodeStorage: Sendable {
         if isPlanted(.leftoversRemovedTooEarly) { removeLeftovers() }
     }
 
-    package mutating func restored(_ group: ReplicaGroupID, snapshot: FileName?) {
+    package mutating func restored(_ group: ReplicaGroupID, snapshot: FileName?, bytes: Int) {
         snapshotFiles[group] = snapshot
+        snapshotBytes[group] = bytes
     }
 
     // MARK: Records
@@ -222,6 +228,7 @@ package struct NodeStorage: Sendable {
 
     package mutating func removeReplica(of group: ReplicaGroupID, in term: Term) {
         durability.forget(group)
+        snapshotBytes[group] = nil
         append(.replicaRemoved(group))
         // This record outlives the replica. It shows that the group exists, so that this node does
         // not bootstrap it again.
@@ -284,6 +291,14 @@ package struct NodeStorage: Sendable {
         if syncs.value.wantsProbe(at: now), leaving == nil, level == .ample { log.requestBatch() }
     }
 
+    /// How long the log may get before the groups that need its oldest segments save snapshots.
+    ///
+    /// With a fixed length, each byte of the log would cause more bytes of snapshots as the states
+    /// grow. So the log may reach a quarter of the snapshots, while the disk has space.
+    package var segmentsAllowed: Int {
+        max(segmentsMaximum, level == .ample ? allSnapshotsBytes / 4 / segmentBytes : 0)
+    }
+
     /// Recycles segments that no group needs, and asks groups that hold back the log for snapshots.
     package mutating func maintain() {
         guard isRecovered, leaving == nil else { return }
@@ -293,8 +308,8 @@ package struct NodeStorage: Sendable {
             leftFiles.append(name)
         }
         perform(steps, on: .bulk)
-        guard log.segmentsCount > segmentsMaximum || log.hasDamage else { return }
-        for group in log.groupsToSnapshot(keepingSegments: segmentsMaximum) {
+        guard log.segmentsCount > segmentsAllowed || log.hasDamage else { return }
+        for group in log.groupsToSnapshot(keepingSegments: segmentsAllowed) {
             directives.append(.snapshotWanted(group))
         }
     }
@@ -321,6 +336,7 @@ package struct NodeStorage: Sendable {
         guard hasRoom(for: material.body.count) else { return postpone(material, of: replica) }
         let token = nextFileToken()
         saving[token] = (material, replica)
+        snapshotBytes[material.group] = material.body.count
         // The log's format rises before the log names the file. Otherwise an older program would
         // take the file for a damaged one.
         log.raiseFormat(to: material.format)

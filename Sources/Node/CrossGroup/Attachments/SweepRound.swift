@@ -8,6 +8,10 @@ public import Settings
 
 /// Removes what nothing needs any more in the groups that this node leads: unused attachments, and
 /// deleted or expired texts.
+///
+/// Each claim costs a question to another group, and old claims are many and seldom end. So with
+/// the default settings, a round asks each hour about the claims of the last two days, and once a
+/// day about all.
 public struct SweepRound: Sendable {
     public enum Directive: Sendable {
         /// Report the response to `answered`.
@@ -20,11 +24,16 @@ public struct SweepRound: Sendable {
     private struct Progress: Sendable {
         let group: ReplicaGroupID
         let madeBefore: WallTime
+        /// Nil if the round asks about claims of any age.
+        let since: WallTime?
         /// Where it goes on; nil after its last attachment.
         var cursor: AttachmentID? = AttachmentID(0)
     }
 
     private var nextStart: Instant?
+    private var nextFullRound: Instant?
+    /// The groups that need no further full round before `nextFullRound`. Only used for look-ups.
+    private var fullySwept: Set<ReplicaGroupID> = []
     /// The first one is being swept.
     private var groups: [Progress] = []
     /// While there is one, it waits for an answer.
@@ -51,8 +60,7 @@ public struct SweepRound: Sendable {
         nextStart = due
         if groups.isEmpty, due <= now.monotonic {
             nextStart = now.monotonic + interval
-            let end = now.wall.earlier(by: settings.unusedAttachmentLifetime)
-            groups = led.map { Progress(group: $0, madeBefore: end) }
+            beginRound(in: led, at: now, lifetime: settings.unusedAttachmentLifetime)
         }
         notices = led.flatMap { group in
             replicas.withMachine(of: group) {
@@ -74,6 +82,17 @@ public struct SweepRound: Sendable {
         return sweep == nil ? directives + beginSweep(replicas, partitions) : directives
     }
 
+    private mutating func beginRound(in led: [ReplicaGroupID], at now: Moment, lifetime: Duration) {
+        if nextFullRound ?? now.monotonic <= now.monotonic {
+            (nextFullRound, fullySwept) = (now.monotonic + lifetime, [])
+        }
+        let end = now.wall.earlier(by: lifetime)
+        groups = led.map { group in
+            let since = fullySwept.contains(group) ? end.earlier(by: lifetime) : nil
+            return Progress(group: group, madeBefore: end, since: since)
+        }
+    }
+
     private mutating func continueNotices(_ replicas: ReplicaSet, _ partitions: PartitionMap)
         -> [Directive]
     {
@@ -93,12 +112,13 @@ public struct SweepRound: Sendable {
             let (group, end) = (first.group, first.madeBefore)
             guard let start = first.cursor, replicas.isCaughtUpLeader(of: group),
                 let found = replicas.withMachine(
-                    of: group, { $0.claims(madeBefore: end, from: start) })
+                    of: group, { $0.claims(madeBefore: end, since: first.since, from: start) })
             else {
                 groups.removeFirst()
                 continue
             }
             groups[0].cursor = found.next
+            if found.next == nil { fullySwept.insert(group) }
             if found.claims.isEmpty, found.next == nil { continue }
             sweep = AttachmentSweep(found.claims)
             return continueSweep(partitions)

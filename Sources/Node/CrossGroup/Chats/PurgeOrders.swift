@@ -13,7 +13,7 @@ import Settings
 /// That delay has two roles:
 ///
 /// - It lets expired messages collect. This is no safety margin for any of them, because a purge
-///   takes all that is deleted or expired, however recently.
+///   takes all that has expired, however recently.
 /// - It is the order's grace time: the purge follows a retention only if that has been unchanged
 ///   for so long. This is a safety margin, in which the operator can undo a wrong value.
 ///
@@ -40,7 +40,8 @@ struct PurgeOrders {
         let delay = min(purgeDelay, Limits.expiryDelayMaximum)
         guard hasDeleted || first <= reached.earlier(by: delay) else { return nil }
         let grace = UInt32(clamping: delay.components.seconds)
-        return .expiry(.purge(ExpiryOrder(through: reached, graceSeconds: grace)))
+        let order = ExpiryOrder(through: reached, graceSeconds: grace)
+        return .expiry(hasDeleted ? .purge(order) : machine.purgeOfExpired(by: order))
     }
 }
 

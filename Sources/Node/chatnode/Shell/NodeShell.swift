@@ -226,6 +226,8 @@ final class NodeShell {
 
     /// Runs until the node has stopped.
     func run() throws(SystemCallFailure) {
+        // The start has freed the snapshots and the names of all files, more than the state takes.
+        ProcessHeap.trim()
         try openEverything()
         var ready: [EventPoll.Ready] = []
         while !isFinished {

@@ -144,6 +144,20 @@ struct NodeStorageTests {
         #expect(disk.lines() == ["has space for \(Self.group)"])
     }
 
+    @Test("the log may grow to a quarter of the snapshots while the disk has space")
+    func logGrowsWithSnapshots() throws {
+        var storage = try Disk().storage
+        let bytes = 24 * LogStorageSettings().segmentBytes
+        for (group, allowed): (UInt32, Int) in [(100, 8), (101, 12), (102, 18)] {
+            storage.restored(ReplicaGroupID(group), snapshot: nil, bytes: bytes)
+            #expect(storage.segmentsAllowed == allowed)
+        }
+        storage.removeReplica(of: Self.group, in: Term(1))
+        #expect(storage.segmentsAllowed == 12)
+        storage.measured(DiskSpace(freeBytes: 500, totalBytes: 1 << 40), at: Self.start)
+        #expect(storage.segmentsAllowed == 8)
+    }
+
     @Test("a removed replica leaves no snapshot file, also if the log did not name it yet")
     func removesUnnamedSnapshot() throws {
         var disk: Disk = try Disk()
@@ -151,7 +165,7 @@ struct NodeStorageTests {
         _ = disk.lines()
         let older: FileName = SnapshotFile.name(group: Self.group, index: LogIndex(2))
         let newer: FileName = SnapshotFile.name(group: Self.group, index: LogIndex(5))
-        disk.storage.restored(Self.group, snapshot: older)
+        disk.storage.restored(Self.group, snapshot: older, bytes: 0)
         disk.storage.save(material(.own), of: ReplicaID(1))
         #expect(disk.lines(completing: true) == ["disk bulk"])
         #expect(disk.lines() == ["saved \(newer)"])

@@ -357,6 +357,7 @@ enum LargestSamples {
 
     static let messages: [MessageCommand] = [
         .expiry(.date([EntryPlace](repeating: found.place, count: 2_048))),
+        .expiry(.purgeExpired(expiredFiles.order)),
         .expiry(.releaseFiles(expiredFiles)), .expiry(.forgetFiles(expiredFiles.claims)),
         // A ciphertext stands in place of the text.
         .post(

@@ -1,0 +1,54 @@
+internal import Base
+
+/// The records of a group's attachments, packed. Each access unpacks one record.
+struct AttachmentRecords: Sendable {
+    private var rows = PackedMap<UInt64>()
+
+    init() {}
+
+    var count: Int { rows.count }
+    var isEmpty: Bool { rows.isEmpty }
+    var memoryBytes: Int { rows.memoryBytes }
+
+    subscript(id: AttachmentID) -> AttachmentRecord? {
+        get { rows[id.sortKey].map { Self.unpack($0, of: id) } }
+        set { rows[id.sortKey] = newValue?.packed }
+    }
+
+    /// Returns nil if there is no such record.
+    @discardableResult
+    mutating func update<Result>(
+        _ id: AttachmentID, _ body: (inout AttachmentRecord) -> Result
+    ) -> Result? {
+        guard var record = self[id] else { return nil }
+        let result = body(&record)
+        self[id] = record
+        return result
+    }
+
+    /// Visits the records from `start` on, until `body` returns false. Returns the id for which it
+    /// did.
+    func visit(
+        from start: AttachmentID, while body: (AttachmentID, AttachmentRecord) -> Bool
+    ) -> AttachmentID? {
+        rows.visit(from: start.sortKey) { key, row in
+            let id = AttachmentID(sortKey: key)
+            return body(id, Self.unpack(row, of: id))
+        }.map(AttachmentID.init(sortKey:))
+    }
+
+    func visitAll(_ body: (AttachmentID, AttachmentRecord) -> Void) {
+        rows.visitAll { key, row in
+            let id = AttachmentID(sortKey: key)
+            body(id, Self.unpack(row, of: id))
+        }
+    }
+
+    private static func unpack(_ row: Bytes, of id: AttachmentID) -> AttachmentRecord {
+        do throws(DecodeFailure) {
+            return try AttachmentRecord(unpacking: row, of: id)
+        } catch {
+            unreachable("the record of \(id) is unreadable: \(error)")
+        }
+    }
+}

@@ -1,0 +1,29 @@
+internal import Base
+
+/// When the files of ended attachments leave the disks.
+///
+/// That takes a seal and a whole snapshot, however small the files are. So after such a seal the
+/// group pauses its removals, the longer the larger its state is. A purge ends the pause, and so
+/// does the erasure of a user with files. The pause follows from the log alone, so all replicas
+/// remove the same files with the same seal.
+extension MessageMachine {
+    private static let snapshotBytesPerSecond = 64 << 10
+    private static let pauseSecondsMaximum = 3_600
+    /// The real size of the rows depends on how far a replica has written its seals.
+    private static let rowBytesEstimate = 128
+
+    func isRemovalDue(at time: WallTime) -> Bool {
+        !attachments.removed.isEmpty && chats.erasures.removalPause?.contains(time) != true
+    }
+
+    /// Call it for each seal.
+    mutating func takeRemovedPartsIfDue() -> [AttachmentPart] {
+        let now = applied.time
+        guard isRemovalDue(at: now) else { return [] }
+        let bytes = appendix.bytesEstimate + Self.rowBytesEstimate * chatsCount
+        let seconds = min(bytes / Self.snapshotBytesPerSecond, Self.pauseSecondsMaximum)
+        let end = now.advanced(bySeconds: seconds)
+        chats.erasures.removalPause = rules.isFifthFormat && now < end ? now..<end : nil
+        return attachments.takeRemoved()
+    }
+}

@@ -1,0 +1,101 @@
+import Base
+import ChatTypes
+import MessageWire
+import Messages
+import Settings
+import Testing
+
+/// Each test begins in format 4, with a lasting message in seal 1. Later messages last a minute.
+@Suite("The runs that a purge rewrites")
+struct PartialPurgeTests {
+    private var group: TestGroup
+
+    init() throws {
+        group = try TestGroup.current()
+        group.beginFourthFormat()
+        _ = try group.post("lasting", by: 1)
+        try group.setExpiry(seconds: 60)
+        try group.restart(isSealed: true)
+    }
+
+    /// Seals a message, and purges it with a second seal, as a leader would.
+    private mutating func expireMessage() throws {
+        _ = try group.post("ferry", by: 1)
+        try group.restart(isSealed: true)
+        group.wait(seconds: 60)
+        let order = ExpiryOrder(through: WallTime(milliseconds: group.now), graceSeconds: 1)
+        let command = MessageCommand.expiry(group.machine.purgeOfExpired(by: order))
+        #expect(command.fits(group.rules.format))
+        _ = try group.apply(command)
+        try group.restart(isSealed: false)
+        #expect(group.machine.wantsSeal && group.machine.firstUnpurgedExpiry == nil)
+        try group.restart(isSealed: true)
+    }
+
+    private func lowestSeal(after seal: UInt64 = 0) -> UInt64? {
+        group.machine.sealedContents.purge?.lowestSeal(ofPurgesAfter: seal)
+    }
+
+    /// Seal 2 is a full purge, and seal 4 a partial one from seal 3 on.
+    private mutating func purgeFullyThenPartly() throws {
+        group.beginFifthFormat()
+        _ = try group.amend(2, .delete, by: 1)
+        try group.purge()
+        try expireMessage()
+    }
+
+    @Test mutating func `begin with the oldest expired message`() throws {
+        group.beginFifthFormat()
+        for _ in 1...2 { try expireMessage() }
+        #expect(lowestSeal() == 2 && lowestSeal(after: 2) == 2 && lowestSeal(after: 3) == 4)
+    }
+
+    @Test mutating func `are all for messages of format 4`() throws {
+        try expireMessage()
+        #expect(lowestSeal() == 0)
+        _ = try group.post("tram", by: 1)
+        group.beginFifthFormat()
+        try expireMessage()
+        #expect(lowestSeal(after: 3) == 0)
+    }
+
+    @Test mutating func `are all under a retention`() throws {
+        group.beginFifthFormat()
+        group.setRetention(seconds: 30)
+        try expireMessage()
+        #expect(lowestSeal() == 0)
+    }
+
+    @Test mutating func `are all for a deletion, which outlasts a partial purge`() throws {
+        group.beginFifthFormat()
+        _ = try group.amend(2, .delete, by: 1)
+        let since = try #require(group.machine.unpurgedSince)
+        try expireMessage()
+        #expect(lowestSeal() == 2 && group.machine.unpurgedSince == since)
+        try group.purge()
+        #expect(lowestSeal(after: 3) == 0 && group.machine.unpurgedSince == nil)
+    }
+
+    @Test mutating func `include no earlier one for a deleted upload`() throws {
+        group.beginFifthFormat()
+        for deletesText in [false, true] {
+            try group.upload(AttachmentID(5), by: 1)
+            _ = try group.apply(.attachment(.delete(AttachmentID(5), by: UserID(1))))
+            if deletesText { _ = try group.amend(2, .delete, by: 1) }
+            try group.restart(isSealed: false)
+            try group.purge()
+            #expect(lowestSeal() == (deletesText ? 0 : 2) && group.machine.unpurgedSince == nil)
+        }
+    }
+
+    @Test mutating func `include those that have missed a full purge`() throws {
+        try purgeFullyThenPartly()
+        #expect(lowestSeal() == 0 && lowestSeal(after: 2) == 3)
+    }
+
+    @Test(.enabled(if: PlantedFault.isAvailable))
+    mutating func `lack those if a planted fault hides the full purge`() throws {
+        try PlantedFault.plant(.partialPurgeHidesFullOne) { try purgeFullyThenPartly() }
+        #expect(lowestSeal() == 3)
+    }
+}
