@@ -11,6 +11,10 @@ public struct GatewayTraffic: Sendable {
     /// Of accepted messages, without duplicates.
     public internal(set) var sends = Histogram()
     public internal(set) var messagesRefused: UInt64 = 0
+    public internal(set) var isOverloaded = false
+    /// Messages that were refused, and typing that was dropped, because of overload.
+    public internal(set) var messagesShed: UInt64 = 0
+    public internal(set) var typingShed: UInt64 = 0
     public internal(set) var gaps: UInt64 = 0
     public internal(set) var reconnects: UInt64 = 0
     /// Open sessions whose home node is another one.
@@ -30,6 +34,8 @@ public struct GatewayTraffic: Sendable {
             (key >> 16 < routes.count ? routes[key >> 16] : "other", key & 0xFFFF, count)
         }
     }
+
+    public var shed: [(String, UInt64)] { [("typing", typingShed), ("message", messagesShed)] }
 
     /// All codes. A failure is caused by a limit or by the cluster, not by the request.
     public var refusals: [(code: String, isFailure: Bool, count: UInt64)] {

@@ -167,4 +167,14 @@ extension NodeInstance {
             answer(held.request, with: .message(.posted(held.posted)), at: moment)
         }
     }
+
+    /// An overloaded node drops typing and delays receipts.
+    public mutating func setOverloaded(_ isOverloaded: Bool) {
+        gateway.call { gateway, _ in gateway.setOverloaded(isOverloaded) }
+    }
+
+    /// The shell turns this on while it passes on the bytes of an overdue client.
+    public mutating func setRefusesMessages(_ refuses: Bool) {
+        gateway.call { gateway, _ in gateway.refusesMessages = refuses }
+    }
 }

@@ -9,6 +9,8 @@ public enum Metric: String, CaseIterable, Sendable {
     case roundTripSeconds = "rookery_round_trip_seconds"
     case requests = "rookery_requests_total"
     case refused = "rookery_refused_total"
+    case overloaded = "rookery_overloaded"
+    case shed = "rookery_shed_total"
     case pushes = "rookery_pushes_total"
     case gaps = "rookery_gaps_total"
     case usersOnline = "rookery_users_online"
@@ -80,6 +82,8 @@ public enum Metric: String, CaseIterable, Sendable {
         case .roundTripSeconds: (.gauge, ["peer"], "Round trip to another node.")
         case .requests: (.counter, ["route", "status"], "Answered HTTP requests of clients.")
         case .refused: (.counter, ["code"], "Errors sent to clients.")
+        case .overloaded: (.gauge, [], "1 while the node sheds load.")
+        case .shed: (.counter, ["kind"], "Load that was shed: typing, message.")
         case .pushes: (.counter, [], "Entries pushed to sessions.")
         case .gaps: (.counter, [], "Gaps pushed to sessions.")
         case .usersOnline: (.gauge, [], "Users with an open session on this node.")

@@ -7,6 +7,7 @@ import MessageWire
 // The busy path: a message is added to a chat, and the sender gets a receipt.
 extension GatewayInstance {
     @inline(__always) mutating func post(_ post: Post, for context: RequestContext) {
+        if refusesMessages { return shedMessage(for: context) }
         if !checks.isOn || !check(post, for: context) { postUnchecked(post, for: context) }
     }
 

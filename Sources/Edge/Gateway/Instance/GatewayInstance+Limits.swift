@@ -96,4 +96,21 @@ extension GatewayInstance {
         let limit = GatewayLimit.anonymousBytes(maximum: Self.anonymousBytesMaximum)
         sendLast(status: 503, limit.report(settings), to: connection)
     }
+
+    /// An overloaded gateway drops typing and delays receipts.
+    public mutating func setOverloaded(_ isOverloaded: Bool) {
+        traffic.isOverloaded = isOverloaded
+        receipts.isDelaying = isOverloaded
+    }
+
+    /// Refuses a message before any group or check has worked on it. The pause is random, so that
+    /// the clients of one turn do not return together.
+    mutating func shedMessage(for context: RequestContext) {
+        traffic.messagesShed += 1
+        let pause: Int = 1_000 + random.below(1_000)
+        let report = ErrorReport(
+            .overloaded, "the node gets more requests than it can process",
+            afterMilliseconds: numericCast(pause))
+        refuseAtOnce(report, for: context)
+    }
 }

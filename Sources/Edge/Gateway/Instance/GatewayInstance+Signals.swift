@@ -17,6 +17,11 @@ struct PendingSignal: Sendable {
 // Typing and signals. Nothing stores them, and nothing waits for them.
 extension GatewayInstance {
     mutating func passOnTyping(_ isOn: Bool, in chat: ChatID, from connection: ConnectionID) {
+        // Clients hide an indicator after some seconds, so its end can be dropped too.
+        if traffic.isOverloaded {
+            traffic.typingShed += 1
+            return
+        }
         guard let user = connections[connection]?.identity.user else { return }
         let text = ServerFrame.typing(chat: chat, user: user, isOn: isOn).encoded()
         ask(

@@ -73,6 +73,8 @@ public struct GatewayInstance: Sendable {
     var date = HTTPDate()
     /// What `/readyz` answers. The node sets it.
     public var isNodeReady = false
+    /// Whether new messages get `overloaded`. The node sets it.
+    public var refusesMessages = false
     /// Set by `drain` and never reset.
     var isDraining = false
     /// How long `drain` needs to send all clients to other nodes at the configured rate.

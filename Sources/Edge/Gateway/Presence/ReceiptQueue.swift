@@ -20,11 +20,15 @@ struct ReceiptQueue: Sendable {
     private static let gatheringDelay: Duration = .milliseconds(3)
     /// Limits the questions of a node on which receipts keep arriving.
     private static let questionInterval: Duration = .milliseconds(10)
+    /// Within this time a member's `read` often follows `delivered`, and one frame carries both.
+    private static let overloadDelay: Duration = .seconds(2)
     /// Beyond this number of waiting marks and readers, receipts are dropped. Large chats may take
     /// half of it.
     private static let sizeMaximum = 1 << 19
 
     var sessions = ReceiptSessions()
+    /// Whether new receipts wait for `overloadDelay`.
+    var isDelaying = false
     /// Only used for look-ups. Each of these chats has a deadline, or a part in the batch.
     private var chats: [Key: ChatReceipts] = [:]
     private var size = 0
@@ -109,7 +113,8 @@ struct ReceiptQueue: Sendable {
                 sharedDeadline = max(
                     now + Self.gatheringDelay, sharedDeadline + Self.questionInterval)
             }
-            deadlines.set(key, atNanoseconds: sharedDeadline.nanoseconds)
+            let due = isDelaying ? sharedDeadline + Self.overloadDelay : sharedDeadline
+            deadlines.set(key, atNanoseconds: due.nanoseconds)
         } else {
             size -= chat.size
             chats[key] = nil

@@ -38,10 +38,7 @@ struct MetricsPage {
             readings.hooks.entriesWaiting(for: destination, in: replicas)
         }
         switch metric {
-        case .problems:
-            let codes = ProblemCode.allCases.map(\.rawValue)
-            return .counts(
-                codes.map { code in (code, overview.problems.count { $0.code == code }) })
+        case .problems: return problems
         case .nodesTooSlow:
             return .count(Set(overview.problems.filter(\.isTooSlowToElect).map(\.node)).count)
         case .messages: return messages
@@ -54,6 +51,8 @@ struct MetricsPage {
             return .samples(
                 traffic.responses.map { ([$0.route, String($0.status)], Double($0.count)) })
         case .refused: return .counts(traffic.refusals.map { ($0.code, $0.count) })
+        case .overloaded: return .count(traffic.isOverloaded ? 1 : 0)
+        case .shed: return .counts(traffic.shed)
         case .pushes: return .count(counters.delivered)
         case .gaps: return .count(traffic.gaps)
         case .usersOnline: return .count(traffic.usersCount)
@@ -95,6 +94,11 @@ struct MetricsPage {
         case .dropped: return .counts(readings.dropped.map { ($0.reason, $0.count) })
         case .buildInfo: return .samples([([plan.version, plan.commit ?? "unknown"], 1)])
         }
+    }
+
+    private var problems: MetricsText.Reading {
+        let codes = ProblemCode.allCases.map(\.rawValue)
+        return .counts(codes.map { code in (code, overview.problems.count { $0.code == code }) })
     }
 
     private var messages: MetricsText.Reading {

@@ -20,6 +20,8 @@ public struct ReadPattern {
 
     /// It sends faster than it is read, or its last request was long and expensive.
     public var isFlooding: Bool { cost > Self.floodCost }
+    /// A flooding client is also quiet between two requests, but never ordinary.
+    var isOrdinary: Bool { isQuiet && !isFlooding }
 
     public mutating func record(bytes: Int, cost: Duration) {
         let earlier = isQuiet ? .zero : self.cost

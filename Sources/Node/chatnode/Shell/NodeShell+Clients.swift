@@ -1,4 +1,5 @@
 import Base
+import ClusterNode
 import Configuration
 import Settings
 import SystemIO
@@ -9,21 +10,25 @@ extension NodeShell {
     private static var turnNanoseconds: Int64 { 2_000_000 }
     /// The same while clients wait. Short turns keep replication fast for the quiet ones.
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
+    /// The additional time of a turn for overdue clients.
+    private static var overdueNanoseconds: Int64 { 8_000_000 }
     /// With so many connections that are ready, wait or rest, the node is crowded.
     private static var crowdCount: Int { 32 }
     /// With so many that wait or rest, all that flood share one small budget. That also leaves the
     /// processors free for the node's other threads.
-    private static var overloadCount: Int { 128 }
+    private static var floodCount: Int { 128 }
 
     /// False for benchmarks.
     var hasLimits: Bool { configuration.settings.node.gateway.messagesPerSecond > 0 }
 
     func handleClients() {
+        if overload.stage == .refusing { serveOverdue() }
         let ready = readyBuffers.take(&readyClients)
         var now = SystemClock.instant()
         let isCrowded = max(ready.count, waiting.count) + resting.count >= Self.crowdCount
-        let end =
-            now.nanoseconds + (waiting.isEmpty ? Self.turnNanoseconds : Self.crowdedTurnNanoseconds)
+        // Short turns cost throughput, which an overloaded node needs most.
+        let isShort = !waiting.isEmpty && overload.stage == .normal
+        let end = now.nanoseconds + (isShort ? Self.crowdedTurnNanoseconds : Self.turnNanoseconds)
         for connection in ready {
             connection.isListed = false
             guard connection.phase != .closed else { continue }
@@ -35,6 +40,8 @@ extension NodeShell {
                 _ = serve(connection, isCrowded: isCrowded, from: &now)
             } else {
                 waiting.add(connection.id, tag: &connection.tag, isQuiet: connection.reads.isQuiet)
+                let isOrdinary = connection.port == .client && connection.reads.isOrdinary
+                overload.add(connection.id, isOrdinary: isOrdinary, at: now)
                 connection.isQueued = true
             }
         }
@@ -42,16 +49,44 @@ extension NodeShell {
         // One read in any case, so that the queue moves.
         repeat {
             guard let id = waiting.next() else { return }
-            guard let connection = connections[id] else { continue }
-            connection.isQueued = false
-            guard connection.wantsBytes else {
-                updateInterest(of: connection)
-                continue
-            }
+            overload.remove(id)
+            guard let connection = endWait(of: id) else { continue }
             now = SystemClock.instant()
             let cost = serve(connection, isCrowded: isCrowded, from: &now)
             waiting.charge(cost, to: &connection.tag)
         } while now.nanoseconds < end
+    }
+
+    /// Reads the clients that have waited too long, and has their messages refused.
+    private func serveOverdue() {
+        var now = SystemClock.instant()
+        let end = now.nanoseconds + Self.overdueNanoseconds
+        while now.nanoseconds < end, let id = overload.nextOverdue(at: now) {
+            waiting.remove(id)
+            guard let connection = endWait(of: id) else { continue }
+            // The client regains its full credit, so that refusals do not keep hitting it.
+            if connection.reads.isOrdinary { connection.tag = .min }
+            // A new connection and the rest of a long message are last in the queue. If they were
+            // refused for that, no repeat could succeed.
+            node.setRefusesMessages(connection.reads.isQuiet || connection.reads.isFlooding)
+            _ = serve(connection, isCrowded: true, from: &now)
+            node.setRefusesMessages(false)
+        }
+    }
+
+    /// Returns the connection of a client that has left the queue, if it is still to be read.
+    private func endWait(of id: ConnectionID) -> ShellConnection? {
+        guard let connection = connections[id] else { return nil }
+        connection.isQueued = false
+        if connection.wantsBytes { return connection }
+        updateInterest(of: connection)
+        return nil
+    }
+
+    func reviewOverload(at now: Instant) {
+        let earlier = overload.stage
+        overload.endTurn(at: now)
+        if overload.stage != earlier { node.setOverloaded(overload.stage != .normal) }
     }
 
     /// Reads once, and returns what that has cost.
@@ -69,9 +104,9 @@ extension NodeShell {
         guard hasLimits else { return cost }
         // Programs on the other ports often do all their work over one connection.
         let percent: Int64 = connection.port == .client ? 10 : 50
-        let isOverloaded = waiting.count + resting.count >= Self.overloadCount
+        let isFlooded = waiting.count + resting.count >= Self.floodCount
         let until =
-            isOverloaded && connection.reads.isFlooding
+            isFlooded && connection.reads.isFlooding
             ? floodBudget.spend(cost, percent: 3, at: now)
             : connection.budget.spend(cost, percent: percent, at: now)
         if let until {

@@ -35,8 +35,9 @@ struct ShellSettings: Sendable {
 /// carries out its directives at the end of the turn. It hands large fan-outs and TLS handshakes to
 /// the `ConnectionThreads`.
 final class NodeShell {
-    /// Of one wait of the poll.
-    static let eventsMaximum = 512
+    /// The most events of one poll. It exceeds what a turn can read, so that clients wait in the
+    /// node's queue, where their wait is measured, and not in the kernel's ahead of peers.
+    static let eventsMaximum = 2_048
 
     var node: NodeInstance
     var settings: ShellSettings
@@ -91,6 +92,7 @@ final class NodeShell {
     var readyClients: [ShellConnection] = []
     var readyBuffers = DoubleBuffer<ShellConnection>()
     var waiting = FairQueue()
+    var overload = OverloadControl()
     /// For all connections that flood an overloaded node.
     var floodBudget = TimeBudget(burst: .milliseconds(20))
     var refusals = RefusalPace()
@@ -346,6 +348,7 @@ final class NodeShell {
         perform()
         closeDrained(at: now.monotonic)
         wakeRested(at: now.monotonic)
+        reviewOverload(at: now.monotonic)
         sampleIfDue(at: now)
         deadline = Self.deadline(of: &node)
     }

@@ -27,6 +27,8 @@ public struct FairQueue {
         return waiting.popDue(atNanoseconds: .max)
     }
 
+    public mutating func remove(_ client: ConnectionID) { waiting.cancel(client) }
+
     public mutating func charge(_ cost: Duration, to tag: inout Int64) {
         tag += cost.nanoseconds
         present += cost.nanoseconds / Int64(count + 1)

@@ -38,7 +38,7 @@ enum BundleFields {
     /// The labels of metrics whose values come from the program, and not from a file or a request.
     private static let labels: Set<Substring> = [
         "le", "code", "result", "route", "status", "home", "provider", "outcome", "group", "state",
-        "change", "reason", "version", "commit",
+        "change", "reason", "version", "commit", "kind",
     ]
 
     private static func under(_ path: String, _ texts: Texts) -> Texts {

@@ -1,0 +1,76 @@
+import Base
+import ChatTypes
+import ChatWire
+import Gateway
+import HTTPWire
+import Settings
+import Testing
+
+@Suite("A gateway under overload")
+struct OverloadTests {
+    private let send = #"{"op":"send","id":2,"chat":"4","client_id":"\#(clientID)","text":"hi"}"#
+
+    @Test func `a refused message reaches no group, and its repeat can pass`() throws {
+        var rig = Rig { $0.outstandingMaximum = 1 }
+        let connection = try rig.session(Rig.user(0))
+        _ = try rig.frames(on: connection)
+        rig.gateway.refusesMessages = true
+        rig.text(send, on: connection)
+        guard case .error(.number(2)?, let report)? = try rig.frames(on: connection).first else {
+            Issue.record("the message was not refused")
+            return
+        }
+        let pause = try #require(report.afterMilliseconds)
+        #expect(report.code == .overloaded && report.code.retry == .same)
+        #expect(pause >= 1_000 && pause < 2_000)
+        #expect(rig.asked.isEmpty && rig.gateway.traffic.messagesShed == 1)
+        rig.gateway.refusesMessages = false
+        rig.text(send, on: connection)
+        #expect(rig.asked.count == 1)
+    }
+
+    @Test func `posts over HTTP get 503, and reads go on`() throws {
+        var rig = Rig()
+        let connection = rig.connect()
+        let (path, token) = ("/v1/chats/4/messages", Rig.token(Rig.user(0)))
+        let body = #"{"client_id":"\#(clientID)","text":"hi"}"#
+        rig.gateway.refusesMessages = true
+        // A request with the same head as the one before takes a shorter path.
+        for _ in 0..<3 {
+            try rig.request(.post, path, body: body, token: token, on: connection)
+            #expect(try rig.response(on: connection)?.status == 503)
+        }
+        #expect(rig.asked.isEmpty)
+        try rig.request(.get, path, token: token, on: connection)
+        #expect(rig.asked.count == 1)
+    }
+
+    @Test func `typing is dropped without an error, while messages pass`() throws {
+        var rig = Rig()
+        let connection = try rig.session(Rig.user(0))
+        _ = try rig.frames(on: connection)
+        let typing = #"{"op":"typing","chat":"4","on":true}"#
+        rig.gateway.setOverloaded(true)
+        rig.text(typing, on: connection)
+        #expect(try rig.frames(on: connection).isEmpty)
+        #expect(rig.asked.isEmpty && rig.gateway.traffic.typingShed == 1)
+        rig.text(send, on: connection)
+        rig.gateway.setOverloaded(false)
+        rig.text(typing, on: connection)
+        #expect(rig.asked.count == 2)
+    }
+
+    @Test func `receipts come later, and merged`() throws {
+        var group = ReceiptRig()
+        let (chat, users) = (ChatID(4), ReceiptRig.users(1...2))
+        group.create(chat, of: users)
+        let author = try group.connect(users[0], .summary)
+        group.rig.gateway.setOverloaded(true)
+        group.mark(chat, by: [users[1]], delivered: 4)
+        group.pass(milliseconds: 1_500)
+        #expect(try group.receipts(on: author).isEmpty)
+        group.mark(chat, by: [users[1]], read: 4)
+        group.pass(milliseconds: 600)
+        #expect(try group.receipts(on: author).map(\.read) == [SequenceNumber(4)])
+    }
+}
