@@ -108,6 +108,8 @@ extension HelpTopic {
           --connections N      users; a multiple of the members
           --members N          of each chat; 2 makes direct chats
           --rate N             messages a second, of all users together
+          --overload N         raises the rate until it finds the cluster's capacity, and then
+                               offers N times as much; for direct chats with typing
           --receipts WHICH     off: no marks; each: sessions get each member's receipt; summary:
                                they ask for summaries, as in the cases with receipts
           --tls                sockets use TLS. The configuration needs a section tls that

@@ -147,6 +147,11 @@ extension LoadRun {
         case .same:
             tally.retries[report.code.rawValue, default: 0] += 1
             guard let number else { return lost(connection) }
+            if givesUpOverloaded, report.code == .overloaded {
+                outstandingCount -= 1
+                tally.givenUpCount += 1
+                return
+            }
             let pause = Duration.milliseconds(report.afterMilliseconds ?? 20)
             repeats.append((number, now + pause))
         }

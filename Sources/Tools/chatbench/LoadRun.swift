@@ -52,6 +52,8 @@ struct LoadRun: ~Copyable {
     /// The frames since the caller has last emptied this; nil if it wants none.
     var arrivals: [Arrival]?
     var asksForSummaries = false
+    /// Whether a message that gets `overloaded` is given up, which keeps the offered rate fixed.
+    var givesUpOverloaded = false
 
     private init(
         _ settings: LoadSettings, _ population: Population, connections: [LoadConnection],

@@ -11,6 +11,8 @@ struct RunTally {
     /// Number of errors after which a request was repeated, by code.
     var retries: SortedMap<String, Int> = SortedMap()
     var reconnectsCount = 0
+    /// Messages that got `overloaded` and were not repeated.
+    var givenUpCount = 0
     /// Entries pushed to senders' devices and to receivers.
     var pushesCount = 0
     /// Chats that a client must fetch itself, because it read too slowly.

@@ -20,7 +20,15 @@ struct MessengerRun: ~Copyable {
         _ settings: MessengerSettings, _ cluster: BenchCluster
     ) throws(BenchFailure) -> FigureLine {
         var run = try connect(settings, cluster)
-        if settings.rate == 0 { try run.measureIdling() } else { try run.measureMessages() }
+        if let factor = settings.overloadFactor {
+            try run.warmUp()
+            let measured = try run.users.measureOverload(factor: factor)
+            for (name, value) in measured { run.figures[name] = value }
+        } else if settings.rate == 0 {
+            try run.measureIdling()
+        } else {
+            try run.measureMessages()
+        }
         run.figures["sockets"] = Double(settings.connections)
         run.figures["retries"] = Double(run.users.load.tally.retriesCount)
         run.figures["reconnects"] = Double(run.users.load.tally.reconnectsCount)

@@ -9,7 +9,7 @@ public struct MessengerSettings: Hashable, Sendable {
 
     /// One bit records each delivery, and one record each message.
     private static let deliveriesMaximum = 2_000_000_000
-    private static let messagesMaximum = 20_000_000
+    static let messagesMaximum = 20_000_000
 
     public var name = ""
     /// Each belongs to another user.
@@ -23,6 +23,8 @@ public struct MessengerSettings: Hashable, Sendable {
     public var usesTLS = false
     public var seconds = 10
     public var warmUpSeconds = 2
+    /// The multiple of the cluster's capacity that is offered; nil for the fixed `rate`.
+    public var overloadFactor: Int?
 
     static let idle = sockets("idle", 18_000)
     static let directPlain = sockets("direct_plain", 6_000, rate: 300)
@@ -78,6 +80,7 @@ public struct MessengerSettings: Hashable, Sendable {
         case "--members": members = try number(in: 2...10_000)
         case "--seconds": seconds = try number(in: 1...3_600)
         case "--warm-up": warmUpSeconds = try number(in: 0...3_600)
+        case "--overload": overloadFactor = try number(in: 2...10)
         case "--tls": usesTLS = true
         case "--rate":
             let text = try Invocation.value(of: word, &rest)
@@ -101,6 +104,9 @@ public struct MessengerSettings: Hashable, Sendable {
         }
         guard connections.isMultiple(of: members) else {
             throw .usage("\(connections) connections do not fill chats of \(members) members")
+        }
+        guard overloadFactor == nil || hasTyping && members == 2 && rate >= 100 else {
+            throw .usage("--overload needs direct chats with typing, and a rate of at least 100")
         }
         let most = min(Self.messagesMaximum, Self.deliveriesMaximum / members)
         guard messagesCount(inSeconds: seconds + warmUpSeconds) <= most else {

@@ -32,7 +32,10 @@ struct MessengerUsers: ~Copyable {
     var load: LoadRun
     private var users: [User]
     private var timetable = DeadlineQueue<Step>()
-    private var tally: DeliveryTally
+    var tally: DeliveryTally
+    /// The `typing` frames that users have received.
+    private(set) var typingCount = 0
+    private var plannedCount = 0
     private var lastFrameAt = SystemClock.instant()
 
     /// - Parameter load: with all its clients connected.
@@ -53,17 +56,34 @@ struct MessengerUsers: ~Copyable {
         let first = load.ledger.count + 1
         tally = DeliveryTally(numbers: first..<first + senders.count, members: settings.members)
         var time = SystemClock.instant()
-        for (message, user) in senders.enumerated() {
+        for user in senders {
             try pass(until: time)
-            let start = time + Self.planningLead
-            if settings.hasTyping { plan(.type(user: user, message: message), at: start) }
-            let due = settings.hasTyping ? start + Self.typingTime : start
-            plan(.send(user: user, message: message), at: due)
+            planMessage(of: user, at: time)
             time = time + .seconds(-log(1 - fraction()) / settings.rate)
         }
         let end = SystemClock.instant() + Self.settlingTimeout
         while !isQuiet, SystemClock.instant() < end { try takeTurn() }
         return tally
+    }
+
+    /// Lets random users begin messages at even intervals, and does not wait for the results.
+    mutating func offer(_ rate: Double, for duration: Duration) throws(BenchFailure) {
+        var time = SystemClock.instant()
+        let (end, interval) = (time + duration, Duration.seconds(1 / rate))
+        while time < end {
+            try pass(until: time)
+            let user = load.random.below(settings.connections)
+            planMessage(of: user, at: time)
+            time = time + interval
+        }
+    }
+
+    private mutating func planMessage(of user: Int, at time: Instant) {
+        plannedCount += 1
+        let start = time + Self.planningLead
+        if settings.hasTyping { plan(.type(user: user, message: plannedCount), at: start) }
+        let due = settings.hasTyping ? start + Self.typingTime : start
+        plan(.send(user: user, message: plannedCount), at: due)
     }
 
     mutating func pass(until end: Instant) throws(BenchFailure) {
@@ -137,6 +157,7 @@ struct MessengerUsers: ~Copyable {
         case .pushed(let id, let seq): try receive(id, seq: seq, in: arrival)
         case .acknowledgement: break
         case .frame(.pong): return
+        case .frame(.typing): typingCount += 1
         case .frame(.receipt(let receipt)): receive(receipt, in: arrival)
         case .frame(.gap): fetch(after: users[user].head, by: user)
         case .frame(.entry(_, let entry)):
