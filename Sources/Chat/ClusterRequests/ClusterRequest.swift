@@ -25,9 +25,10 @@ public enum ClusterRequest: Hashable, Sendable {
     case query(MessageQuery, chat: ChatID)
     /// Linearizable, at this message group.
     case groupQuery(MessageQuery, ReplicaGroupID)
-    /// A search, a list of threads or unread totals. The answers of all message groups are merged.
-    case everywhere(MessageQuery)
-    /// A page of a chat list. The answers of all groups are merged.
+    /// A search, a list of threads or unread totals. `partitions` says where the chats of each user
+    /// in the query are. Only their groups are asked, and the answers are merged.
+    case merged(MessageQuery, partitions: [[PartitionID]])
+    /// A page of a chat list. The answers of the user's groups are merged.
     case list(ListRequest)
     /// The log index through which a replica of the coordination tree must have applied to give
     /// linearizable answers.
@@ -116,7 +117,7 @@ public enum ClusterResponse: Hashable, Sendable {
     case found(MembershipAnswer)
     /// To `command`, `groupCommand` and `mark`.
     case message(MessageReply)
-    /// To `query`, `groupQuery` and `everywhere`.
+    /// To `query`, `groupQuery` and `merged`.
     case page(MessageAnswer)
     /// To `list`.
     case list(ListedChats)

@@ -187,6 +187,10 @@ extension MembershipAnswer: ByteCodable {
         case .visible(let list): writer.write(tag: 15, list)
         case .privateReaders(let users): writer.write(tag: 16, users)
         case .blocks(let blocks): writer.write(tag: 17, blocks)
+        case .filteringRecipients(let recipients)
+        where recipients.contains(where: { $0.partitions.count < Limits.partitionsCount }):
+            writer.write(tag: 242)
+            writer.writeList(recipients) { $1.encodeWithPartitions(into: &$0) }
         case .filteringRecipients(let recipients):
             guard recipients.contains(where: { $0.requests != RequestedChats() }) else {
                 return writer.write(tag: 120, recipients)
@@ -253,6 +257,9 @@ extension MembershipAnswer: ByteCodable {
                     recipient.requests = try reader.read()
                     return recipient
                 })
+        case 242:
+            self = .filteringRecipients(
+                try reader.readList(FilteringRecipient.init(withPartitionsFrom:)))
         case 18: self = .pushRecipients(try reader.readList())
         case 98: self = .choices(try reader.read())
         case 99: self = try reader.readCase(Self.directory)

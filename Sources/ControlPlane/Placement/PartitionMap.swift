@@ -88,6 +88,20 @@ public struct PartitionMap: Hashable, Sendable {
         group(of: shard(of: partition))
     }
 
+    /// The groups of some distinct partitions, each once, in the order of the shards.
+    public func groups(of partitions: [PartitionID]) -> [ReplicaGroupID] {
+        guard partitions.count < Limits.partitionsCount else { return groups }
+        var found = SortedMap<ShardID, ReplicaGroupID>()
+        var last: ShardID?
+        for partition in partitions {
+            let shard = shard(of: partition)
+            guard exchange(&last, with: shard) != shard else { continue }
+            found[shard] = group(of: shard)
+            if found.count == shardsCount { break }
+        }
+        return found.values
+    }
+
     /// The groups with their partitions, in the order of these.
     public var shares: [GroupShare] { shares(in: .allPartitions) }
 

@@ -119,7 +119,9 @@ struct BadgeReader: HookReader {
             var (hearing, blocking) = (ShownChats(of: own), ShownChats(of: own))
             hearing.blocked.removeAll { $0 == sender }
             blocking.blocked = (hearing.blocked + [sender]).sorted()
-            ask(.everywhere(.shownTotals([hearing, blocking])), about: change, into: &output)
+            let request = ClusterRequest.merged(
+                .shownTotals([hearing, blocking]), partitions: [own.partitions, own.partitions])
+            ask(request, about: change, into: &output)
         case .page(.totals(let totals)):
             guard totals.first != totals.last else { return }
             ask(.lookUp(.chats(user: change.user)), about: change, into: &output)

@@ -45,6 +45,7 @@ struct NotificationBatch: Sendable {
         let wanted: WantedNotice
         let devices: [PushDevice]
         let counted: ShownChats
+        let partitions: [PartitionID]
         let addingFriends: [UserID]
         var message: NoticeMessage?
 
@@ -136,7 +137,7 @@ struct NotificationBatch: Sendable {
             guard wanted.wantsJoin || !member.isOnlyJoin else { return nil }
             return Notice(
                 member: member, wanted: wanted, devices: devices,
-                counted: ShownChats(of: own),
+                counted: ShownChats(of: own), partitions: own.partitions(including: member.chat),
                 addingFriends: own.requests.addingFriends)
         }
     }
@@ -169,11 +170,12 @@ struct NotificationBatch: Sendable {
 
     private mutating func askForTotals() -> Step {
         let query = MessageQuery.shownTotals(notices.map(\.counted))
+        let partitions = notices.map { $0.partitions }
         phase = .totals
         fallbacks = sequence(first: query, next: \.earlierForm).dropFirst().map {
-            .askForTotals(.everywhere($0))
+            .askForTotals(.merged($0, partitions: partitions))
         }
-        return .askForTotals(.everywhere(query))
+        return .askForTotals(.merged(query, partitions: partitions))
     }
 
     private func events(with totals: [UnreadTotals]?) -> [HookEvent] {
@@ -192,6 +194,16 @@ struct NotificationBatch: Sendable {
                 } ?? target.event(read: member.after, in: member.chat, for: receiver, total: total)
             }
         }
+    }
+}
+
+extension FilteringRecipient {
+    /// A chat can ring before the user's membership group has listed it, and must count even then.
+    fileprivate func partitions(including chat: ChatID) -> [PartitionID] {
+        let own = PartitionID.of(chat: chat)
+        let place = partitions.indices.lowerBound { partitions[$0] < own }
+        return place < partitions.count && partitions[place] == own
+            ? partitions : partitions + [own]
     }
 }
 

@@ -57,11 +57,12 @@ extension NodeInstance {
             finish(purpose, with: .message(.marked), at: moment)
         case .query(let query, let chat): route(query.encoded(), about: chat, as: .query)
         case .groupQuery(let query, let group): route(query.encoded(), to: group, as: .query)
-        case .everywhere(let query):
-            let groups = tables.partitions.messageGroups
-            let whole = mergedQueries.begin(query, to: groups, for: purpose)
-            for group in groups {
-                submit(.groupQuery(query, group), for: .subrequest(of: whole), at: moment)
+        case .merged(let query, let partitions):
+            let (whole, subrequests) = mergedQueries.begin(
+                query, in: partitions, tables.partitions, for: purpose)
+            for (group, payload) in subrequests {
+                let part = RequestPurpose.subrequest(of: whole, group)
+                router.submit(payload, to: group, as: .query, .harmless, for: part, at: now)
             }
         case .list(let wanted):
             guard case .gateway(let number) = purpose else { unreachable("a list for \(purpose)") }
@@ -195,10 +196,10 @@ extension NodeInstance {
             }
             answer(request, of: sender, with: &posted, at: moment)
         case .hook(let request): hooks.handle(response, for: request, at: agreed(moment))
-        case .subrequest(let whole):
-            switch mergedQueries.received(response, tables.partitions, for: whole) {
+        case .subrequest(let whole, let group):
+            switch mergedQueries.received(response, from: group, tables.partitions, for: whole) {
             case .answer(let merged, let caller): finish(caller, with: merged, at: moment)
-            case .again(let query, let caller): submit(.everywhere(query), for: caller, at: moment)
+            case .again(let request, let caller): submit(request, for: caller, at: moment)
             case nil: break
             }
         case .step(let step):

@@ -13,7 +13,7 @@ enum RequestPurpose: Sendable {
     case post(RequestID, sender: UserID)
     case hook(RequestID)
     /// A subrequest of one of the `MergedQueries`.
-    case subrequest(of: RequestID)
+    case subrequest(of: RequestID, ReplicaGroupID)
     /// A step of one of the `AccountRequests`.
     case step(AccountStepID)
     /// A batch or a removal of the `NoteDispatcher`.

@@ -71,11 +71,6 @@ extension PartitionID {
         }
         return found
     }
-
-    /// For users with so many chats that hardly any group has none of them.
-    private static let everyPartition: [PartitionID] = (0..<Limits.partitionsCount).map {
-        PartitionID($0)
-    }
 }
 
 extension UserState {

@@ -10,6 +10,7 @@ extension MembershipMachine {
             }
             var filtering = FilteringRecipient(recipient, users[index])
             if isFourthFormat { filtering.requests = RequestedChats(to: users[index], at: now) }
+            if isFifthFormat { filtering.partitions = PartitionID.all(of: users[index].chats) }
             return filtering
         }
     }

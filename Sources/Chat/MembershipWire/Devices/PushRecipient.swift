@@ -64,6 +64,8 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     public var cleared: [ClearedChat]
     /// Only in format 4. `MembershipAnswer` encodes them, so that other answers keep their bytes.
     public var requests = RequestedChats()
+    /// The partitions with the user's chats, ascending. Before format 5 it has all partitions.
+    public var partitions = PartitionID.everyPartition
 
     public init(_ recipient: PushRecipient, blocked: [UserID] = [], cleared: [ClearedChat] = []) {
         self.recipient = recipient
@@ -76,6 +78,36 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     }
 
     public func encode(into writer: inout ByteWriter) { writer.write(recipient, blocked, cleared) }
+
+    /// Writes all fields. Each partition is a distance from the one before, so most take one byte.
+    func encodeWithPartitions(into writer: inout ByteWriter) {
+        writer.write(self, requests == RequestedChats() ? nil : requests)
+        writer.writeVarint(count: partitions.count)
+        guard partitions.count < Limits.partitionsCount else { return }
+        var lowest: UInt16 = 0
+        for partition in partitions {
+            writer.writeVarint(UInt64(partition.rawValue - lowest))
+            lowest = partition.rawValue + 1
+        }
+    }
+
+    init(withPartitionsFrom reader: inout ByteReader) throws(DecodeFailure) {
+        try self.init(from: &reader)
+        let requested: RequestedChats? = try reader.readOptional()
+        requests = requested ?? RequestedChats()
+        let (count, end) = (try reader.readVarint(), UInt64(Limits.partitionsCount))
+        try reader.expect(count <= end, "\(count) partitions")
+        guard count < end else { return }
+        partitions = []
+        partitions.reserveCapacity(Int(count))
+        var lowest: UInt64 = 0
+        for _ in 0..<count {
+            let distance = try reader.readVarint()
+            try reader.expect(distance < end - lowest, "a partition")
+            partitions.append(PartitionID(UInt16(lowest + distance)))
+            lowest += distance + 1
+        }
+    }
 }
 
 /// The open requests to a user. All lists ascend, and no chat is in two.

@@ -93,8 +93,15 @@ public struct SearchPage: Hashable, Sendable, ByteCodable {
 
     /// The hits of two groups, as far down as both have looked.
     public func merged(with other: SearchPage) -> SearchPage {
-        let end = [reached, other.reached].compactMap(\.self).max()
-        let both = (hits + other.hits).filter { hit in end.map { $0 <= hit.place } ?? true }
-        return SearchPage(hits: both.sorted { $1.place < $0.place }, reached: end)
+        if other.hits.isEmpty, other.reached == nil { return self }
+        if hits.isEmpty, reached == nil { return other }
+        let end = [reached, other.reached].compactMap { $0 }.max()
+        // Places are sorted, not entries, which are costly to move.
+        let places = hits.map { $0.place } + other.hits.map { $0.place }
+        let order = places.indices.filter { places[$0] >= end ?? places[$0] }
+            .sorted { places[$1] < places[$0] }
+        return SearchPage(
+            hits: order.map { $0 < hits.count ? hits[$0] : other.hits[$0 - hits.count] },
+            reached: end)
     }
 }

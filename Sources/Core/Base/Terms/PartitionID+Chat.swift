@@ -1,4 +1,7 @@
 extension PartitionID {
+    /// All partitions, ascending.
+    public static let everyPartition = (0..<Limits.partitionsCount).map { PartitionID($0) }
+
     /// Returns the partition of `chat`, which never changes: XXH64 of the id's eight little-endian
     /// bytes, seed 0, modulo `Limits.partitionsCount`.
     public static func of(chat: ChatID) -> PartitionID {

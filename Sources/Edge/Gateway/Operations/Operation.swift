@@ -126,6 +126,8 @@ struct OperationRequest: Sendable {
     var format = ClusterFormat.newest
     var reach = AccountReach.everybody
     var hasDirectory = false
+    /// How many message groups the cluster has. An unknown number counts as many.
+    var messageGroupsCount = Int.max
     /// The setting `accounts.strict`.
     var isStrict = false
     var sendsResetCodes = false

@@ -25,11 +25,17 @@ struct SearchMessages: Operation {
         ])
     /// So many previews fit a page.
     private static let hitsMaximum = 30
+    /// Up to so many message groups, most users have chats in all of them. A search then asks all,
+    /// and needs the user's chat list only if it has hits.
+    private static let fewGroupsMaximum = 8
     private static let invalidWords = ErrorReport.invalidField(
         "q", "must have 1 to \(Search.wordsMaximum) words and \(Search.bytesMaximum) bytes at most")
 
     private let search: Search
     private let reader: ChatReader
+    private let hasFewGroups: Bool
+    /// The user's cleared chats, once the chat list has been looked up.
+    private var cleared: [ClearedChat]?
     /// While the user's settings are looked up.
     private var found: SearchPage?
     /// While its people are looked up.
@@ -41,6 +47,7 @@ struct SearchMessages: Operation {
             throw Self.invalidWords
         }
         reader = request.chatReader
+        hasFewGroups = request.messageGroupsCount <= Self.fewGroupsMaximum
         search = Search(
             user: request.user, words: words,
             chat: try query.number("chat").map(ChatID.init(rawValue:)),
@@ -49,8 +56,9 @@ struct SearchMessages: Operation {
     }
 
     func start() -> Step {
-        search.chat.map { reader.ask(.search(search), about: $0) }
-            ?? .ask(.everywhere(.search(search)))
+        if let chat = search.chat { return reader.ask(.search(search), about: chat) }
+        return hasFewGroups
+            ? askGroups(of: PartitionID.everyPartition) : .ask(.lookUp(.chatList(of: search.user)))
     }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
@@ -63,19 +71,25 @@ struct SearchMessages: Operation {
         case .page(.found(let found)):
             guard !found.hits.isEmpty else { return show(found) }
             self.found = found
+            if let cleared { return showHits(after: cleared.through) }
             let all = MembershipQuery.chatList(of: search.user)
             return .ask(.lookUp(search.chat.map { .settings(of: search.user, $0) } ?? all))
         case .found(.settings(let settings)): return showHits { _ in settings.hiddenThrough }
         case .found(.chatList(let list)):
             let cleared = list.cleared
-            return showHits(after: cleared.through)
+            self.cleared = cleared
+            return found == nil ? askGroups(of: list.partitions) : showHits(after: cleared.through)
         default: return nil
         }
     }
 
+    private func askGroups(of partitions: [PartitionID]) -> Step {
+        .ask(.merged(.search(search), partitions: [partitions]))
+    }
+
     /// Leaves out the hits that the user has cleared.
     private mutating func showHits(after cleared: (ChatID) -> SequenceNumber) -> Step? {
-        guard var found else { return nil }
+        guard var found = found.take() else { return nil }
         if !isPlanted(.clearedMessageFound) {
             found.hits.removeAll { $0.entry.seq <= cleared($0.chat) }
         }

@@ -46,8 +46,8 @@ struct ListThreads: Operation {
                 .filter { $1.request?.isDeclined == true }.map(\.0)
             query.shown = ShownChats(account, of: user, except: declined)
             return .ask(
-                query.chat.map { .query(.threads(query), chat: $0) } ?? .everywhere(.threads(query))
-            )
+                query.chat.map { .query(.threads(query), chat: $0) }
+                    ?? .merged(.threads(query), partitions: [account.partitions]))
         case .page(.threads(let found)): return show(found)
         default: return nil
         }

@@ -69,6 +69,8 @@ struct StreamGaps: Sendable {
 
     func isMembershipGroup(_ group: ReplicaGroupID) -> Bool { groups.storesAccounts(group) }
 
+    var messageGroupsCount: Int { groups.messageGroupsCount }
+
     var areAccountsSplit: Bool { groups.areAccountsSplit }
 
     /// Nil unless it is a membership group that streams.

@@ -29,6 +29,8 @@ public struct StreamingGroups: Sendable {
         return messageGroups.allSatisfy { streams[$0] != nil }
     }
 
+    var messageGroupsCount: Int { messageGroups?.count ?? expectedCount }
+
     // MARK: - Membership groups
 
     var areAccountsSplit: Bool { accounts != nil }

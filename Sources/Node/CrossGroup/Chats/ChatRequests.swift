@@ -241,21 +241,6 @@ public struct ChatRequests: Sendable {
     }
 }
 
-extension PartitionMap {
-    /// Each once, in the order of the shards.
-    fileprivate func groups(of partitions: [PartitionID]) -> [ReplicaGroupID] {
-        var shards = SortedMap<ShardID, Bool>()
-        var last: ShardID?
-        for partition in partitions {
-            let shard = shard(of: partition)
-            guard exchange(&last, with: shard) != shard else { continue }
-            shards[shard] = true
-            if shards.count == shardsCount { break }
-        }
-        return shards.keys.map { group(of: $0) }
-    }
-}
-
 extension UserChatList {
     /// Whether a block may have begun or ended since the cursor. That changes the rows of chats in
     /// which nothing has happened. The end of a block looks like that of a friendship.
@@ -317,7 +302,10 @@ extension ChatRequests.PendingList {
     /// The message groups of the cursor that the map does not have.
     private func endedGroups() -> [ReplicaGroupID] {
         guard let serving = partitions?.messageGroups else { return [] }
-        return wanted.since.map(\.group).filter { $0 != accountsGroup && !serving.contains($0) }
+        // A group that has answered is in the map, which saves a pass over all groups.
+        return wanted.since.map(\.group).filter {
+            $0 != accountsGroup && positions[$0] == nil && !serving.contains($0)
+        }
     }
 
     fileprivate mutating func add(

@@ -3,20 +3,53 @@ public import ClusterRequests
 public import MessageWire
 public import Placement
 
-/// Queries that go to all message groups. The first failure is the answer. If a group has ended,
-/// the query begins anew.
+/// Queries that go to the message groups with the chats of some users. The first failure is the
+/// answer. If a group has ended, the query begins anew.
 public struct MergedQueries<Purpose: Sendable>: Sendable {
     public enum Outcome: Sendable {
         case answer(ClusterResponse, for: Purpose)
-        case again(MessageQuery, for: Purpose)
+        case again(ClusterRequest, for: Purpose)
     }
+
+    /// The encoded query for one group.
+    public typealias Subrequest = (group: ReplicaGroupID, payload: Bytes)
 
     private struct Pending: Sendable {
         let query: MessageQuery
+        let partitions: [[PartitionID]]
         let purpose: Purpose
-        let groups: [ReplicaGroupID]
-        var missing: Int
+        /// All message groups when the query began.
+        let serving: [ReplicaGroupID]
+        /// The groups that have not answered, each with the places of its users in the query.
+        var unanswered: SortedMap<ReplicaGroupID, [Int]>
         var merged: MessageAnswer?
+
+        mutating func take(
+            _ partial: ClusterResponse, from group: ReplicaGroupID, _ map: PartitionMap
+        ) -> Outcome? {
+            guard let places = unanswered.removeValue(forKey: group) else { return nil }
+            switch (merged.take(), partial) {
+            // Only a new map leads to a new attempt, so the attempts come to an end.
+            case (_, .failed(.groupEnded)) where serving != map.messageGroups:
+                return .again(.merged(query, partitions: partitions), for: purpose)
+            case (_, .page(.refused)): return .answer(partial, for: purpose)
+            case (let earlier, .page(.totals(let some))):
+                var sums =
+                    if case .totals(let known) = earlier { known } else {
+                        partitions.map { _ in UnreadTotals() }
+                    }
+                for (place, totals) in zip(places, some) { sums[place] = sums[place] + totals }
+                merged = .totals(sums)
+            case (nil, .page(let first)): merged = first
+            case (.found(let one), .page(.found(let other))):
+                merged = .found(one.merged(with: other))
+            case (.threads(let one), .page(.threads(let other))):
+                merged = .threads(one.merged(with: other))
+            default: return .answer(partial, for: purpose)
+            }
+            guard unanswered.isEmpty, let merged else { return nil }
+            return .answer(.page(merged), for: purpose)
+        }
     }
 
     private var pending = HashTable<RequestID, Pending>()
@@ -24,37 +57,48 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
 
     public init() {}
 
-    /// Returns the number under which the partial answers arrive.
+    /// Returns what to ask, and the number under which the partial answers arrive.
+    ///
+    /// - Parameter partitions: one list for each user of the query, in the same order.
     public mutating func begin(
-        _ query: MessageQuery, to groups: [ReplicaGroupID], for purpose: Purpose
-    ) -> RequestID {
+        _ query: MessageQuery, in partitions: [[PartitionID]], _ map: PartitionMap,
+        for purpose: Purpose
+    ) -> (request: RequestID, subrequests: [Subrequest]) {
+        var asked = SortedMap<ReplicaGroupID, [Int]>()
+        for (place, own) in partitions.enumerated() {
+            for group in map.groups(of: own) { asked[group, default: []].append(place) }
+        }
+        // Without any chat, one group still checks the query and gives the empty answer.
+        if asked.isEmpty { asked[map.messageGroups[0]] = Array(partitions.indices) }
         last += 1
         pending[RequestID(last)] = Pending(
-            query: query, purpose: purpose, groups: groups, missing: groups.count)
-        return RequestID(last)
+            query: query, partitions: partitions, purpose: purpose, serving: map.messageGroups,
+            unanswered: asked)
+        let whole = query.encoded()
+        let subrequests = asked.map { group, places -> Subrequest in
+            (group, places.count == partitions.count ? whole : query.part(for: places).encoded())
+        }
+        return (RequestID(last), subrequests)
     }
 
     /// Returns the outcome of the whole query, once.
     public mutating func received(
-        _ partial: ClusterResponse, _ partitions: PartitionMap, for request: RequestID
+        _ partial: ClusterResponse, from group: ReplicaGroupID, _ map: PartitionMap,
+        for request: RequestID
     ) -> Outcome? {
-        guard var open = pending.removeValue(forKey: request) else { return nil }
-        let merged: MessageAnswer
-        switch (open.merged, partial) {
-        // Only a new map leads to a new attempt, so the attempts come to an end.
-        case (_, .failed(.groupEnded)) where open.groups != partitions.messageGroups:
-            return .again(open.query, for: open.purpose)
-        case (_, .page(.refused)): return .answer(partial, for: open.purpose)
-        case (nil, .page(let first)): merged = first
-        case (.found(let one), .page(.found(let other))): merged = .found(one.merged(with: other))
-        case (.threads(let one), .page(.threads(let other))):
-            merged = .threads(one.merged(with: other))
-        case (.totals(let one), .page(.totals(let other))): merged = .totals(zip(one, other).map(+))
-        default: return .answer(partial, for: open.purpose)
+        let outcome = pending.update(request) { $0.take(partial, from: group, map) } ?? nil
+        if outcome != nil { pending[request] = nil }
+        return outcome
+    }
+}
+
+extension MessageQuery {
+    /// The same query about the users at these places only.
+    fileprivate func part(for places: [Int]) -> MessageQuery {
+        switch self {
+        case .totals(let users): .totals(places.map { users[$0] })
+        case .shownTotals(let users): .shownTotals(places.map { users[$0] })
+        default: self
         }
-        guard open.missing > 1 else { return .answer(.page(merged), for: open.purpose) }
-        (open.missing, open.merged) = (open.missing - 1, merged)
-        pending[request] = open
-        return nil
     }
 }

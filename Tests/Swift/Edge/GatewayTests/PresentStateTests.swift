@@ -172,6 +172,34 @@ struct PresentStateTests {
         #expect(try SearchAnswer(decoding: try body(on: client)).entries.map(\.seq.rawValue) == [3])
     }
 
+    @Test(arguments: [4, 256])
+    mutating func `a search looks up the chat list once, and first if there are many groups`(
+        groupsCount: Int
+    ) throws {
+        let groups = (100..<100 + groupsCount).map { ReplicaGroupID(numericCast($0)) }
+        rig.act { $0.streamingGroupsChanged(to: groups, at: $1, into: &$2) }
+        var settings = ChatSettings()
+        settings.hiddenThrough = SequenceNumber(2)
+        let list = UserChatList(
+            position: 1, count: 1, partitions: [.of(chat: chat)], settings: [chat],
+            values: [settings], updates: UserUpdateList(through: .zero))
+        let search = Search(user: ada, words: "hi", chat: nil, before: nil, limit: 5)
+        let hits = [3, 2].map { FoundEntry(chat: chat, entry: entry($0, from: ada, "hi")) }
+        let found = SearchPage(hits: hits, reached: nil)
+        let partitions = groupsCount == 4 ? PartitionID.everyPartition : list.partitions
+        let steps: [(ClusterRequest, ClusterResponse)] = [
+            (.merged(.search(search), partitions: [partitions]), .page(.found(found))),
+            (.lookUp(.chatList(of: ada)), .found(.chatList(list))),
+        ]
+        let client = try call("/v1/search?q=hi&limit=5")
+        for (question, answer) in groupsCount == 4 ? steps : steps.reversed() {
+            #expect(rig.asked.map(\.question) == [question])
+            rig.answer(answer)
+        }
+        rig.answer(.found(.profiles([])))
+        #expect(try SearchAnswer(decoding: try body(on: client)).entries.map(\.seq.rawValue) == [3])
+    }
+
     private func row(unread: UInt64, hasAnswered: Bool = false) -> ClusterResponse {
         var head = ChatHead(
             chat: chat, kind: .direct, title: "", head: SequenceNumber(3), ord: 1,

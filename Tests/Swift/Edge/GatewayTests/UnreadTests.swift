@@ -48,7 +48,8 @@ struct UnreadTests {
 
     private func account(blocking blocked: [UserID]) -> ClusterResponse {
         var list = UserChatList(
-            position: 1, count: 1, partitions: [], updates: UserUpdateList(through: .zero))
+            position: 1, count: 1, partitions: [.of(chat: chat)],
+            updates: UserUpdateList(through: .zero))
         list.blocked = blocked
         return .found(.chatList(list))
     }
@@ -182,8 +183,8 @@ struct UnreadTests {
         let client = try call("/v1/threads?unread=true&limit=1")
         rig.answer(account(blocking: [bob]))
         let shown = ShownChats(CountedChats(user: ada, except: []), blocked: [bob])
-        #expect(
-            questions == [.everywhere(.threads(ThreadQuery(shown, isUnreadOnly: true, limit: 1)))])
+        let query = ThreadQuery(shown, isUnreadOnly: true, limit: 1)
+        #expect(questions == [.merged(.threads(query), partitions: [[.of(chat: chat)]])])
         let found = [20, 10].map { (time: Int64) in
             FoundThread(
                 at: EntryPlace(time: WallTime(milliseconds: time), chat: chat, seq: first),
@@ -215,7 +216,7 @@ struct UnreadTests {
         }
         rig.answer(.found(.chatList(list)))
         let shown = ShownChats(CountedChats(user: ada, except: [chat]))
-        #expect(questions == [.everywhere(.threads(ThreadQuery(shown, limit: 50)))])
+        #expect(questions == [.merged(.threads(ThreadQuery(shown, limit: 50)), partitions: [[]])])
     }
 
     @Test mutating func `format 3 knows neither call`() throws {

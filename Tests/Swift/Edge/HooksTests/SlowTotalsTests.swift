@@ -35,14 +35,18 @@ struct SlowTotalsTests {
     }
 
     private func answer(to request: ClusterRequest) -> (ClusterResponse, delay: Int64) {
-        if case .everywhere = request {
+        if case .merged(_, let partitions) = request {
+            // The chat counts although the user's membership group has not listed it.
+            #expect(partitions == [[.of(chat: chat)]])
             return (.page(.totals([UnreadTotals(messages: 7)])), 2_000)
         }
         let phone = PushDevice(
             device: DeviceID(1), target: PushTarget(provider: "apns", token: "a"))
         let recipient = PushRecipient(
             user: user, devices: [phone], muted: [], mentionsOnly: [], uncounted: [])
-        return (.found(.filteringRecipients([FilteringRecipient(recipient)])), 0)
+        var own = FilteringRecipient(recipient)
+        own.partitions = []
+        return (.found(.filteringRecipients([own])), 0)
     }
 
     /// The totals that the hook gets in the next 20 seconds.

@@ -74,13 +74,47 @@ struct UnreadRequestsTests {
         }
         var queries = MergedQueries<Int>()
         let query = ThreadQuery(ShownChats(CountedChats(user: user, except: [])), limit: 2)
-        let request = queries.begin(.threads(query), to: partitions.messageGroups, for: 0)
-        _ = queries.received(page([90, 50], reached: 50), partitions, for: request)
-        let outcome = queries.received(page([70, 40], reached: nil), partitions, for: request)
+        let (request, asked) = queries.begin(
+            .threads(query), in: [PartitionID.everyPartition], partitions, for: 0)
+        _ = queries.received(
+            page([90, 50], reached: 50), from: asked[0].group, partitions, for: request)
+        let outcome = queries.received(
+            page([70, 40], reached: nil), from: asked[1].group, partitions, for: request)
         guard case .answer(let merged, _)? = outcome else {
             Issue.record("no answer")
             return
         }
         #expect(merged == page([90, 70, 50], reached: 50))
+    }
+
+    @Test(arguments: [4, 256])
+    func `a group is asked for the totals of its own users only`(groupsCount: Int) {
+        let map = PartitionMap.balanced(shardsCount: groupsCount)
+        let (low, high) = (PartitionID(0), PartitionID(1_000))
+        let users = (1...3).map { ShownChats(CountedChats(user: UserID($0), except: [])) }
+        var queries = MergedQueries<Int>()
+        let (request, asked) = queries.begin(
+            .shownTotals(users), in: [[high], [], [low, PartitionID(1), high]], map, for: 0)
+        #expect(asked.map { $0.group } == [map.group(of: low), map.group(of: high)])
+        let parts: [MessageQuery] = [.shownTotals([users[2]]), .shownTotals([users[0], users[2]])]
+        #expect(asked.map { $0.payload } == parts.map { $0.encoded() })
+
+        func totals(_ counts: UInt64...) -> ClusterResponse {
+            .page(.totals(counts.map { UnreadTotals(messages: $0) }))
+        }
+        _ = queries.received(totals(1, 2), from: map.group(of: high), map, for: request)
+        let outcome = queries.received(totals(4), from: map.group(of: low), map, for: request)
+        guard case .answer(let merged, _)? = outcome else {
+            Issue.record("no answer")
+            return
+        }
+        #expect(merged == totals(1, 0, 6))
+    }
+
+    @Test func `a user without chats asks one group`() {
+        let search = Search(user: user, words: "?", chat: nil, before: nil, limit: 1)
+        var queries = MergedQueries<Int>()
+        let asked = queries.begin(.search(search), in: [[]], partitions, for: 0).subrequests
+        #expect(asked.count == 1)
     }
 }

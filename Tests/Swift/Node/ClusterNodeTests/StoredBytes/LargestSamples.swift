@@ -230,6 +230,10 @@ enum LargestSamples {
                 count: PushRecipient.usersMaximum)),
         .filteringRecipients(
             [FilteringRecipient](repeating: requested, count: PushRecipient.usersMaximum)),
+        .filteringRecipients(
+            [FilteringRecipient](
+                repeating: FormatValues.with(requested) { $0.partitions.removeFirst() },
+                count: PushRecipient.usersMaximum)),
         .lastRevocations(through: LogIndex(.max), TokenEpoch(.max), []),
         .app(.audit(audited)),
         .account(account), .ownAccount(account, PrivacyChoices()),
