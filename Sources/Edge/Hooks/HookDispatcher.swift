@@ -39,6 +39,15 @@ public struct HookDispatcher: Sendable {
         /// Whether the reader keeps a position in its group, and so ends with the leadership.
         let needsLeadership: Bool
         var deadline: Instant?
+        /// Whether the reader has taken or done something since it last had nothing to do.
+        var isActive = true
+        /// What the reader was last told about its destination.
+        var hadRoom = true
+
+        /// A node may lead many groups, so an event must not cost a call of every reader.
+        func isDue(at now: Instant, hasRoom: Bool) -> Bool {
+            isActive || hasRoom != hadRoom || deadline.map { $0 <= now } == true
+        }
     }
 
     private enum Purpose: Sendable {
@@ -50,6 +59,7 @@ public struct HookDispatcher: Sendable {
     private var destinations: [HookDestination]
     private var groups: [ReplicaGroupID] = []
     public private(set) var reportsGroup: ReplicaGroupID?
+    /// Ascending by id.
     private var running: [Running] = []
     private var recentNews = RecentAccountNews()
     private var presence = PresenceProbe()
@@ -109,6 +119,7 @@ public struct HookDispatcher: Sendable {
         _ changes: [AppliedEffect<AppliedChange>], in group: ReplicaGroupID, at now: Instant
     ) {
         for index in running.indices where running[index].group == group {
+            running[index].isActive = true
             guard let due = running[index].reader.note(changes, at: now) else { continue }
             let time = max(now, due)
             running[index].deadline = min(time, running[index].deadline ?? time)
@@ -130,7 +141,10 @@ public struct HookDispatcher: Sendable {
         guard groups.contains(group) else {
             return recentNews.add(news, of: group, at: now.wall)
         }
-        for index in running.indices { running[index].reader.add(news, at: now.monotonic) }
+        for index in running.indices where !running[index].needsLeadership {
+            running[index].reader.add(news, at: now.monotonic)
+            running[index].isActive = true
+        }
         nextDeadline = now.monotonic
     }
 
@@ -140,6 +154,7 @@ public struct HookDispatcher: Sendable {
             guard let index = index(of: id) else { return }
             var output = HookOutput(format: format)
             running[index].reader.take(answer, to: question, at: now, into: &output)
+            running[index].isActive = true
             carryOut(output, of: index, at: now.monotonic)
             advance(running[index].destination, to: now)
         case .presence:
@@ -178,7 +193,10 @@ public struct HookDispatcher: Sendable {
 
     // MARK: Readers
 
-    private func index(of id: HookReaderID) -> Int? { running.firstIndex { $0.id == id } }
+    private func index(of id: HookReaderID) -> Int? {
+        let index = running.indices.lowerBound { running[$0].id.rawValue < id.rawValue }
+        return index < running.count && running[index].id == id ? index : nil
+    }
 
     private mutating func follow(
         _ led: [ReplicaGroupID], reportsIn reports: ReplicaGroupID, at now: Moment
@@ -262,13 +280,18 @@ public struct HookDispatcher: Sendable {
         while hasNewEvents {
             send(to: destination, at: now)
             hasNewEvents = false
+            var hasRoom = destinations[destination].hasRoom(at: now.monotonic)
             for index in running.indices where running[index].destination == destination {
+                guard running[index].isDue(at: now.monotonic, hasRoom: hasRoom) else { continue }
                 var output = HookOutput(format: format)
-                let hasRoom = destinations[destination].hasRoom(at: now.monotonic)
                 running[index].deadline = running[index].reader.advance(
                     to: now, hasRoom: hasRoom, present: presence, into: &output)
+                running[index].isActive = !output.events.isEmpty || !output.requests.isEmpty
+                running[index].hadRoom = hasRoom
                 carryOut(output, of: index, at: now.monotonic)
-                hasNewEvents = hasNewEvents || !output.events.isEmpty
+                guard !output.events.isEmpty else { continue }
+                hasNewEvents = true
+                hasRoom = destinations[destination].hasRoom(at: now.monotonic)
             }
         }
         queueDeadlines[destination] =
@@ -341,6 +364,7 @@ public struct HookDispatcher: Sendable {
             for settled in destinations[index].queues[queue].settled {
                 guard let reader = self.index(of: settled.item.reader) else { continue }
                 running[reader].reader.settle(settled.item.event, as: settled.fate, at: now)
+                running[reader].isActive = true
             }
             destinations[index].queues[queue].settled = []
         }

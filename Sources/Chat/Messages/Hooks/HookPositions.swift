@@ -79,7 +79,10 @@ struct HookPositions: Sendable {
         let start = Self.partition(of: last)
         var found: [(chat: ChatID, done: SequenceNumber)] = []
         for step in 0...behind.count {
-            for (chat, done) in behind[(start + step) % behind.count]
+            let partition = (start + step) % Int(Limits.partitionsCount)
+            // Most partitions are empty, and an iterator would retain each of them.
+            guard !behind[partition].isEmpty else { continue }
+            for (chat, done) in behind[partition]
             where (step > 0 || chat > last) && (step < behind.count || chat <= last) {
                 guard found.count < limit else { return found }
                 if skipped[chat] == nil { found.append((chat, done)) }
