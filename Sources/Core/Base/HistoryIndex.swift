@@ -34,4 +34,7 @@ public struct IndexQuestion: Sendable {
 
 /// For each chat of an `IndexQuestion`, positions among which are all that have the words. They
 /// have no order, and may overlap or reach past the chat's end.
+///
+/// A message that may have the words only through an edit has a range of its own, or lies in the
+/// part that no index covers, whose range begins at 1.
 public typealias IndexAnswer = [[Range<UInt64>]]

@@ -98,9 +98,19 @@ struct EntryCursor {
         guard seq <= history.sealedEnd.head, !unpacked.contains(seq) else {
             return try stored(at: seq, load).time
         }
+        return try withChunk(at: seq, load) { (chunk) throws(DecodeFailure) in
+            try chunk.time(at: seq)
+        }
+    }
+
+    /// Lets `body` decode the chunk with a sealed entry.
+    mutating func withChunk<Value>(
+        at seq: SequenceNumber, _ load: ChunkLoader,
+        _ body: (EntryChunk) throws(DecodeFailure) -> Value
+    ) throws(SealedPlace) -> Value {
         let chunk = try chunk(with: seq, load)
         do throws(DecodeFailure) {
-            return try chunk.time(at: seq)
+            return try body(chunk)
         } catch {
             throw place(of: seq)
         }

@@ -11,7 +11,9 @@ struct SearchCandidates {
     /// `logs` have the entries after this one.
     private let indexedHead: UInt64
     /// Sealed entries that may match, and messages with an edit in memory. Ascending, and apart.
-    private var listed: [Range<UInt64>] = []
+    private let listed: [Range<UInt64>]
+    /// The listed entries that may match through an edit, whatever their stored text is.
+    private let edited: [Range<UInt64>]
 
     /// - Parameter indexed: the answer of the indexes; nil if there is none.
     /// - Parameter head: the last entry that the answer covers.
@@ -28,13 +30,29 @@ struct SearchCandidates {
                 ranges.append(amendment.target.rawValue..<amendment.target.rawValue + 1)
             }
         }
+        listed = Self.joined(ranges)
+        let isAmended = chat.history.end.amendments.last > .zero
+        // See `IndexAnswer` for these two shapes.
+        edited = isAmended ? Self.joined(ranges.filter { $0.lowerBound == 1 || $0.count == 1 }) : []
+    }
+
+    /// The same positions in ranges that ascend and lie apart.
+    private static func joined(_ ranges: [Range<UInt64>]) -> [Range<UInt64>] {
+        guard ranges.count > 1 else { return ranges.first?.isEmpty == true ? [] : ranges }
+        var joined: [Range<UInt64>] = []
         for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) where !range.isEmpty {
-            if let last = listed.last, range.lowerBound <= last.upperBound {
-                listed[listed.count - 1] = last.lowerBound..<max(last.upperBound, range.upperBound)
+            if let last = joined.last, range.lowerBound <= last.upperBound {
+                joined[joined.count - 1] = last.lowerBound..<max(last.upperBound, range.upperBound)
             } else {
-                listed.append(range)
+                joined.append(range)
             }
         }
+        return joined
+    }
+
+    func mayMatchThroughEdit(_ seq: SequenceNumber) -> Bool {
+        let place = edited.indices.lowerBound { edited[$0].upperBound <= seq.rawValue }
+        return place < edited.count && edited[place].contains(seq.rawValue)
     }
 
     var isEmpty: Bool { logs.isEmpty && listed.isEmpty }
@@ -50,19 +68,11 @@ struct SearchCandidates {
     }
 
     /// The newest candidate below `end`.
-    func last(below end: SequenceNumber, for matcher: WordMatcher) -> SequenceNumber? {
+    func last(below end: SequenceNumber, for probe: WordProbe) -> SequenceNumber? {
         let nearest = lastListed(below: end.rawValue)
         let between = min(max(first, nearest + 1), end.rawValue)..<end.rawValue
-        let probe = matcher.probe
         for place in logs.indices where !between.isEmpty {
-            let found = logs[place].lastEntry(in: between) { content in
-                guard let text = ChatEntry.text(in: content) else { return false }
-                // The names of files stand in a JSON object after the text.
-                return probe.mayMatch(text)
-                    || ChatEntry.plainMessage(in: content) == nil
-                        && content[(ChatEntry.textOffset + text.count)...].contains(
-                            UInt8(ascii: "{"))
-            }
+            let found = logs[place].lastEntry(in: between) { probe.mayMatch(entry: $0) }
             if let found { return SequenceNumber(found) }
         }
         return nearest >= first ? SequenceNumber(nearest) : nil

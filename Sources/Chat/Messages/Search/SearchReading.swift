@@ -3,60 +3,8 @@ internal import MessageWire
 
 /// One page of a search. It reads all chats backwards together, always the newest candidate next.
 struct SearchReading: EntryReading {
-    /// The way through one chat.
-    private struct Walk {
-        let candidates: SearchCandidates
-        var cursor: EntryCursor
-        /// One element once a message may be amended, so that other walks stay small.
-        var present: [PresentEntries] = []
-
-        /// Where the walk begins: no candidate between there and `end` is newer.
-        mutating func start(
-            before end: EntryPlace?, for matcher: WordMatcher, _ load: ChunkLoader
-        ) throws(SealedPlace) -> EntryPlace? {
-            let head = try place(at: cursor.history.head, load)
-            guard let end, end <= head else { return head }
-            // It compares only candidates, so that it loads no other block.
-            var (low, high) = (candidates.first, head.seq.rawValue)
-            while low < high {
-                let middle = low + (high - low) / 2
-                let probe = candidates.lastPossible(upTo: middle)
-                if probe >= low, try place(at: SequenceNumber(probe), load) >= end {
-                    high = probe
-                } else {
-                    low = middle + 1
-                }
-            }
-            guard let seq = candidates.last(below: SequenceNumber(low), for: matcher) else {
-                return nil
-            }
-            return try place(at: seq, load)
-        }
-
-        mutating func place(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
-            -> EntryPlace
-        {
-            let time =
-                seq == cursor.history.head
-                ? cursor.history.end.time : try cursor.time(at: seq, load)
-            return EntryPlace(time: time, chat: cursor.history.chat, seq: seq)
-        }
-
-        /// A message has its present state.
-        mutating func entry(
-            at seq: SequenceNumber, for user: UserID, _ load: ChunkLoader
-        ) throws(SealedPlace) -> EncodedEntry {
-            let entry = try cursor.encoded(at: seq, load)
-            guard entry.kind == .message, cursor.history.end.amendments.last > seq else {
-                return entry
-            }
-            if present.isEmpty { present = [PresentEntries(cursor.history, to: user)] }
-            return try present[0].show(entry, load)
-        }
-    }
-
-    /// The next entry of one chat.
-    private typealias Next = (place: EntryPlace, walk: Int)
+    /// The next entry of one chat. A chat's first place need not be a candidate.
+    private typealias Next = (place: EntryPlace, walk: Int, isFirst: Bool)
 
     /// A page ends after candidates of this size, which takes a few milliseconds.
     static let bytesMaximum = 512 << 10
@@ -65,7 +13,7 @@ struct SearchReading: EntryReading {
     /// Ascending.
     private let chats: [ChatID]
     /// Those of them that are open. The worker looks up the others, if they have candidates.
-    private var open = HashTable<ChatID, ReadableChat>()
+    private var open = SortedMap<ChatID, ReadableChat>()
     /// The size of the open entries in these chats.
     private(set) var openBytes = 0
     private let sealed: ChatTable
@@ -104,7 +52,9 @@ struct SearchReading: EntryReading {
     }
 
     /// Nil if the chat at this place of `chats` has no candidates.
-    private func walk(throughChatAt place: Int) -> Walk? {
+    private func beginWalk(
+        throughChatAt place: Int, _ probe: WordProbe, _ load: ChunkLoader
+    ) throws(SealedPlace) -> (walk: SearchWalk, start: EntryPlace)? {
         let (chat, seal, ranges) = (chats[place], indexed?.seal ?? 0, indexed?.answer[place])
         var source = open[chat]
         if source == nil,
@@ -115,8 +65,17 @@ struct SearchReading: EntryReading {
         guard let source else { return nil }
         let head = sealed.heldHead(of: chat, in: 0...seal) ?? source.history.sealedEnd.head
         let candidates = SearchCandidates(in: source, indexed: ranges, through: head)
-        return candidates.isEmpty
-            ? nil : Walk(candidates: candidates, cursor: EntryCursor(source.history))
+        guard !candidates.isEmpty else { return nil }
+        let last = EntryPlace(time: source.history.end.time, chat: chat, seq: source.history.head)
+        if let end = search.before, end <= last {
+            var walk = SearchWalk(through: source.history, candidates, probe)
+            guard let start = try walk.start(before: end, load) else { return nil }
+            return (walk, start)
+        }
+        guard let newest = candidates.last(below: last.seq.next, for: probe) else { return nil }
+        var walk = SearchWalk(through: source.history, candidates, probe)
+        let start = try walk.start(at: newest, load)
+        return (walk, start)
     }
 
     func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
@@ -124,23 +83,24 @@ struct SearchReading: EntryReading {
             return .refused(.invalidField("q"))
         }
         // A binary heap with the newest entry on top. A sorted array is one.
-        var (heap, walks) = ([Next](), [Walk]())
+        var (heap, walks) = ([Next](), [SearchWalk]())
         for index in chats.indices {
-            guard var walk = walk(throughChatAt: index),
-                let place = try walk.start(before: search.before, for: matcher, load)
+            guard let (walk, start) = try beginWalk(throughChatAt: index, matcher.probe, load)
             else { continue }
-            heap.append((place, walks.count))
+            heap.append((start, walks.count, isFirst: true))
             walks.append(walk)
         }
         heap.sort { $1.place < $0.place }
         var page = SearchPage(hits: [], reached: nil)
         var bytes = 0
-        while let (place, index) = heap.first, bytes < Self.bytesMaximum,
+        while let (place, index, isFirst) = heap.first, bytes < Self.bytesMaximum,
             page.hits.count < max(1, search.limit)
         {
-            // A chat's first place need not be a candidate.
-            var next = walks[index].candidates.last(below: place.seq.next, for: matcher)
-            if next == place.seq {
+            var next: SequenceNumber? = place.seq
+            if isFirst {
+                next = try walks[index].next(below: place.seq.next, counting: &bytes, load)
+            }
+            if next == place.seq, !walks[index].isRuledOut(place.seq) {
                 let entry = try walks[index].entry(at: place.seq, for: search.user, load)
                 bytes += entry.content.count
                 if entry.kind == .message,
@@ -149,10 +109,12 @@ struct SearchReading: EntryReading {
                 {
                     page.hits.append(FoundEntry(chat: place.chat, entry: entry.decoded))
                 }
-                next = walks[index].candidates.last(below: place.seq, for: matcher)
+            }
+            if next == place.seq {
+                next = try walks[index].next(below: place.seq, counting: &bytes, load)
             }
             if let next {
-                heap[0].place = try walks[index].place(at: next, load)
+                heap[0] = (try walks[index].place(at: next, load), index, isFirst: false)
             } else {
                 heap.swapAt(0, heap.count - 1)
                 heap.removeLast()

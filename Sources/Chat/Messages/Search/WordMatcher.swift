@@ -10,12 +10,13 @@ struct WordMatcher {
     private struct Word {
         let bytes: [UInt8]
         /// How many bytes still match when the one after each position does not.
-        private var fallback = [0]
+        private var fallback: [Int]
 
         init(_ bytes: [UInt8]) {
             self.bytes = bytes
-            for byte in bytes.dropFirst() {
-                fallback.append(step(from: fallback[fallback.count - 1], by: byte))
+            fallback = [Int](repeating: 0, count: bytes.count)
+            for place in bytes.indices.dropFirst() {
+                fallback[place] = step(from: fallback[place - 1], by: bytes[place])
             }
         }
 
@@ -38,17 +39,17 @@ struct WordMatcher {
     /// A few of them narrow a search enough, and more would only take longer.
     private static let keysMaximum = 16
 
-    private var words: [Word] = []
-    private var folded = FoldedText()
+    private let words: [Word]
+    private var folded: FoldedText
     /// The keys that an index must have for a text that matches.
-    private(set) var keys: [ClosedRange<IndexKey>] = []
+    let keys: [ClosedRange<IndexKey>]
     /// Letters that each such text has in a row.
-    private(set) var probe = WordProbe([0])
+    let probe: WordProbe
 
     /// Nil without words, or with too many.
     init?(_ search: Bytes) {
         guard search.count <= Search.bytesMaximum, let text = search.text else { return nil }
-        var parts: [[UInt8]] = []
+        var (parts, folded) = ([[UInt8]](), FoldedText())
         // Most searches are one word of ASCII, for which Unicode's tables are not needed.
         let isOneWord = search.withUnsafeBytes { $0.allSatisfy { $0 > 0x20 && $0 < 0x80 } }
         let given = isOneWord ? [search] : text.split { $0.isWhitespace }.map { Bytes(String($0)) }
@@ -56,15 +57,18 @@ struct WordMatcher {
             word.withUnsafeBytes { folded.replace(with: $0) }
             if folded.bytes.count > 1 { parts.append(Array(folded.bytes)) }
         }
-        guard parts.count <= Search.wordsMaximum, let last = parts.last else { return nil }
-        words = (parts.dropLast() + [Array(last.dropLast())]).map(Word.init)
-        let all = ArraySlice(parts.joined())
-        var beginnings: [ClosedRange<IndexKey>] = []
-        WordIndexer.forEachWord(in: all) { beginnings.append($0) }
-        keys = beginnings.dropLast().prefix(Self.keysMaximum - 1).map {
-            $0.lowerBound...$0.lowerBound
+        guard (1...Search.wordsMaximum).contains(parts.count) else { return nil }
+        let all = ArraySlice(parts.flatMap { $0 })
+        // Without its closing space, the last word also matches longer ones.
+        parts[parts.count - 1].removeLast()
+        var keys: [ClosedRange<IndexKey>] = []
+        WordIndexer.forEachWord(in: all) { beginning in
+            if let whole = keys.popLast()?.lowerBound, keys.count < Self.keysMaximum - 1 {
+                keys.append(whole...whole)
+            }
+            keys.append(beginning)
         }
-        keys += beginnings.suffix(1)
+        (words, self.keys, self.folded) = (parts.map(Word.init), keys, folded)
         let longest = all.split(separator: FoldedText.space).max { $0.count < $1.count } ?? []
         probe = WordProbe(longest)
     }

@@ -1,3 +1,5 @@
+internal import MessageWire
+
 /// Passes over texts that cannot have a word, without folding them. It looks for three letters of
 /// the word at sixteen places at once.
 struct WordProbe {
@@ -12,6 +14,16 @@ struct WordProbe {
     init(_ word: ArraySlice<UInt8>) {
         reach = min(word.count, Lanes.scalarCount) - 1
         for place in 0...reach { letters[place] = word[word.startIndex + place] }
+    }
+
+    /// Whether the content of an entry in memory may have the word.
+    @inline(__always)
+    func mayMatch(entry content: UnsafeRawBufferPointer) -> Bool {
+        guard let text = ChatEntry.text(in: content) else { return false }
+        // The names of files stand in a JSON object after the text.
+        return mayMatch(text)
+            || ChatEntry.plainMessage(in: content) == nil
+                && content[(ChatEntry.textOffset + text.count)...].contains(UInt8(ascii: "{"))
     }
 
     /// False only for a text of ASCII that lacks the letters.

@@ -1,7 +1,7 @@
 import Base
 import LogStorage
 
-/// Asks the search indexes of a group's runs. It keeps the tables and heads that it has read.
+/// Asks the search indexes of a group's runs. It keeps the parts that it has read lately.
 ///
 /// An edit changes only earlier entries. So the reader goes from the newest run backwards, and ends
 /// at the first one without a usable index. All that is older counts as a candidate.
@@ -11,25 +11,35 @@ struct IndexReader: Sendable {
         let head: SegmentHead
     }
 
-    private struct HeadKey: Hashable, Sendable {
-        let index: Run
-        let offset: Int
+    /// Names a head or a page in a cache.
+    private struct PartKey: Hashable, Sendable {
+        private let index: Run
+        private let offset: Int
+        private let checksum: UInt32
+
+        init(_ place: IndexPlace, in file: RunFile) {
+            (index, offset, checksum) = (file.run, place.range.lowerBound, place.checksum)
+        }
+
+        /// These two fields tell almost all parts apart, and are much shorter than the run's name.
+        func hash(into hasher: inout Hasher) { hasher.combine(offset &<< 32 ^ Int(checksum)) }
     }
 
     /// A question takes no further run after so many segments.
     private static let segmentsMaximum = 4_096
-    /// In place of the number of words that a span has: it is an edit with one of them. The others
-    /// may stand in what the edit has left as it was.
-    private static let editMark = UInt8.max
 
     private var tables: AgingCache<Run, (file: RunFile, heads: [IndexPlace])>
-    private var heads: AgingCache<HeadKey, SegmentHead>
+    private var heads: AgingCache<PartKey, SegmentHead>
+    private var keyPages: AgingCache<PartKey, KeyPage>
+    private var spanPages: AgingCache<PartKey, [IndexSpan]>
     /// An index that a question could not use.
     var damage: RunDamage?
 
     init(cacheBytes: Int) {
-        tables = AgingCache(bytesMaximum: cacheBytes / 4)
-        heads = AgingCache(bytesMaximum: cacheBytes - cacheBytes / 4)
+        tables = AgingCache(bytesMaximum: cacheBytes / 8)
+        heads = AgingCache(bytesMaximum: cacheBytes / 8 * 3)
+        keyPages = AgingCache(bytesMaximum: cacheBytes / 4)
+        spanPages = AgingCache(bytesMaximum: cacheBytes / 4)
     }
 
     /// - Parameter indexes: the runs that have an index, each with the size of that.
@@ -60,34 +70,38 @@ struct IndexReader: Sendable {
         }
     }
 
-    private func addMatches(
+    private mutating func addMatches(
         of question: IndexQuestion, in segment: Segment, _ files: some RunFiles,
         to answer: inout IndexAnswer
     ) throws(RunDamage) {
         let (size, wanted) = (IndexLayout.spansInPage, UInt8(question.words.count))
         var counts = [UInt8](repeating: 0, count: segment.head.spans.count * size)
+        var matches: [Int] = []
         for (number, word) in question.words.enumerated() {
             try visitPostings(of: word, in: segment, files) { posting in
-                if posting & 1 == 1 {
-                    counts[posting / 2] = Self.editMark
-                } else if counts[posting / 2] == number {
-                    counts[posting / 2] += 1
-                }
+                let (span, isEdit) = (posting / 2, posting & 1 == 1)
+                guard isEdit ? counts[span] < wanted : counts[span] == number else { return }
+                // One word is enough for an edit. The others may be in fields that it has kept.
+                counts[span] = isEdit ? wanted : counts[span] + 1
+                if counts[span] == wanted { matches.append(span) }
             }
         }
-        for (page, place) in segment.head.spans.enumerated()
-        where place.covers(anyOf: question.chats) {
-            let own = counts[page * size..<(page + 1) * size]
-            guard own.contains(where: { $0 >= wanted }) else { continue }
-            let spans = try segment.file.read(place, from: files, IndexSpan.page)
-            for (span, count) in zip(spans, own) where count >= wanted {
+        matches.sort()
+        var rest = matches[...]
+        while let page = rest.first.map({ $0 / size }) {
+            let (own, place) = (rest.prefix { $0 / size == page }, segment.head.spans[page])
+            rest = rest.dropFirst(own.count)
+            guard place.covers(anyOf: question.chats) else { continue }
+            let spans = try spans(at: place, in: segment.file, files)
+            for match in own where match % size < spans.count {
+                let span = spans[match % size]
                 guard let chat = question.chats.place(of: span.chat) else { continue }
                 answer[chat].append(span.positions)
             }
         }
     }
 
-    private func visitPostings(
+    private mutating func visitPostings(
         of word: ClosedRange<IndexKey>, in segment: Segment, _ files: some RunFiles,
         _ visit: (Int) -> Void
     ) throws(RunDamage) {
@@ -95,34 +109,26 @@ struct IndexReader: Sendable {
         let keys = (word.lowerBound >> bits)...(word.upperBound >> bits)
         let postingsEnd = 2 * segment.head.spans.count * IndexLayout.spansInPage
         let first = pages.indices.lowerBound { pages[$0].covered.upperBound < keys.lowerBound }
-        for page in pages[first...].prefix(while: { $0.covered.overlaps(keys) }) {
-            try segment.file.read(page, from: files) { (reader) throws(DecodeFailure) in
-                var key = page.covered.lowerBound
-                while !reader.isAtEnd, key <= keys.upperBound {
-                    key &+= try reader.readVarint()
-                    let count = try reader.readVarintCount()
-                    let end = reader.offset + count
-                    if !keys.contains(key) { try reader.skip(count) }
-                    var posting: UInt64 = 0
-                    while reader.offset < end {
-                        posting &+= try reader.readVarint()
-                        try reader.expect(posting < postingsEnd, "posting \(posting)")
-                        visit(Int(posting))
-                    }
-                }
+        for place in pages[first...] {
+            guard place.covered.overlaps(keys) else { break }
+            let page = try keyPage(at: place, in: segment.file, files)
+            do throws(DecodeFailure) {
+                try page.visitPostings(of: keys, below: postingsEnd, visit)
+            } catch {
+                throw segment.file.damage("the keys at \(place.range) do not decode: \(error)")
             }
         }
     }
 
     /// Adds all positions of each chat that lie before those of the segments.
-    private func addEarlier(
+    private mutating func addEarlier(
         of chats: [ChatID], than segments: [Segment], _ files: some RunFiles,
         to answer: inout IndexAnswer
     ) throws(RunDamage) {
         var ends = [UInt64](repeating: .max, count: chats.count)
         for segment in segments {
             for place in segment.head.spans where place.covers(anyOf: chats) {
-                for span in try segment.file.read(place, from: files, IndexSpan.page) {
+                for span in try spans(at: place, in: segment.file, files) {
                     guard !span.isEdit, let chat = chats.place(of: span.chat) else { continue }
                     ends[chat] = min(ends[chat], span.first)
                 }
@@ -149,12 +155,35 @@ struct IndexReader: Sendable {
     private mutating func head(
         at place: IndexPlace, in file: RunFile, _ files: some RunFiles
     ) throws(RunDamage) -> SegmentHead {
-        let key = HeadKey(index: file.run, offset: place.range.lowerBound)
+        let key = PartKey(place, in: file)
         if let known = heads.use(key) { return known }
         let head = try file.read(place, from: files, SegmentHead.init(from:))
         let count = head.keys.count + head.spans.count
         heads.insert(head, for: key, bytes: count * MemoryLayout<IndexPlace>.stride)
         return head
+    }
+
+    private mutating func keyPage(
+        at place: IndexPlace, in file: RunFile, _ files: some RunFiles
+    ) throws(RunDamage) -> KeyPage {
+        let key = PartKey(place, in: file)
+        if let known = keyPages.use(key) { return known }
+        let page = try file.read(place, from: files) { (reader) throws(DecodeFailure) in
+            try KeyPage(from: &reader, firstKey: place.covered.lowerBound)
+        }
+        keyPages.insert(page, for: key, bytes: page.memoryBytes)
+        return page
+    }
+
+    private mutating func spans(
+        at place: IndexPlace, in file: RunFile, _ files: some RunFiles
+    ) throws(RunDamage) -> [IndexSpan] {
+        let key = PartKey(place, in: file)
+        if let known = spanPages.use(key) { return known }
+        let spans = try file.read(place, from: files, IndexSpan.page)
+        spanPages.insert(
+            spans, for: key, bytes: IndexLayout.spansInPage * MemoryLayout<IndexSpan>.stride)
+        return spans
     }
 }
 

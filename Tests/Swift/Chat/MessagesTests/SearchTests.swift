@@ -128,6 +128,17 @@ struct SearchTests {
         #expect(try pages("ferry", in: group).map(\.count) == [0, 0, 1])
     }
 
+    @Test func `sealed entries that are ruled out count towards the end of a page`() throws {
+        var group = try TestGroup(users: [1])
+        for text: Bytes in ["bus", "ferry", "bus", "ferry", "bus"] {
+            _ = try group.post(text, by: 1)
+        }
+        for _ in 0..<8 { _ = try group.post(Bytes(String(repeating: "a ", count: 50_000)), by: 1) }
+        try group.restart(isSealed: true)
+        let found = try pages("ferry", limit: 1, in: group)
+        #expect(found.map { $0.map(\.entry.seq.rawValue) } == [[], [5], [3], []])
+    }
+
     @Test func `old entries are read from a view that later commands leave alone`() throws {
         var group = try TestGroup(users: [1])
         for _ in 0..<100 { _ = try group.post(by: 1) }

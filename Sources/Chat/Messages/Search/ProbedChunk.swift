@@ -1,0 +1,47 @@
+internal import Base
+
+/// Which entries of a sealed chunk may have the words of a search.
+///
+/// An index names whole chunks, in which few entries match. One pass over the packed bytes rules
+/// out the others, so they are neither decoded nor ordered among the entries of other chats.
+struct ProbedChunk {
+    struct Entry {
+        let time: WallTime
+        let mayMatch: Bool
+    }
+
+    private(set) var first: UInt64 = 0
+    /// The size of the entries that were ruled out.
+    private(set) var skippedBytes = 0
+    private var entries: [Entry] = []
+
+    /// Has no entry.
+    init() {}
+
+    init(_ chunk: EntryChunk, _ candidates: SearchCandidates, _ probe: WordProbe)
+        throws(DecodeFailure)
+    {
+        var scanner = try ChunkScanner(chunk)
+        var start = scanner.offset
+        first = chunk.first.rawValue
+        entries.reserveCapacity(chunk.count)
+        while try scanner.advance() {
+            let text = scanner.text
+            // The other forms may name files.
+            let mayMatch =
+                scanner.form != .plain || candidates.mayMatchThroughEdit(scanner.seq)
+                || chunk.bytes.withUnsafeBytes {
+                    probe.mayMatch(UnsafeRawBufferPointer(rebasing: $0[text]))
+                }
+            let time = WallTime(milliseconds: scanner.milliseconds)
+            entries.append(Entry(time: time, mayMatch: mayMatch))
+            if !mayMatch { skippedBytes += scanner.offset - start }
+            start = scanner.offset
+        }
+    }
+
+    /// Nil if the chunk lacks this position.
+    subscript(seq: SequenceNumber) -> Entry? {
+        seq.rawValue &- first < entries.count ? entries[Int(seq.rawValue - first)] : nil
+    }
+}

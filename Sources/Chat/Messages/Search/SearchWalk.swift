@@ -1,0 +1,89 @@
+internal import Base
+internal import MessageWire
+
+/// The way of a search through one chat, backwards.
+struct SearchWalk {
+    private let candidates: SearchCandidates
+    private let probe: WordProbe
+    private var cursor: EntryCursor
+    private var probed = ProbedChunk()
+    /// One element once a message may be amended, so that other walks stay small.
+    private var present: [PresentEntries] = []
+
+    init(through history: ChatHistory, _ candidates: SearchCandidates, _ probe: WordProbe) {
+        (self.candidates, self.probe, cursor) = (candidates, probe, EntryCursor(history))
+    }
+
+    /// Where a walk begins that has no candidate after `newest`. This loads no block, since the
+    /// page may be full before it is the chat's turn.
+    mutating func start(at newest: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+        -> EntryPlace
+    {
+        let sealed = cursor.history.sealedEnd
+        guard newest <= sealed.head else { return try place(at: newest, load) }
+        return EntryPlace(time: sealed.time, chat: cursor.history.chat, seq: sealed.head)
+    }
+
+    /// The newest candidate before `end`.
+    ///
+    /// - Precondition: the chat's head is not before `end`.
+    mutating func start(before end: EntryPlace, _ load: ChunkLoader) throws(SealedPlace)
+        -> EntryPlace?
+    {
+        // It compares only candidates, so that it loads no other block.
+        var (low, high) = (candidates.first, cursor.history.head.rawValue)
+        while low < high {
+            let middle = low + (high - low) / 2
+            let seq = candidates.lastPossible(upTo: middle)
+            if seq >= low, try place(at: SequenceNumber(seq), load) >= end {
+                high = seq
+            } else {
+                low = middle + 1
+            }
+        }
+        guard let seq = candidates.last(below: SequenceNumber(low), for: probe) else { return nil }
+        return try place(at: seq, load)
+    }
+
+    /// The next entry to look at. It stops at the start of a chunk even if nothing in that may
+    /// match, so that a page can end there.
+    ///
+    /// - Parameter bytes: rises by the size of the sealed entries that are passed over.
+    mutating func next(
+        below end: SequenceNumber, counting bytes: inout Int, _ load: ChunkLoader
+    ) throws(SealedPlace) -> SequenceNumber? {
+        guard var seq = candidates.last(below: end, for: probe) else { return nil }
+        if probed[seq] == nil {
+            guard seq <= cursor.history.sealedEnd.head else { return seq }
+            probed = try cursor.withChunk(at: seq, load) {
+                [candidates, probe] (chunk) throws(DecodeFailure) in
+                try ProbedChunk(chunk, candidates, probe)
+            }
+            bytes += probed.skippedBytes
+        }
+        while seq.rawValue > max(probed.first, candidates.first), isRuledOut(seq) {
+            seq = SequenceNumber(seq.rawValue - 1)
+        }
+        return seq
+    }
+
+    func isRuledOut(_ seq: SequenceNumber) -> Bool { probed[seq]?.mayMatch == false }
+
+    mutating func place(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+        -> EntryPlace
+    {
+        let known = seq == cursor.history.head ? cursor.history.end.time : probed[seq]?.time
+        let time = if let known { known } else { try cursor.time(at: seq, load) }
+        return EntryPlace(time: time, chat: cursor.history.chat, seq: seq)
+    }
+
+    /// A message has its present state.
+    mutating func entry(
+        at seq: SequenceNumber, for user: UserID, _ load: ChunkLoader
+    ) throws(SealedPlace) -> EncodedEntry {
+        let entry = try cursor.encoded(at: seq, load)
+        guard entry.kind == .message, cursor.history.end.amendments.last > seq else { return entry }
+        if present.isEmpty { present = [PresentEntries(cursor.history, to: user)] }
+        return try present[0].show(entry, load)
+    }
+}
