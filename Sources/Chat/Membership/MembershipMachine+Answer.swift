@@ -3,11 +3,21 @@ internal import ChatTypes
 public import MembershipWire
 
 extension MembershipMachine {
-    public func answer(_ query: Bytes) -> Bytes {
-        let decoded: MembershipQuery
-        do throws(DecodeFailure) {
-            decoded = try MembershipQuery(decoding: query)
-        } catch {
+    /// With the index, a search of the directory finds the same users in fewer queries.
+    public mutating func serve(_ query: Bytes) -> MachineResponse {
+        let decoded = Self.decode(query)
+        if case .success(.privacy(.directoryByWords)) = decoded { extendNameIndex() }
+        return .now(answer(to: decoded))
+    }
+
+    public func answer(_ query: Bytes) -> Bytes { answer(to: Self.decode(query)) }
+
+    private static func decode(_ query: Bytes) -> Result<MembershipQuery, DecodeFailure> {
+        Result { () throws(DecodeFailure) in try MembershipQuery(decoding: query) }
+    }
+
+    private func answer(to query: Result<MembershipQuery, DecodeFailure>) -> Bytes {
+        guard case .success(let decoded) = query else {
             return MembershipAnswer.refused(.undecodable).encoded()
         }
         return answer(decoded).encoded()

@@ -25,6 +25,7 @@ public struct MembershipMachine: ReplicatedMachine {
     var devicesCreated: UInt64 = 0
     var restores = Restores()
     var names = LookupTable<AccountName>()
+    var nameIndex = NameIndex()
     var directs = LookupTable<DirectPair>()
     /// The users who have each push token. Empty until `restores.isUpgraded`.
     var pushOwners = LookupTable<PushIdentity>()

@@ -81,7 +81,8 @@ extension MembershipMachine {
         var account = AccountGuard(of: user, users[index], app, at: applied.time)
         var reply = body(&account)
         store(account.access, of: index)
-        users[index].take(account)
+        (users[index].hash, users[index].email) = (account.hash, account.email)
+        setDisplayName(account.displayName, of: index)
         if account.app.avatar != app.avatar { apps.set(avatar: account.app.avatar, for: user) }
         if account.app.external != app.external {
             apps.externalUsers.set(Bytes(), for: user)

@@ -67,7 +67,7 @@ extension MembershipMachine {
 
     private mutating func edit(_ index: Int, _ change: ProfileChange) -> MembershipReply {
         if let field = change.refusedField { return .refused(.invalidField(field)) }
-        if let displayName = change.displayName { users[index].displayName = displayName }
+        if let displayName = change.displayName { setDisplayName(displayName, of: index) }
         if let email = change.email { users[index].email = email }
         if let about = change.about { users[index].about = about }
         if let status = change.status { users[index].status = status.isEmpty ? nil : status }
@@ -174,6 +174,7 @@ extension MembershipMachine {
         }
         // The table of names compares with the account's, so the old one is free again.
         users[index].name = AppState.name(of: user)
+        nameIndex.update(index, in: users)
         erasuresCount += 1
         if !enqueue(.erased(user)) { apps.reports.removeMessages(of: user) }
         return reply

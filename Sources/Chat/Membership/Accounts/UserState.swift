@@ -22,6 +22,7 @@ struct UserState: Sendable {
     }
 
     var name: String
+    /// Change it with `setDisplayName`, which keeps `NameIndex` complete.
     var displayName: String
     var email: String
 
@@ -57,10 +58,6 @@ struct UserState: Sendable {
     subscript<Value>(dynamicMember part: WritableKeyPath<UserExtras, Value>) -> Value {
         @inline(__always) _read { yield extras[0][keyPath: part] }
         @inline(__always) _modify { yield &extras[0][keyPath: part] }
-    }
-
-    mutating func take(_ decided: AccountGuard) {
-        (hash, email, displayName) = (decided.hash, decided.email, decided.displayName)
     }
 
     /// Removes everything but the name and the direct chats. The devices are gone already.

@@ -2,8 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Finds people by their names. It reads the accounts in order and keeps no index, so a cluster
-// without a directory pays nothing for it.
+// Finds people by their names. It reads the candidates of `NameIndex`, and all accounts that the
+// index does not cover yet.
 extension MembershipMachine {
     /// The work of one query. It is about a millisecond, so that other requests do not wait.
     private static let directoryStepsMaximum = 16_384
@@ -12,6 +12,17 @@ extension MembershipMachine {
     private static let contactStepsMaximum = 4 * directoryStepsMaximum
     /// What it counts to see whether the viewer may find an account that matches.
     private static let listingSteps = 32
+
+    /// Only searches build the index, so neither a start nor a cluster without a directory pays.
+    mutating func extendNameIndex() {
+        nameIndex.extend(over: users, stepsMaximum: Self.directoryStepsMaximum)
+    }
+
+    mutating func setDisplayName(_ name: String, of index: Int) {
+        guard !name.utf8.elementsEqual(users[index].displayName.utf8) else { return }
+        users[index].displayName = name
+        nameIndex.update(index, in: users)
+    }
 
     /// The account with exactly this name comes first. Then each group is read in turn.
     func directory<Matcher: NameMatcher>(
@@ -33,9 +44,21 @@ extension MembershipMachine {
             // After a split the places are others, so the search reads the successor anew.
             place = reached.end == partitions.upperBound ? Int(reached.place) : 0
         }
+        let ranges = matcher.indexRanges
+        // The index has ruled out all other accounts before `narrowedEnd`.
+        var (candidates, narrowedEnd) = (ArraySlice<Int>(), 0)
         while place < users.count, steps < Self.directoryStepsMaximum,
             found.count < MembershipBounds.directoryMatchesMaximum
         {
+            if place >= narrowedEnd, let ranges,
+                let next = nameIndex.candidates(for: ranges, from: place, steps: &steps)
+            {
+                (candidates, narrowedEnd) = (next.places[...], next.end)
+            }
+            if place < narrowedEnd {
+                place = candidates.popFirst() ?? narrowedEnd
+                guard place < narrowedEnd else { continue }
+            }
             if place != exact, let profile = match(place, &matcher, for: viewer, steps: &steps) {
                 found.append(profile)
             }

@@ -5,6 +5,8 @@ internal import ChatTypes
 /// Unicode's tables differ between toolchains.
 protocol NameMatcher {
     init(_ text: String)
+    /// What to ask `NameIndex`; nil if that folds names in another way.
+    var indexRanges: [ClosedRange<NameIndex.Row>]? { get }
     /// - Parameter steps: rises by the work that was done, by 1 for two short names in ASCII.
     mutating func matches(name: String, displayName: String, steps: inout Int) -> Bool
 }
@@ -13,7 +15,7 @@ protocol NameMatcher {
 /// what is typed without a space stays together, such as "anna-le" or two Chinese characters.
 struct NameWords: NameMatcher {
     /// So many bytes of ASCII are folded or compared in one step.
-    private static let stepBytes = 64
+    static let stepBytes = 64
 
     /// Each begins with a space, so it fits only the start of a word.
     private var words: [[UInt8]] = []
@@ -29,6 +31,10 @@ struct NameWords: NameMatcher {
         }
     }
 
+    var indexRanges: [ClosedRange<NameIndex.Row>]? {
+        NameIndex.ranges(of: words.flatMap { $0 } + [FoldedText.space])
+    }
+
     mutating func matches(name: String, displayName: String, steps: inout Int) -> Bool {
         var bytesCount = Self.fold(name, into: &foldedName)
         bytesCount += Self.fold(displayName, into: &foldedDisplayName)
@@ -41,7 +47,7 @@ struct NameWords: NameMatcher {
     }
 
     /// Returns the work in bytes of ASCII. Other text takes much longer to fold.
-    private static func fold(_ text: String, into folded: inout FoldedText) -> Int {
+    static func fold(_ text: String, into folded: inout FoldedText) -> Int {
         var text = text
         return text.withUTF8 { bytes in
             folded.replace(with: UnsafeRawBufferPointer(bytes))
@@ -71,6 +77,8 @@ struct NameStart: NameMatcher {
     private let bytes: [UInt8]
 
     init(_ text: String) { bytes = Self.folded(text) }
+
+    var indexRanges: [ClosedRange<NameIndex.Row>]? { nil }
 
     func matches(name: String, displayName: String, steps: inout Int) -> Bool {
         steps += displayName.utf8.allSatisfy { $0 < 0x80 } ? 1 : Self.foldingSteps

@@ -39,6 +39,42 @@ struct DirectoryTests {
     func words(text: String, found: [UInt64]) throws {
         let names = ["Zoë Øst", "Ben Ode", "BENITA", "Anna-Lena Strauß", "Ruben", "王小明"]
         #expect(try search(text, for: Viewer(anna), try registry(names)) == found)
+        var indexed = try registry(names + Array(repeating: "", count: 12))
+        #expect(try pages(of: text, servedBy: &indexed) == [found])
+    }
+
+    /// The answers of one search to a leader, which builds its index meanwhile.
+    private func pages(of text: String, servedBy registry: inout Registry) throws -> [[UInt64]] {
+        var (pages, next): ([[UInt64]], UInt64?) = ([], 0)
+        while let position = next {
+            let query = MembershipQuery.privacy(
+                .directoryByWords(text, position: position, for: Viewer(anna)))
+            guard case .now(let bytes) = registry.machine.serve(query.encoded()),
+                case .directory(let profiles, let end) = try MembershipAnswer(decoding: bytes)
+            else { throw MissingAnswer() }
+            pages.append(profiles.map(\.user.rawValue))
+            next = end
+        }
+        return pages
+    }
+
+    @Test("the first searches build an index, which saves queries and follows changes")
+    func index() throws {
+        // Names outside ASCII take many steps. The accounts fill more than one segment.
+        let names = (1...4_200).map { $0 % 100 == 0 ? "Ben Ode" : "Zoë Øst-Ångström" }
+        var registry = try registry(names)
+        let (digest, bens) = (registry.machine.digest, (1...42).map { UInt64(100 * $0) })
+        #expect(try pages(of: "nobody", servedBy: &registry).count > 1)
+        #expect(Array(try pages(of: "ode b", servedBy: &registry).joined()) == bens)
+        #expect(try pages(of: "nobody", servedBy: &registry) == [[]])
+        #expect(registry.machine.digest == digest)
+
+        for user: UInt64 in [100, 4_096, 4_097] {
+            _ = try registry.change(user, .editProfile(ProfileChange(displayName: "Cleopatra")))
+        }
+        _ = try registry.register("cleo2")
+        #expect(try pages(of: "cleo", servedBy: &registry) == [[100, 4_096, 4_097, 4_201]])
+        #expect(Array(try pages(of: "ben", servedBy: &registry).joined()) == Array(bens[1...]))
     }
 
     @Test("a friend is hidden like anybody else")
