@@ -87,6 +87,8 @@ enum Step: Sendable {
     case postByKey(Post)
     /// The same after its attachments were checked, with the holds to settle after it.
     indirect case postHeld(Post, [AttachmentHold])
+    /// Pass a signal on. Without `recipients`, the sender must be a member who may write.
+    indirect case signal(PostSignal, recipients: [UserID]?)
     /// Answer with the bytes of an attachment.
     case download(Download)
     /// Answer with the first tokens of a log-in. `name` is the one that the user has typed.
@@ -126,6 +128,8 @@ struct OperationRequest: Sendable {
     var format = ClusterFormat.newest
     var reach = AccountReach.everybody
     var hasDirectory = false
+    /// How many message groups the cluster has. An unknown number counts as many.
+    var messageGroupsCount = Int.max
     /// The setting `accounts.strict`.
     var isStrict = false
     var sendsResetCodes = false
