@@ -97,6 +97,7 @@ export class PartialAnswers {
   /** @type {(item: AnswerFields, data: Record<string, any>) => void} */
   #add(item, { run, piece, text, thread, stoppable }) {
     const [key, { chat, from }] = [answerKey(item), item];
+    /** @type {GrowingAnswer} */
     const answer = this.#answers.get(key) ?? { item, run, pieces: [] };
     const others = this.#inChat(chat).filter((other) => other !== answer && !other.seq);
     if (others.length >= ANSWERS_PER_CHAT_MAXIMUM) return;

@@ -230,6 +230,10 @@ enum LargestSamples {
                 count: PushRecipient.usersMaximum)),
         .filteringRecipients(
             [FilteringRecipient](repeating: requested, count: PushRecipient.usersMaximum)),
+        .filteringRecipients(
+            [FilteringRecipient](
+                repeating: FormatValues.with(requested) { $0.partitions.removeFirst() },
+                count: PushRecipient.usersMaximum)),
         .lastRevocations(through: LogIndex(.max), TokenEpoch(.max), []),
         .app(.audit(audited)),
         .account(account), .ownAccount(account, PrivacyChoices()),
@@ -357,6 +361,7 @@ enum LargestSamples {
 
     static let messages: [MessageCommand] = [
         .expiry(.date([EntryPlace](repeating: found.place, count: 2_048))),
+        .expiry(.purgeExpired(expiredFiles.order)),
         .expiry(.releaseFiles(expiredFiles)), .expiry(.forgetFiles(expiredFiles.claims)),
         // A ciphertext stands in place of the text.
         .post(
