@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 import time
@@ -29,6 +30,19 @@ def report(peer: str, case: str, figures: dict[str, float]) -> None:
     """Prints a line that `chatbench compare` reads."""
     values = (f"{name}={value:.2f}" for name, value in figures.items())
     record(" ".join([f"peer={peer} case={case}", *values]))
+
+
+def exit_on_signals() -> None:
+    """Ignores further signals, which would interrupt the clean-up and leave servers running."""
+    numbers = signal.SIGINT, signal.SIGTERM
+
+    def leave(received: int, _: object) -> None:
+        for number in numbers:
+            signal.signal(number, signal.SIG_IGN)
+        sys.exit(128 + received)
+
+    for number in numbers:
+        signal.signal(number, leave)
 
 
 def run(*words: object, **options: Any) -> str:

@@ -80,7 +80,7 @@ class Postgres:
     def execute(self, script: str) -> None:
         self.ask("psql", "-X", "-v", "ON_ERROR_STOP=1", script=script)
 
-    def fill(self) -> None:
+    def start(self) -> None:
         (self.folder / "password").write_text(self.password)
         if self.user:
             for path in self.folder, self.folder / "password":
@@ -91,6 +91,12 @@ class Postgres:
             " -c max_parallel_workers_per_gather=0 -c maintenance_work_mem=1GB"
         )
         self.control("pg_ctl", "-w", "-l", "log", "-o", settings, "start")
+
+    def server_process(self) -> int:
+        return int(self.pid_file.read_text().split()[0])
+
+    def fill(self) -> None:
+        self.start()
         self.execute(TABLE)
         for reader, first in enumerate(range(0, self.chats, READER_CHATS)):
             rows = "".join(
@@ -107,7 +113,7 @@ class Postgres:
         return case in QUERIES
 
     def measure(self, case: str, seconds: int) -> dict[str, float]:
-        server = [int(self.pid_file.read_text().split()[0])]
+        server = [self.server_process()]
         before = processor_seconds(server)
         options = f"-n -M prepared -c {CONNECTIONS} -T {seconds} -D chats={self.chats} -f -"
         said = self.ask("pgbench", *options.split(), script=re.sub(r"(?m)^ +", "", QUERIES[case]))

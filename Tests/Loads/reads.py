@@ -4,11 +4,9 @@ import argparse
 import contextlib
 import os
 import pathlib
-import signal
-import sys
 import time
 
-from common import record, report, say
+from common import exit_on_signals, record, report, say
 from history import CHAT_MESSAGES, READER_CHATS
 from postgres import QUERIES, Postgres, find_programs
 from rookery import Rookery
@@ -48,7 +46,7 @@ def main() -> None:
     parser.add_argument("--only", default="")
     parser.add_argument("cases", nargs="+")
     options = parser.parse_args()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    exit_on_signals()
     has_history = any(case in QUERIES for case in options.cases)
     readers = options.messages // CHAT_MESSAGES // READER_CHATS
     systems: list[Rookery | Postgres] = []

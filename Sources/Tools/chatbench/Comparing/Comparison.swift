@@ -1,4 +1,4 @@
-/// What is compared with what, and what is wanted: the one place that names the peers' cases.
+/// Pairs each of our cases with the peers' cases that it is compared with.
 public enum Comparison {
     /// One case of ours, and the cases of others that do the same or the nearest.
     public struct Row: Sendable {
@@ -43,7 +43,10 @@ public enum Comparison {
             ]),
         Row(
             caseName: "16x16_any", what: "16 WebSockets at all nodes, 16 in flight each",
-            others: [other("etcd", "put_c256"), other("nats", "nofsync_pub_1x256")]),
+            others: [
+                other("etcd", "put_16x16_all3"), other("etcd", "put_c256"),
+                other("nats", "nofsync_pub_16x16_all3"),
+            ]),
         Row(
             caseName: "16x128_any", what: "16 WebSockets at all nodes, 128 in flight each",
             others: [other("nats", "nofsync_pub_16x128_all3")]),

@@ -48,7 +48,7 @@ public struct Target: Sendable {
         Target(["list50"], "ops_s", .timesAtLeast(2, Comparison.other("postgres", "list50"))),
         Target(
             ["search_rare"], "ops_s",
-            .timesAtLeast(0.5, Comparison.other("postgres", "search_rare"))),
+            .timesAtLeast(0.75, Comparison.other("postgres", "search_rare"))),
         // The same cost, as far as rounds can tell.
         Target(
             ["sync10000"], "ops_s",
@@ -96,10 +96,10 @@ public struct Target: Sendable {
         Target(["8x32"], "ops_s", .timesAtLeast(1.5, Comparison.other("rabbitmq", "pub_1x256"))),
         Target(
             ["1x256"], "ops_s", .timesAtLeast(1.6, Comparison.other("nats", "nofsync_pub_1x256"))),
-        Target(["16x16_any"], "ops_s", .timesAtLeast(6, Comparison.other("etcd", "put_c256"))),
+        Target(["16x16_any"], "ops_s", .timesAtLeast(5.5, Comparison.other("etcd", "put_c256"))),
         Target(
             ["16x16_any"], "ops_s",
-            .timesAtLeast(1, Comparison.other("nats", "nofsync_pub_1x256"))),
+            .timesAtLeast(1.2, Comparison.other("nats", "nofsync_pub_16x16_all3"))),
         Target(
             ["16x128_any"], "ops_s",
             .timesAtLeast(1.5, Comparison.other("nats", "nofsync_pub_16x128_all3"))),

@@ -1,0 +1,1 @@
+"""The systems that scripts/bench measures beside Rookery, and their loads."""
