@@ -86,6 +86,7 @@ extension ChatClientInstance {
         if !welcome.isResumed || session != welcome.session {
             lastPush = 0
             acknowledgedPush = 0
+            follower.beginSession()
             if settings.following != .pushes { listState = .due(at: now.monotonic) }
         }
         session = welcome.session

@@ -153,11 +153,9 @@ extension ChatClientInstance {
         }
         if fetchesPausedUntil.map({ $0 <= now }) ?? true {
             fetchesPausedUntil = nil
-            while let (chat, after) = follower.takeFetch() {
+            while let (chat, position) = follower.takeFetch() {
                 request(.page(chat), at: now) { id in
-                    .get(
-                        GetFrame(
-                            id: id, chat: chat, position: .after(after), limit: Page.limitMaximum))
+                    .get(GetFrame(id: id, chat: chat, position: position, limit: Page.limitMaximum))
                 }
             }
         }
@@ -185,17 +183,21 @@ extension ChatClientInstance {
         switch (requests.removeValue(forKey: number)?.request, answer) {
         case (.page(let chat)?, .page(let page)):
             report(follower.receive(page, of: chat), of: chat, &directives)
-        case (.conversations?, .conversations(let page)): handle(page, at: now.monotonic)
+        case (.conversations?, .conversations(let page)): handle(page, at: now)
         case (nil, _): return
         case (_?, _): return leave(.malformed, at: now, into: &directives)
         }
         catchUp(at: now.monotonic, into: &directives)
     }
 
-    private mutating func handle(_ page: ConversationPage, at now: Instant) {
+    private mutating func handle(_ page: ConversationPage, at now: Moment) {
+        if page.isReset { follower.checkPositions(against: page.chats) }
+        let time = serverTime(at: now)
         for head in page.chats {
-            let start = settings.following == .fromNow && !hasSynced ? head.head : .zero
-            follower.learn(head: head.head, of: head.chat, start: start)
+            if settings.following == .fromNow, !hasSynced {
+                follower.skipHistory(of: head, at: time)
+            }
+            follower.learn(head: head.head, of: head.chat, start: .zero)
         }
         if page.isDone {
             hasSynced = true
@@ -204,7 +206,7 @@ extension ChatClientInstance {
             listState = .current
         } else {
             pageCursor = page.cursor
-            listState = .due(at: now)
+            listState = .due(at: now.monotonic)
         }
     }
 

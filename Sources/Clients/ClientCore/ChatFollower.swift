@@ -15,8 +15,19 @@ struct ChatFollower: Sendable {
         var isFetching = false
         /// Entries that arrived before their predecessors: ascending, all above `seq`.
         var early: [EntryFrame] = []
+        /// Identifies the entry at `seq`.
+        var checkpoint: RestoreSearch.Checkpoint?
+        /// The checkpoint when the session began. A search starts from it, because entries of a
+        /// restored cluster can arrive before the list that has `reset`.
+        var sessionStart: RestoreSearch.Checkpoint?
+        /// No entry is reported during a search.
+        var search: RestoreSearch?
 
-        var isBehind: Bool { known > seq }
+        var isBehind: Bool { known > seq || search != nil }
+
+        mutating func advance(to entry: EntryFrame) {
+            (seq, checkpoint) = (entry.seq, RestoreSearch.Checkpoint(entry))
+        }
     }
 
     /// The entries to report after an event.
@@ -63,10 +74,11 @@ struct ChatFollower: Sendable {
     }
 
     private static func place(_ entry: EntryFrame, at position: inout Position) -> Verdict {
-        guard entry.seq > position.seq else { return .repeated }
         position.known = max(position.known, entry.seq)
+        guard position.search == nil else { return .early }
+        guard entry.seq > position.seq else { return .repeated }
         guard entry.seq > position.seq.next else {
-            position.seq = entry.seq
+            position.advance(to: entry)
             return .next(Outcome(entries: [entry] + takeEarly(&position)))
         }
         guard let last = position.early.last, last.seq >= entry.seq else {
@@ -86,7 +98,7 @@ struct ChatFollower: Sendable {
             taken += 1
             guard entry.seq > position.seq else { continue }
             entries.append(entry)
-            position.seq = entry.seq
+            position.advance(to: entry)
         }
         position.early.removeFirst(taken)
         return entries
@@ -102,19 +114,50 @@ struct ChatFollower: Sendable {
         if isBehind == true { queueFetch(chat) }
     }
 
-    /// The next chat to fetch and the position to start after; nil if there is none or the limit is
-    /// reached.
-    mutating func takeFetch() -> (chat: ChatID, after: SequenceNumber)? {
+    /// Follows an unknown chat from its head. `now` is the time of the server's clock.
+    mutating func skipHistory(of row: ConversationHead, at now: WallTime) {
+        guard chats[row.chat] == nil else { return }
+        let last = row.last?.seq == row.head ? row.last : nil
+        let checkpoint = RestoreSearch.Checkpoint(
+            seq: row.head, time: last?.time ?? now, digest: last?.digest)
+        chats[row.chat] = Position(seq: row.head, known: row.head, checkpoint: checkpoint)
+    }
+
+    /// Handles a session that was not resumed. The cluster may have been restored before it.
+    mutating func beginSession() {
+        for chat in chats.keys {
+            chats.update(chat) { $0.sessionStart = $0.search?.reported ?? $0.checkpoint }
+        }
+    }
+
+    /// Handles `reset`: checks the position of each chat, unless its row shows it unchanged.
+    mutating func checkPositions(against rows: [ConversationHead]) {
+        for chat in chats.keys {
+            guard var position = chats[chat], let start = position.sessionStart else { continue }
+            let last = rows.first { $0.chat == chat }?.last
+            position.early = []
+            if last?.seq != start.seq || last?.digest != start.digest {
+                (position.search, position.known) = (RestoreSearch(for: start), .zero)
+                queueFetch(chat)
+            }
+            chats[chat] = position
+        }
+    }
+
+    /// The next page to fetch; nil if there is none or the limit is reached.
+    mutating func takeFetch() -> (chat: ChatID, page: PagePosition)? {
         while fetchesCount < Self.fetchesMaximum, !chatsToFetch.isEmpty {
             let chat = chatsToFetch.removeFirst()
-            let after: SequenceNumber?? = chats.update(chat) { position in
+            let page: PagePosition?? = chats.update(chat) { position -> PagePosition? in
                 guard position.isBehind, !position.isFetching else { return nil }
                 position.isFetching = true
-                return position.seq
+                guard let before = position.search?.before else { return .after(position.seq) }
+                position.search?.hasBegun = true
+                return .before(before)
             }
-            guard let after = after ?? nil else { continue }
+            guard let page = page ?? nil else { continue }
             fetchesCount += 1
-            return (chat, after)
+            return (chat, page)
         }
         return nil
     }
@@ -124,11 +167,25 @@ struct ChatFollower: Sendable {
         fetchesCount -= 1
         let found = chats.update(chat) { position in
             position.isFetching = false
-            return Self.apply(page, at: &position)
+            guard position.search != nil else { return Self.apply(page, at: &position) }
+            Self.continueSearch(with: page, at: &position)
+            return Outcome()
         }
         guard let outcome = found else { return Outcome() }
         if chats[chat]?.isBehind == true { queueFetch(chat) }
         return outcome
+    }
+
+    private static func continueSearch(with page: EntryPage, at position: inout Position) {
+        guard position.search?.hasBegun == true, let survivor = position.search?.receive(page)
+        else { return }
+        if survivor.seq != position.search?.reported.seq {
+            position.seq = survivor.seq
+            position.checkpoint = survivor
+            position.sessionStart = survivor
+        }
+        position.search = nil
+        position.known = max(position.known, page.head)
     }
 
     private static func apply(_ page: EntryPage, at position: inout Position) -> Outcome {
@@ -138,7 +195,7 @@ struct ChatFollower: Sendable {
                 outcome.skippedAfter = position.seq
             }
             outcome.entries.append(entry)
-            position.seq = entry.seq
+            position.advance(to: entry)
         }
         guard !outcome.entries.isEmpty else {
             // The user may see no further entry, whatever head was announced. Another request would

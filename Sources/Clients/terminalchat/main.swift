@@ -24,7 +24,9 @@ func follow(_ chat: ChatID, of client: RookeryClient, partner: String) async thr
     for try await event in events {
         switch event {
         case .message(let message) where message.chat == chat:
-            if message.seq > history.last?.seq ?? .zero { show(line(message)) }
+            // After a restore of the cluster, a new message can have an earlier `seq`.
+            let isOld = history.contains { message.seq <= $0.seq && message.time <= $0.time }
+            if !isOld { show(line(message)) }
         case .entry(let entry) where entry.chat == chat:
             if entry.isExpired, entry.kind == .message { show("* a message has expired") }
             showExpiry(in: entry.settings)

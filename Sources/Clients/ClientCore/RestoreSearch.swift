@@ -1,0 +1,50 @@
+import Base
+import ChatWire
+
+/// Finds where a chat goes on after `reset`, by reading its log backwards.
+///
+/// A restore or a recovery cuts the log short, and new entries then reuse the lost numbers. If the
+/// last reported entry still has its digest, nothing up to it was lost. Otherwise its time
+/// separates the surviving entries from the new ones, because times never decrease within a chat.
+struct RestoreSearch: Sendable {
+    /// Identifies an entry across a restore.
+    struct Checkpoint: Sendable {
+        let seq: SequenceNumber
+        let time: WallTime
+        /// Nil if the client has not seen the entry. Then `time` is an upper bound.
+        let digest: UInt64?
+    }
+
+    let reported: Checkpoint
+    /// The next page ends before this position.
+    private(set) var before: SequenceNumber
+    /// False until the first request, so that a page requested before the search is ignored.
+    var hasBegun = false
+
+    init(for reported: Checkpoint) {
+        self.reported = reported
+        before = reported.seq.next
+    }
+
+    /// Returns the last entry that has survived; nil if the search needs another page.
+    mutating func receive(_ page: EntryPage) -> Checkpoint? {
+        let entries = page.entries.filter { $0.seq < before && $0.seq > .zero }
+        if let entry = entries.last(where: hasSurvived) { return Checkpoint(entry) }
+        if let first = entries.first {
+            before = first.seq
+            if before.rawValue > 1 { return nil }
+        }
+        // The user may read no earlier entry.
+        let seq = min(SequenceNumber(before.rawValue - 1), page.head)
+        return Checkpoint(seq: seq, time: reported.time, digest: nil)
+    }
+
+    private func hasSurvived(_ entry: EntryFrame) -> Bool {
+        if entry.seq == reported.seq, let digest = reported.digest { return entry.digest == digest }
+        return entry.time <= reported.time
+    }
+}
+
+extension RestoreSearch.Checkpoint {
+    init(_ entry: EntryFrame) { self.init(seq: entry.seq, time: entry.time, digest: entry.digest) }
+}
