@@ -157,6 +157,16 @@ class AppIDs(unittest.TestCase):
         group = {"kind": "group", "members": [], "data": {}}
         self.call(403, "POST /v1/chats", group, emil["token"])
 
+    def test_only_keys_change_the_address_of_a_picture(self):
+        user = self.call(201, "POST /v1/users", {"external": "portrayed"})["user"]
+        token = self.log_in("portrayed")["token"]
+        address = "https://app.example/".ljust(1024, "a")
+        self.call(204, "PATCH /v1/users/me", {"avatar": address}, user=user)
+        self.call(400, "PATCH /v1/users/me", {"avatar": "https://app.example/own"}, token)
+        for wrong in address + "a", "http://app.example/a", "https://", "https://a@app.example/":
+            self.call(400, "PATCH /v1/users/me", {"avatar": wrong}, user=user)
+        self.assertEqual(self.call(200, "GET /v1/users/me", token=token)["avatar"], address)
+
     def test_only_keys_write_the_data_of_a_user(self):
         new = {"external": "gina", "avatar": "https://app.example/g.png", "data": {"tier": 1}}
         self.call(400, "POST /v1/users", new | {"avatar": "javascript:alert(1)"})

@@ -75,7 +75,9 @@ extension Schema {
     public static let profileRequest: Schema = object(
         "ProfileRequest", extending: contact, choices, proof, confirmation,
         with: [
-            "about?": text(bytes: 0...1_024), "status?": status, "avatar?": pictureID,
+            "about?": text(bytes: 0...1_024), "status?": status,
+            "avatar?": text(matching: "^([A-Za-z0-9_-]{0,64}|https://[!-~]{1,1016})$")
+                .noting("The id of a picture. Only server keys can give an `https` address."),
             "disabled?": flag.noting("Only for server keys."), "data?": appData,
         ]
     ).reading("password", "otp", onlyWith: "email")

@@ -173,8 +173,12 @@ extension Fields {
         return text
     }
 
-    /// The id of a user's picture. It cannot be mistaken for an address or a path.
-    func optionalPictureID(_ name: StaticString) throws(ErrorReport) -> String? {
+    /// A user's picture: an `https` address, which the gateway must check, or an id. An id cannot
+    /// be mistaken for an address or a path.
+    func optionalPicture(_ name: StaticString) throws(ErrorReport) -> String? {
+        if try optionalText(name)?.utf8.starts(with: "https://".utf8) == true {
+            return try optionalText(name, bytes: 0...1_024)
+        }
         guard let text = try optionalText(name, bytes: 0...64) else { return nil }
         let isSafe = text.utf8.allSatisfy { byte in
             switch byte {

@@ -54,6 +54,7 @@ public struct ProfileRequest: Hashable, Sendable {
     public var status: StatusNote?
     /// Whether the user sends and gets `read` receipts.
     public var sharesReads: Bool?
+    /// The id of a picture. Server keys can also give an `https` address.
     public var avatar: String?
     /// Only for server keys.
     public var isDisabled: Bool?
@@ -169,7 +170,7 @@ extension ProfileRequest: JSONBody {
         about = try fields.optionalText("about")
         status = try fields.optionalFields("status").map(StatusNote.init)
         sharesReads = try fields.optionalFlag("receipts")
-        avatar = try fields.optionalPictureID("avatar")
+        avatar = try fields.optionalPicture("avatar")
         isDisabled = try fields.optionalFlag("disabled")
         data = try fields.appData()
         privacy = try PrivacyChange(fields)

@@ -78,10 +78,7 @@ private struct CreateAppUser: RunningOperation {
         user.profile = ProfileChange(displayName: body.displayName?.asShownName, email: body.email)
         user.data = app.data
         if let avatar = body.avatar, !avatar.isEmpty {
-            guard Assertion.isAddress(avatar) else {
-                throw .invalidField(
-                    "avatar", "must be an https address in ASCII, without a user name")
-            }
+            try request.check(pictureAddress: avatar)
             user.avatar = Bytes(avatar)
         }
         self.user = user
@@ -195,5 +192,18 @@ extension OperationRequest {
         guard !isKey(with: right) else { return try data.checkLimits() }
         throw ErrorReport(
             .notAllowed, in: "data", "needs a server key with the right \(right.jsonName)")
+    }
+}
+
+extension OperationRequest {
+    /// Users may not set an address, because its server would learn who looks at the picture.
+    func check(pictureAddress: String) throws(ErrorReport) {
+        guard isKey(with: .users) else {
+            throw .invalidField(
+                "avatar", "must be an id; an address needs a server key with the right users")
+        }
+        guard Assertion.isAddress(pictureAddress) else {
+            throw .invalidField("avatar", "must be an https address in ASCII, without a user name")
+        }
     }
 }

@@ -120,6 +120,9 @@ struct EditProfile: Operation, ProvenOperation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let body = try request.body(ProfileRequest.self)
+        if let avatar = body.avatar, avatar.utf8.starts(with: "https://".utf8) {
+            try request.check(pictureAddress: avatar)
+        }
         let status = body.status.map {
             UserStatus(emoji: $0.emoji, text: $0.text, until: $0.until)
         }
