@@ -6,7 +6,8 @@ public struct UpgradeStatus: AdminShape {
         public var node: NodeID
         /// Nil for a node that is not registered.
         public var formats: ClosedRange<ClusterFormat>?
-        /// Of its program. Nil if it is not registered, or if an earlier release answers.
+        /// The version of the node's program. Nil if the node is not registered, or if an earlier
+        /// release answers.
         public var version: String?
 
         public init(node: NodeID, formats: ClosedRange<ClusterFormat>?, version: String? = nil) {

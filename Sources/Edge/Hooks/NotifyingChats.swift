@@ -34,7 +34,7 @@ struct NotifyingChats: Sendable {
         /// When the first entry after the span came.
         var newsAt: Instant?
         /// During the reading time: the members with new entries that they have not read since.
-        /// Those who are present at its end are postponed.
+        /// Notifications are postponed for the members who are present when that time ends.
         var unread: PostponedMembers.Wait?
 
         mutating func retry(_ users: some Sequence<UserID>, at time: Instant) {
@@ -134,7 +134,7 @@ struct NotifyingChats: Sendable {
         }
     }
 
-    /// For spans whose group has not answered.
+    /// Holds back the chats of spans whose group has not answered.
     mutating func retry(_ spans: [ChatSpan], until time: Instant) {
         for span in spans { held.hold(span.chat, until: time) }
     }

@@ -13,7 +13,7 @@ struct ConfirmingOperation: RunningOperation {
     private var operation: any RunningOperation
     private let caller: UserID
     private let email: String?
-    /// Of `operation`, once it has succeeded.
+    /// The result of `operation`, once it has succeeded.
     private var result: OperationResult?
 
     /// Nil for every other call.

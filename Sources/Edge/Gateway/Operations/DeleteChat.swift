@@ -16,7 +16,7 @@ struct DeleteChat: Operation {
     static let endpoint = Endpoint("DELETE /v1/chats/{id}", .user, onBehalf: .needs(.members))
     static let contract = Contract("deleteChat", answers: [204: .nothing])
     private let command: GroupCommand
-    /// Of the last change that the message group has applied to a chat that seems lost.
+    /// For a chat that seems lost, the version of the last change that its message group applied.
     private var version: UInt64?
 
     init(_ request: OperationRequest) throws(ErrorReport) {

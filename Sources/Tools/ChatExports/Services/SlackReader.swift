@@ -23,7 +23,7 @@ struct SlackReader {
     private var gone: Set<String> = []
     /// The `ts` of each deleted first message in the present chat, until a reply takes its place.
     private var tombstones: Set<String> = []
-    /// Those replies, by the `ts` of the deleted message.
+    /// The reply that replaces each deleted first message, by that message's `ts`.
     private var firstReplies: [String: String] = [:]
 
     static func read(into history: OldHistory) throws(ExportFailure) {
