@@ -14,6 +14,8 @@ class Manual(Check):
         field.fill("<img src=x> (")
         expect(status).to_contain_text("No section has all these words. 1 of")
         page.unroute("**/docs/backup")
+        field.fill("widget")
+        expect(page.locator("search a").first).to_contain_text("Embedding a chat")
         page.locator("h1").click(position={"x": 1, "y": 1})
         expect(status).to_be_hidden()
         page.keyboard.press("/")
