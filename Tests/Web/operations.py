@@ -517,6 +517,7 @@ class Page(OperatorCheck):
     def test_one_node_a_lost_node_and_an_old_token(self):
         cluster = self.start()
         expect(self.page.locator("#problems")).to_contain_text("1 of 1 node ready")
+        expect(self.page.locator("#problems")).to_contain_text("Must not fail: node n1, host ")
         self.assertNotIn("token", self.page.url)
         self.picture("one-node")
         cluster.kill(0)

@@ -8,6 +8,8 @@ public struct Overview: AdminShape {
     public var ring: RingStatus
     /// What moves, and what it waits for. Nil from nodes of an earlier version.
     public var roster: RosterStatus?
+    /// The same list as in `clusterctl status`. Nil from nodes of an earlier version.
+    public var mustNotFail: [NeededDomain]?
 
     public init(survey: ClusterSurvey, ring: RingStatus, roster: RosterStatus? = nil) {
         self.roster = roster
@@ -22,6 +24,7 @@ public struct Overview: AdminShape {
         json.member("survey", shape: survey)
         json.member("ring", shape: ring)
         if let roster { json.member("roster", shape: roster) }
+        if let mustNotFail { json.member("must_not_fail", mustNotFail) }
         json.endObject()
     }
 
@@ -31,5 +34,6 @@ public struct Overview: AdminShape {
         survey = try fields.shape("survey")
         ring = try fields.shape("ring")
         roster = try fields.value("roster").map(RosterStatus.init)
+        if fields.value("must_not_fail") != nil { mustNotFail = try fields.list("must_not_fail") }
     }
 }

@@ -92,10 +92,11 @@ function showFailure(error) {
   showState("warning", "not connected", shown ? `as of ${clock(shown.overview.survey.time)}` : "");
 }
 
-function showProblems({ problems, survey }) {
+function showProblems({ problems, survey, must_not_fail: needed }) {
   const visible = showsAllProblems ? problems : problems.slice(0, FOLDED_PROBLEMS_COUNT);
   const cards = visible.map((problem) => panels.problemCard(problem, survey.time));
   if (!cards.length) cards.push(panels.fineCard(survey, panels.nodesOf(survey)));
+  if (needed?.length) cards.push(panels.neededCard(needed));
   patch(find("#problems"), cards);
   find("#more").hidden = problems.length <= FOLDED_PROBLEMS_COUNT;
   find("#more").textContent = showsAllProblems ? "Show fewer" : `Show all ${problems.length}`;

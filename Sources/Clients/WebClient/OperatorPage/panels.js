@@ -44,6 +44,19 @@ export function fineCard(survey, nodes) {
   });
 }
 
+/**
+ * The nodes, hosts and zones that the cluster cannot do without.
+ * @param {{kind: string, name: string}[]} needed
+ */
+export function neededCard(needed) {
+  const names = needed.map(({ kind, name }) => `${kind} ${name || "without a name"}`);
+  return problemCard({
+    severity: "notice", command: "clusterctl status",
+    what: `Must not fail: ${names.join(", ")}`,
+    means: `Without ${needed.length > 1 ? "any one of these" : "it"}, some users are not served.`,
+  });
+}
+
 function row(tone, title, ...cells) {
   return element("tr", tone,
     element("th", "", ...[title].flat()), ...cells.map((cell) => element("td", "", cell)));

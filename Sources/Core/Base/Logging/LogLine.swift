@@ -65,10 +65,12 @@ public struct LogLine: Hashable, Sendable {
         return line
     }
 
-    /// The same, standing for `count` lines that were left out.
-    func repeated(_ count: Int) -> LogLine {
+    /// The same, standing for `count` lines that were left out. It names the age of the last one,
+    /// because the cause may have ended since.
+    func repeated(_ count: Int, age: Duration) -> LogLine {
         var line = self
-        line.text += " (\(count) more in the last minute)"
+        let seconds = age.components.seconds
+        line.text += " (\(count) more in the last minute, most recently \(seconds) s ago)"
         line.fields.append(.count(count))
         return line
     }

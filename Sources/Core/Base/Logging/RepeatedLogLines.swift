@@ -37,7 +37,7 @@ public struct RepeatedLogLines: Sendable {
     private struct Minute: Sendable {
         var end: Instant
         var omittedCount = 0
-        var lastOmitted: LogLine?
+        var lastOmitted: (line: LogLine, at: Instant)?
     }
 
     private var minutes: SortedMap<Kind, Minute> = SortedMap()
@@ -58,7 +58,7 @@ public struct RepeatedLogLines: Sendable {
         let isRepeat =
             minutes.update(kind) { minute in
                 minute.omittedCount += 1
-                minute.lastOmitted = line
+                minute.lastOmitted = (line, now)
                 return true
             } ?? false
         guard !isRepeat else { return }
@@ -69,8 +69,8 @@ public struct RepeatedLogLines: Sendable {
     /// Ends the minutes that are over, and appends a line for each that has left some out.
     public mutating func timeDidAdvance(to now: Instant, into lines: inout [LogLine]) {
         for (kind, minute) in minutes where minute.end <= now {
-            if let line = minute.lastOmitted {
-                lines.append(line.repeated(minute.omittedCount))
+            if let last = minute.lastOmitted {
+                lines.append(last.line.repeated(minute.omittedCount, age: now - last.at))
                 minutes[kind] = Minute(end: now + Self.interval)
             } else {
                 minutes.removeValue(forKey: kind)

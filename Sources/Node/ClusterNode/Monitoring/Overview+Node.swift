@@ -15,7 +15,10 @@ extension Overview {
 extension Gathering {
     /// The answer from all that has come, or the page of metrics.
     func answer(on node: borrowing NodeInstance, at moment: Moment) -> AdminAnswer {
-        let overview = Overview(survey, on: node)
+        var overview = Overview(survey, on: node)
+        if case .overview? = request {
+            overview.mustNotFail = StopCheck(survey, places: node.tables.nodes).mustNotFail
+        }
         if let answer = answer(with: overview) { return answer }
         let groups = GroupStatus.list(
             node.replicas, plan: node.plan, tables: node.tables, at: moment.monotonic)

@@ -47,7 +47,8 @@ struct RepeatedLogLinesTests {
         #expect(log.deadline == 60)
         #expect(log.advance(to: 59) == [])
         let due = log.advance(to: 60)
-        #expect(due.map(\.text) == ["after 12 s (12 more in the last minute)"])
+        #expect(
+            due.map(\.text) == ["after 12 s (12 more in the last minute, most recently 48 s ago)"])
         #expect(due.first?.fields == [.peer(NodeID(2)), .count(12)])
         #expect(log.add(unreachable(2), at: 61) == [])
         #expect(log.advance(to: 120).count == 1)
@@ -86,6 +87,7 @@ struct RepeatedLogLinesTests {
         }
         #expect(printed == RepeatedLogLines.kindsMaximum + 1)
         let due = log.advance(to: 60)
-        #expect(due.map(\.text) == ["refused (499 more in the last minute)"])
+        #expect(
+            due.map(\.text) == ["refused (499 more in the last minute, most recently 60 s ago)"])
     }
 }

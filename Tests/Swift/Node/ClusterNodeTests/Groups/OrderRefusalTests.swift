@@ -196,6 +196,9 @@ struct OrderRefusalTests {
         #expect(found.allSatisfy { $0.what.hasPrefix(start) })
         let texts = found.map { "\($0.severity) \($0.code)\($0.what.dropFirst(start.count))" }
         #expect(texts == (expected.map { [$0] } ?? []))
+        let overview = try Overview.decode(try cluster.ask(AdminRoutes.overview(), at: 0).body)
+        let needsZone = overview.mustNotFail?.contains { $0.description.hasPrefix("zone a") }
+        #expect(needsZone == (zones != "abc"))
     }
 
     @Test("zones that only name a worker of Kubernetes get a notice")
