@@ -7,6 +7,7 @@ internal import MembershipWire
 // - Each account is found by its id and its name, each chat by its id, and a direct chat by its
 //   pair of users. From format 3 on, each push token leads to the one device that has it.
 // - Each outside identity and each confirmed address leads to the one account that has it.
+// - `NameIndex` has exactly the present names of the accounts that it covers.
 // - The log-ins of a device have different generations, all below the next one.
 // - A group chat has at most one owner, and a direct chat has two members.
 // - A deleted chat has no members and no external id.
@@ -23,6 +24,7 @@ extension MembershipMachine {
         for place in 0..<chats.count { checkChat(at: place) }
         checkOutbox()
         notes.checkInvariants()
+        nameIndex.checkInvariants(over: users)
         if !isDivided { checkUndividedState() }
     }
 

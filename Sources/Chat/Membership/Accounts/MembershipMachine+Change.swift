@@ -154,6 +154,7 @@ extension MembershipMachine {
         removeDevices(of: index)
         eraseAccess(of: index, into: &effects)
         users[index].erase()
+        nameIndex.update(index, in: users)
         if isThirdFormat, !wasDeleted { closeDirectChats(of: index, into: &effects) }
         let external = apps.externalUsers[user]
         if !external.isEmpty {

@@ -60,6 +60,19 @@ struct NameIndex: Sendable {
         }
     }
 
+    /// A missing row would hide a user, and a stale one would keep a deleted name in memory.
+    func checkInvariants(over users: ChunkedArray<UserState>) {
+        for (number, rows) in segments.enumerated() {
+            var (expected, folded) = ([Row](), FoldedText())
+            let first = number * Self.segmentAccounts
+            for place in first..<min(first + Self.segmentAccounts, end) {
+                _ = Self.add(users[place].name, at: place, to: &expected, &folded)
+                _ = Self.add(users[place].displayName, at: place, to: &expected, &folded)
+            }
+            invariant(rows == expected.sorted(), "segment \(number) of the name index is stale")
+        }
+    }
+
     /// Returns the work, as `NameWords.fold` does.
     private static func add(
         _ name: String, at place: Int, to rows: inout [Row], _ folded: inout FoldedText

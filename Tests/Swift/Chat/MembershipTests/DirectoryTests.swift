@@ -77,6 +77,15 @@ struct DirectoryTests {
         #expect(Array(try pages(of: "ben", servedBy: &registry).joined()) == Array(bens[1...]))
     }
 
+    @Test("the index forgets a deleted name", arguments: [AccountCommand.Change.delete, .erase])
+    func deleted(change: AccountCommand.Change) throws {
+        var registry = try registry(["Anna", "Ben Ode"] + Array(repeating: "", count: 16))
+        #expect(try pages(of: "ode", servedBy: &registry) == [[2]])
+        _ = try registry.change(2, change)
+        #expect(try pages(of: "ode", servedBy: &registry) == [[]])
+        registry.machine.checkInvariants()
+    }
+
     @Test("a friend is hidden like anybody else")
     func hidden() throws {
         var registry = try registry(["Anna"] + Array(repeating: "Ben", count: 5))
