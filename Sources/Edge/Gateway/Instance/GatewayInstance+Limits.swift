@@ -103,11 +103,11 @@ extension GatewayInstance {
         receipts.isDelaying = isOverloaded
     }
 
-    /// Refuses a message before any group or check has worked on it. The pause is random, so that
-    /// the clients of one turn do not return together.
+    /// Refuses a message before any group or check has worked on it. The pause depends only on the
+    /// connection: clients do not return together, and each repeats its messages in their order.
     mutating func shedMessage(for context: RequestContext) {
         traffic.messagesShed += 1
-        let pause: Int = 1_000 + random.below(1_000)
+        let pause = 1_000 + XXH64.hash(context.connection.rawValue) % 1_000
         let report = ErrorReport(
             .overloaded, "the node gets more requests than it can process",
             afterMilliseconds: numericCast(pause))

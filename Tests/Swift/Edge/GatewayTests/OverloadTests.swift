@@ -29,6 +29,18 @@ struct OverloadTests {
         #expect(rig.asked.count == 1)
     }
 
+    @Test func `the messages of one connection get the same pause`() throws {
+        var rig = Rig()
+        let connection = try rig.session(Rig.user(0))
+        _ = try rig.frames(on: connection)
+        rig.gateway.refusesMessages = true
+        for _ in 0..<3 { rig.text(send, on: connection) }
+        var reports: [ErrorReport] = []
+        for case .error(_, let report) in try rig.frames(on: connection) { reports.append(report) }
+        #expect(reports.map(\.code) == [.overloaded, .overloaded, .overloaded])
+        #expect(Set(reports.map(\.afterMilliseconds)).count == 1)
+    }
+
     @Test func `posts over HTTP get 503, and reads go on`() throws {
         var rig = Rig()
         let connection = rig.connect()
