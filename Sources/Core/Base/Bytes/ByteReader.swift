@@ -18,7 +18,7 @@ public struct ByteReader: Sendable {
 
     /// The offset of the next read.
     @inlinable public var offset: Int { position }
-    @inlinable public var left: Int { bytes.count - offset }
+    @inlinable public var left: Int { bytes.count &- offset }
     @inlinable public var isAtEnd: Bool { left == 0 }
 
     @inlinable
@@ -55,8 +55,8 @@ public struct ByteReader: Sendable {
     /// Reads `count` bytes, which share the buffer.
     @inlinable
     public mutating func readRaw(_ count: Int) throws(DecodeFailure) -> Bytes {
-        let start = try advance(by: count)
-        return bytes.slice(start..<start + count)
+        let start = bytes.start &+ (try advance(by: count))
+        return Bytes(storage: bytes.storage, start: start, end: start &+ count)
     }
 
     @inlinable

@@ -114,9 +114,8 @@ public struct ByteWriter: Sendable {
 
     @inlinable
     mutating func replace<Value: FixedWidthInteger>(_ value: Value, at offset: Int) {
-        invariant(
-            offset >= 0 && offset + MemoryLayout<Value>.size <= length,
-            "overwrite at \(offset) of \(count)")
+        let end = offset + MemoryLayout<Value>.size
+        guard offset >= 0, end <= length else { Bytes.outside(offset, end, count: length) }
         storage.withUnsafeMutableBytes {
             $0.storeBytes(of: value, toByteOffset: offset, as: Value.self)
         }
@@ -142,9 +141,7 @@ public struct ByteWriter: Sendable {
     /// - Precondition: `range` lies within `0 ..< count`.
     @inlinable
     public func written(_ range: Range<Int>) -> Bytes {
-        invariant(
-            range.lowerBound >= 0 && range.upperBound <= length, "\(range) of \(length) written")
-        return Bytes(storage: storage, start: range.lowerBound, end: range.upperBound)
+        Bytes(storage: storage, start: 0, end: length).slice(range)
     }
 
     /// Begins to load the written bytes into the processor's cache.
@@ -191,8 +188,8 @@ public struct ByteWriter: Sendable {
     @inlinable
     mutating func reserve(_ count: Int) -> Int {
         let start = length
-        if storage.count - start < count { grow(by: count) }
-        length = start + count
+        if storage.count &- start < count { grow(by: count) }
+        length = start &+ count
         return start
     }
 

@@ -30,24 +30,30 @@ public struct Bytes: Sendable {
         self.init(Array(text.utf8))
     }
 
-    @inlinable public var count: Int { end - start }
+    @inlinable public var count: Int { end &- start }
     @inlinable public var isEmpty: Bool { end == start }
 
     /// - Precondition: `0 <= offset < count`.
     @inlinable
     public subscript(offset: Int) -> UInt8 {
-        invariant(offset >= 0 && offset < count, "byte \(offset) of \(count)")
-        return storage[start + offset]
+        guard offset >= 0, offset < count else { Self.outside(offset, offset &+ 1, count: count) }
+        return storage[start &+ offset]
     }
 
     /// Returns the bytes at `range`, sharing storage.
     ///
     /// - Precondition: `range` lies within `0 ..< count`.
-    @inlinable
+    @inlinable @inline(__always)
     public func slice(_ range: Range<Int>) -> Bytes {
-        invariant(range.lowerBound >= 0 && range.upperBound <= count, "slice \(range) of \(count)")
-        return Bytes(
-            storage: storage, start: start + range.lowerBound, end: start + range.upperBound)
+        let (lower, upper) = (range.lowerBound, range.upperBound)
+        guard lower >= 0, upper <= count else { Self.outside(lower, upper, count: count) }
+        return Bytes(storage: storage, start: start &+ lower, end: start &+ upper)
+    }
+
+    /// Stops the process. The message is built here, so that the callers stay small.
+    @inline(never) @usableFromInline
+    static func outside(_ lower: Int, _ upper: Int, count: Int) -> Never {
+        unreachable("the bytes \(lower)..<\(upper) of \(count)")
     }
 
     /// Returns the bytes from `offset` to the end, sharing storage.
@@ -56,8 +62,8 @@ public struct Bytes: Sendable {
 
     @inlinable
     public func withUnsafeBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        let (lower, upper) = (start, end)
-        return storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[lower..<upper])) }
+        let range = Range(uncheckedBounds: (start, end))
+        return storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[range])) }
     }
 
     /// The bytes as an array, without a copy if they are the whole buffer.
@@ -94,12 +100,12 @@ extension Bytes: Hashable {
     @inlinable
     static func isEqual(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Bool {
         var offset = 0
-        while offset + 8 <= left.count {
+        while left.count &- offset >= 8 {
             let difference =
                 left.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
                 ^ right.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
             guard difference == 0 else { return false }
-            offset += 8
+            offset &+= 8
         }
         while offset < left.count {
             guard left[offset] == right[offset] else { return false }

@@ -50,9 +50,15 @@ public struct FixedByteWriter: ~Copyable {
     }
 
     /// Writes the decimal digits of `number`, 20 at most.
-    @inlinable
+    @inlinable @inline(__always)
     public mutating func digits(_ number: UInt64) {
-        guard number >= 100_000_000 else { return firstDigits(UInt32(number)) }
+        guard number < 100_000_000 else { return manyDigits(number) }
+        firstDigits(UInt32(number))
+    }
+
+    /// - Precondition: `number` has more than eight digits.
+    @usableFromInline @inline(never)
+    mutating func manyDigits(_ number: UInt64) {
         let (high, low) = number.quotientAndRemainder(dividingBy: 100_000_000)
         digits(high)
         advance(8).storeBytes(
@@ -63,10 +69,11 @@ public struct FixedByteWriter: ~Copyable {
     /// - Precondition: `number` has at most eight digits.
     @inlinable
     mutating func firstDigits(_ number: UInt32) {
+        guard number >= 10 else { return write(UInt8(ascii: "0") | UInt8(number)) }
         let digits = DecimalText.digits(of: number)
-        let leadingZeros = min(digits.trailingZeroBitCount / 8, 7)
-        var rest = (digits | DecimalText.zeros) >> (UInt64(leadingZeros) * 8)
-        let count = 8 - leadingZeros
+        let leadingZeros = digits.trailingZeroBitCount / 8
+        var rest = (digits | DecimalText.zeros) &>> (leadingZeros &* 8)
+        let count = 8 &- leadingZeros
         // Store all eight bytes if there is space for them.
         guard end - position < 8 else {
             position.storeBytes(of: rest.littleEndian, as: UInt64.self)
@@ -109,7 +116,7 @@ enum DecimalText {
     ///
     /// It splits the number into halves three times, each time all parts at once. The quotients are
     /// exact for the sizes that occur.
-    @inlinable
+    @inlinable @inline(__always)
     static func digits(of number: UInt32) -> UInt64 {
         let (high, low) = number.quotientAndRemainder(dividingBy: 10_000)
         let fours = UInt64(high) | UInt64(low) << 32

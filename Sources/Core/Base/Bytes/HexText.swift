@@ -1,7 +1,7 @@
 /// Converts numbers to lower-case hexadecimal digits, eight at a time.
 public enum HexText {
     /// Returns the eight characters of `number`, the first one in the most significant byte.
-    @inlinable
+    @inlinable @inline(__always)
     public static func characters(of number: UInt32) -> UInt64 {
         // Split the number into halves three times, until each byte has one digit.
         var digits = UInt64(number)

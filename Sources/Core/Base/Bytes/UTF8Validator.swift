@@ -47,11 +47,11 @@ public struct UTF8Validator: Sendable {
     /// bytes at a time.
     private static func endOfASCII(in bytes: UnsafeRawBufferPointer, from start: Int) -> Int {
         var offset = start
-        while offset + 8 <= bytes.count {
+        while offset &+ 8 <= bytes.count {
             let word = bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self).littleEndian
             let high = word & 0x8080_8080_8080_8080
             if high != 0 { return offset + high.trailingZeroBitCount / 8 }
-            offset += 8
+            offset &+= 8
         }
         while offset < bytes.count, bytes[offset] < 0x80 { offset += 1 }
         return offset

@@ -9,8 +9,8 @@ extension Range where Bound == Int {
         guard !isEmpty, !isBefore(upperBound - 1) else { return upperBound }
         var (low, high) = (lowerBound, upperBound - 1)
         while low < high {
-            let middle = low + (high - low) / 2
-            if isBefore(middle) { low = middle + 1 } else { high = middle }
+            let middle = low &+ (high &- low) >> 1
+            if isBefore(middle) { low = middle &+ 1 } else { high = middle }
         }
         return low
     }

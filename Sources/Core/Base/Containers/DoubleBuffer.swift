@@ -19,7 +19,7 @@ public struct DoubleBuffer<Element> {
     /// Keeps the capacity of a taken array for the next time.
     @inlinable
     public mutating func giveBack(_ taken: consuming [Element]) {
-        taken.removeAll(keepingCapacity: true)
+        if !taken.isEmpty { taken.removeAll(keepingCapacity: true) }
         spare = taken
     }
 }

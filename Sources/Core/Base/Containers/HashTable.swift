@@ -25,6 +25,9 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
     @inlinable public var count: Int { countHeld }
     @inlinable public var isEmpty: Bool { count == 0 }
 
+    @inlinable
+    public func contains(_ key: Key) -> Bool { count > 0 && isUsed[slot(of: UInt64(key.rawValue))] }
+
     /// The value of `key`. Setting nil removes it.
     @inlinable
     public subscript(key: Key) -> Value? {
@@ -46,7 +49,7 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
     public subscript(key: Key, default fallback: @autoclosure () -> Value) -> Value {
         get { self[key] ?? fallback() }
         _modify {
-            if self[key] == nil { insert(fallback(), forKey: key) }
+            if !contains(key) { insert(fallback(), forKey: key) }
             let slot = slot(of: UInt64(key.rawValue))
             guard var value = values[slot].take() else { unreachable("a value just made") }
             defer { values[slot] = value }
@@ -106,7 +109,7 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
 
     @inlinable
     mutating func insert(_ value: consuming Value, forKey key: Key) {
-        reserve(count + 1)
+        if count >= values.count / 4 * 3 { reserve(count + 1) }
         let raw = UInt64(key.rawValue)
         let slot = slot(of: raw)
         if !isUsed[slot] {
@@ -121,14 +124,16 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
     @inlinable
     func slot(of key: UInt64) -> Int {
         var slot = home(of: key)
-        while isUsed[slot], keys[slot] != key { slot = (slot + 1) & (values.count - 1) }
+        while isUsed[slot], keys[slot] != key { slot = (slot &+ 1) & (isUsed.count &- 1) }
         return slot
     }
 
     /// Returns the preferred slot of `key`: the top bits of its product with 2^64 / golden ratio
     /// (Knuth, The Art of Computer Programming 3, §6.4).
     @inlinable
-    func home(of key: UInt64) -> Int { Int((key &* 0x9E37_79B9_7F4A_7C15) >> shift) }
+    func home(of key: UInt64) -> Int {
+        Int(truncatingIfNeeded: (key &* 0x9E37_79B9_7F4A_7C15) &>> shift)
+    }
 
     @inlinable
     mutating func resize(to size: Int) {

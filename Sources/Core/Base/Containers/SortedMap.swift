@@ -79,6 +79,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     public mutating func removePrefix(while condition: (Key, Value) -> Bool) {
         var end = 0
         while end < count, condition(sortedKeys[end], orderedValues[end]) { end += 1 }
+        guard end > 0 else { return }
         sortedKeys.removeFirst(end)
         orderedValues.removeFirst(end)
     }
@@ -92,7 +93,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     /// Returns the position of the first key that is not less than `key`.
     @inlinable
     public func lowerBound(of key: Key) -> Int {
-        sortedKeys.indices.lowerBound { sortedKeys[$0] < key }
+        sortedKeys.withUnsafeBufferPointer { keys in keys.indices.lowerBound { keys[$0] < key } }
     }
 }
 

@@ -2,6 +2,7 @@
 ///
 /// It detects faults but gives no protection against forgery.
 public enum XXH64 {
+    @inlinable
     public static func hash(_ bytes: Bytes, seed: UInt64 = 0) -> UInt64 {
         bytes.withUnsafeBytes { hash($0, seed: seed) }
     }
@@ -14,22 +15,22 @@ public enum XXH64 {
         } else {
             hash = seed &+ prime5
         }
-        hash = hash &+ UInt64(bytes.count)
-        while offset + 8 <= bytes.count {
+        hash = hash &+ UInt64(truncatingIfNeeded: bytes.count)
+        while offset &+ 8 <= bytes.count {
             hash ^= round(0, word(bytes, offset))
             hash = rotate(hash, 27) &* prime1 &+ prime4
-            offset += 8
+            offset &+= 8
         }
-        if offset + 4 <= bytes.count {
+        if offset &+ 4 <= bytes.count {
             let half = bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self).littleEndian
             hash ^= UInt64(half) &* prime1
             hash = rotate(hash, 23) &* prime2 &+ prime3
-            offset += 4
+            offset &+= 4
         }
         while offset < bytes.count {
             hash ^= UInt64(bytes[offset]) &* prime5
             hash = rotate(hash, 11) &* prime1
-            offset += 1
+            offset &+= 1
         }
         return avalanche(hash)
     }
@@ -47,12 +48,12 @@ public enum XXH64 {
     ) -> UInt64 {
         var (a, b) = (seed &+ prime1 &+ prime2, seed &+ prime2)
         var (c, d) = (seed, seed &- prime1)
-        while offset + 32 <= bytes.count {
+        while offset &+ 32 <= bytes.count {
             a = round(a, word(bytes, offset))
-            b = round(b, word(bytes, offset + 8))
-            c = round(c, word(bytes, offset + 16))
-            d = round(d, word(bytes, offset + 24))
-            offset += 32
+            b = round(b, word(bytes, offset &+ 8))
+            c = round(c, word(bytes, offset &+ 16))
+            d = round(d, word(bytes, offset &+ 24))
+            offset &+= 32
         }
         var hash = rotate(a, 1) &+ rotate(b, 7) &+ rotate(c, 12) &+ rotate(d, 18)
         func merge(_ lane: UInt64) { hash = (hash ^ round(0, lane)) &* prime1 &+ prime4 }

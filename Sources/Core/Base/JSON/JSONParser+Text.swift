@@ -130,19 +130,18 @@ public enum JSONText {
     @inlinable
     public static func skipPlainWords(_ buffer: UnsafeRawBufferPointer, from start: Int) -> Int {
         var offset = start
-        while offset + 8 <= buffer.count {
+        while offset &+ 8 <= buffer.count {
             let word = buffer.loadUnaligned(fromByteOffset: offset, as: UInt64.self).littleEndian
             let quotes = word ^ repeated(0x22)
             let backslashes = word ^ repeated(0x5C)
             // A byte that is less than the subtracted value borrows into its high bit. The borrow
             // may also mark higher bytes, so only the lowest mark is reliable.
             let marks =
-                (quotes &- repeated(0x01)) & ~quotes | (backslashes &- repeated(0x01))
-                & ~backslashes
+                (quotes &- repeated(0x01)) | (backslashes &- repeated(0x01))
                 | (word &- repeated(0x20)) | word
             let high = marks & repeated(0x80)
-            if high != 0 { return offset + high.trailingZeroBitCount / 8 }
-            offset += 8
+            if high != 0 { return offset &+ high.trailingZeroBitCount / 8 }
+            offset &+= 8
         }
         return offset
     }

@@ -84,9 +84,11 @@ public struct JSONWriter: Sendable {
     /// Writes a string of decimal digits, which is the format of ids.
     public mutating func digits(_ number: UInt64) {
         separate()
-        writer.append(UInt8(ascii: "\""))
-        writer.writeDigits(number)
-        writer.append(UInt8(ascii: "\""))
+        writer.write(atMost: 22) {
+            $0.write(UInt8(ascii: "\""))
+            $0.digits(number)
+            $0.write(UInt8(ascii: "\""))
+        }
     }
 
     /// Writes a string of 16 lower-case hexadecimal digits.

@@ -14,9 +14,7 @@ extension ClientMessageID {
     /// Parses bytes that are valid only during the call.
     public init?(text: UnsafeRawBufferPointer) {
         guard text.count == Self.textBytesCount else { return nil }
-        for hyphen in stride(from: 8, through: 23, by: 5) where text[hyphen] != UInt8(ascii: "-") {
-            return nil
-        }
+        for hyphen in 0..<4 where text[8 + 5 * hyphen] != UInt8(ascii: "-") { return nil }
         // Parse eight characters at a time, joining those before and after a hyphen.
         guard let first = Self.number(of: Self.word(at: 0, in: text)),
             let second = Self.number(
@@ -42,6 +40,7 @@ extension ClientMessageID {
     /// Returns the value of eight hexadecimal digits in either case, or nil for other characters.
     ///
     /// - Parameter characters: the first one is in the most significant byte.
+    @inline(__always)
     private static func number(of characters: UInt64) -> UInt32? {
         let letters = (characters >> 6) & 0x0101_0101_0101_0101
         var digits = (characters & 0x0F0F_0F0F_0F0F_0F0F) &+ letters &* 9
@@ -57,23 +56,24 @@ extension ClientMessageID {
     @inlinable
     public func withText<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         withUnsafeTemporaryAllocation(byteCount: Self.textBytesCount, alignment: 8) { text in
-            // Write eight characters at a time. Characters that overlap a hyphen are written again
-            // after it.
-            put(high >> 32, at: 0, in: text)
-            put(high, at: 9, in: text)
-            put(high << 16, at: 14, in: text)
-            put(low >> 32, at: 19, in: text)
-            put(low >> 16, at: 24, in: text)
-            put(low, at: 28, in: text)
-            for hyphen in stride(from: 8, through: 23, by: 5) { text[hyphen] = UInt8(ascii: "-") }
+            writeText(into: text)
             return body(UnsafeRawBufferPointer(text))
         }
     }
 
-    /// Writes the eight characters of the lower half of `word`.
     @usableFromInline
-    func put(_ word: UInt64, at offset: Int, in text: UnsafeMutableRawBufferPointer) {
-        let characters = HexText.characters(of: UInt32(truncatingIfNeeded: word))
-        text.storeBytes(of: characters.bigEndian, toByteOffset: offset, as: UInt64.self)
+    func writeText(into text: UnsafeMutableRawBufferPointer) {
+        /// Writes the eight characters of the lower half of `word`, four at each offset.
+        @inline(__always) func put(_ word: UInt64, at first: Int, and second: Int) {
+            let characters = HexText.characters(of: UInt32(truncatingIfNeeded: word))
+            let (left, right) = (UInt32(characters >> 32), UInt32(truncatingIfNeeded: characters))
+            text.storeBytes(of: left.bigEndian, toByteOffset: first, as: UInt32.self)
+            text.storeBytes(of: right.bigEndian, toByteOffset: second, as: UInt32.self)
+        }
+        put(high >> 32, at: 0, and: 4)
+        put(high, at: 9, and: 14)
+        put(low >> 32, at: 19, and: 24)
+        put(low, at: 28, and: 32)
+        for hyphen in 0..<4 { text[8 + 5 * hyphen] = UInt8(ascii: "-") }
     }
 }

@@ -2,7 +2,7 @@
 public enum Limits {
     /// The number of partitions of every replicated state. A chat's partition never changes, its
     /// shard may.
-    public static let partitionsCount: UInt16 = 1_024
+    @inlinable public static var partitionsCount: UInt16 { 1_024 }
     /// The number of arcs of the ring of users.
     public static let arcsCount: UInt16 = 16_384
     /// Unicode scalars in the text of a message. One more leads to the error `too_long`.

@@ -15,7 +15,7 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     @inlinable
     public static func - (left: Instant, right: Instant) -> Duration {
-        .nanoseconds(left.nanoseconds - right.nanoseconds)
+        Duration(attoseconds: Int128(left.nanoseconds - right.nanoseconds) &* 1_000_000_000)
     }
 
     public var description: String { "\(nanoseconds / 1_000_000)ms" }
@@ -24,8 +24,10 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
 extension Duration {
     /// Whole nanoseconds.
     @inlinable public var nanoseconds: Int64 {
-        let (seconds, attoseconds) = components
-        return seconds * 1_000_000_000 + attoseconds / 1_000_000_000
+        // Up to nine seconds fit into 64 bits, where dividing is much cheaper.
+        let short = Int64(truncatingIfNeeded: attoseconds)
+        guard Int128(short) == attoseconds else { return Int64(attoseconds / 1_000_000_000) }
+        return short / 1_000_000_000
     }
 }
 
