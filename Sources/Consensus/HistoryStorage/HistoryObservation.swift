@@ -54,7 +54,8 @@ extension HistoryObservation: Loggable {
             ).oncePerMinute
         case .scrubbed(let bytes):
             .info("history.finished_scrub", "scrubbed \(bytes) bytes of files", .bytes(bytes))
-        case .purged: .info("history.finished_purge", "purged deleted texts from all runs")
+        case .purged:
+            .info("history.finished_purge", "purged deleted texts from all runs that were due")
         }
     }
 }

@@ -5,7 +5,7 @@ import MessageWire
 
 /// Finds out which of some claims have no use, with one question at a time.
 ///
-/// A claim stays if the answer about it fails. The next round asks again.
+/// A claim stays if the answer about it fails. A later round asks again.
 struct AttachmentSweep: Sendable {
     private static let usersMaximum = 100
 

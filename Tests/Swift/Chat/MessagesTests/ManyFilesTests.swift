@@ -15,7 +15,7 @@ extension TestGroup {
 }
 
 /// Each test begins in format 4 with 1,200 sealed files in messages. From format 5 on, a state of
-/// that size pauses its removals for 3 s.
+/// that size pauses its removals for 4 s.
 @Suite("A group with many files")
 struct ManyFilesTests {
     private let ids = (1...1_200).map { AttachmentID(XXH64.hash(UInt64($0), seed: 1)) }
@@ -78,8 +78,8 @@ struct ManyFilesTests {
         try delete(2..<12)
         #expect(!group.machine.wantsSeal)
         #expect(try seal() == 0)
-        #expect(!group.machine.wantsTick(at: WallTime(milliseconds: group.now + 2_000)))
-        group.wait(seconds: 3)
+        #expect(!group.machine.wantsTick(at: WallTime(milliseconds: group.now + 3_000)))
+        group.wait(seconds: 4)
         #expect(group.machine.wantsTick(at: WallTime(milliseconds: group.now)))
         _ = try group.apply(.expiry(.tick))
         #expect(group.machine.wantsSeal)

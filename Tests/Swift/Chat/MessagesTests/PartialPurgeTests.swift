@@ -93,6 +93,23 @@ struct PartialPurgeTests {
         #expect(lowestSeal() == 0 && lowestSeal(after: 2) == 3)
     }
 
+    @Test mutating func `keep their bytes in a snapshot of format 5`() throws {
+        try purgeFullyThenPartly()
+        try group.upload(AttachmentID(5), by: 1)
+        try group.restart(isSealed: true)
+        _ = try group.post("tram", by: 1)
+        _ = try group.apply(.attachment(.delete(AttachmentID(5), by: UserID(1))))
+        let pause = [group.now, group.now + 1_000].flatMap {
+            WallTime(milliseconds: $0).encoded().array
+        }
+        try group.restart(isSealed: true)
+        let flagsAndGeneration: [UInt8] = [0xF0, 4, 0, 0, 0, 0, 0, 0, 0]
+        let extents: [UInt8] = [2, 2, 0, 4, 3]
+        let lowestSealsOfDays: [UInt8] = [6]
+        let expected = Array([flagsAndGeneration, extents, lowestSealsOfDays, pause].joined())
+        #expect(group.machine.snapshot.encode().array.firstRange(of: expected) != nil)
+    }
+
     @Test(.enabled(if: PlantedFault.isAvailable))
     mutating func `lack those if a planted fault hides the full purge`() throws {
         try PlantedFault.plant(.partialPurgeHidesFullOne) { try purgeFullyThenPartly() }

@@ -184,6 +184,19 @@ struct AttachmentTests {
         #expect((0..<3).map { cluster.partFiles(at: $0).count } == [1, 1, 1])
     }
 
+    @Test mutating func `that are deleted during a pause leave a quiet group after it`() throws {
+        let ids = try (0..<2).map { try cluster.upload(Bytes("file \($0)"), by: anna) }
+        cluster.pass(.milliseconds(200))
+        for id in ids {
+            let route = APIRoute("DELETE", Bytes("/v1/attachments/\(id)"))
+            #expect(try cluster.call(route, by: anna, at: 0).status == 204)
+            cluster.pass(.milliseconds(200))
+        }
+        #expect((0..<3).map { cluster.partFiles(at: $0).count } == [1, 1, 1])
+        cluster.tend(seconds: 3)
+        #expect((0..<3).map { cluster.partFiles(at: $0).count } == [0, 0, 0])
+    }
+
     @Test(.needsOptimizer) mutating func `are repaired, and reach a node that has lost its disk`()
         throws
     {
