@@ -115,7 +115,7 @@ class InstallTests(unittest.TestCase):
     def test_a_wrong_cluster_leaves_no_files(self):
         for reason, *words in [
             ("a-z", "Tea", "a"), ("host", "tea", "a,,b"), ("host", "tea", 'a", zone: "b'),
-            ("100 nodes", "tea", "a," * 100), ("shards", "tea", "a", "--shards", "0"),
+            ("256 nodes", "tea", "a," * 256), ("shards", "tea", "a", "--shards", "0"),
         ]:
             self.assertIn(reason, self.call("clusterctl", "cluster", "create", *words, status=2))
         self.assertEqual(os.listdir(self.folder), ["home"])

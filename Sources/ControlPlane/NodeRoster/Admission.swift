@@ -25,9 +25,6 @@ package enum Admission: Equatable, Sendable {
 
 /// What a node knows when it is called.
 package struct AdmissionFacts: Sendable {
-    /// As many as a configuration file may name.
-    package static let nodesMaximum = 100
-
     package var known: Roster
     package var format: ClusterFormat
     package var files: FileHashes
@@ -89,7 +86,7 @@ package struct AdmissionFacts: Sendable {
             return (.otherClusterID, nil)
         }
         guard caller.files == files else { return (.otherFiles(files), nil) }
-        if record == nil, current.values.count(where: { !$0.isGone }) >= Self.nodesMaximum {
+        if record == nil, current.values.count(where: { !$0.isGone }) >= Limits.nodesMaximum(in: format) {
             return (.full, nil)
         }
         return (.later(known), NodeRecord(caller, state: record?.state ?? .active))

@@ -15,7 +15,7 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
     case otherFormat(ClusterFormat)
     /// The names of what differs from the files of a node of the cluster.
     case otherFiles([String])
-    case full(nodesCount: Int)
+    case full
     /// Each seed takes connections and closes them without an answer.
     case seedsHangUp
 
@@ -45,8 +45,9 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
         case .otherFiles(let names):
             "this node differs from the cluster in \(names.joined(separator: ", ")): copy that from"
                 + " a running node"
-        case .full(let count):
-            "the cluster has \(count) nodes, and takes no more: remove one first"
+        case .full:
+            "the cluster takes no more nodes: remove one first. It can have \(Limits.nodesMaximum),"
+                + " or \(Limits.nodesMaximumBeforeFifthFormat) until \"clusterctl upgrade finish\""
         case .seedsHangUp:
             "the seeds close each connection without an answer: they must be peer ports, with the"
                 + " same section tls, of a cluster in format 3 (\"clusterctl upgrade finish\")"

@@ -407,7 +407,7 @@ package struct RosterKeeper: Sendable {
             if isJoining { refuse(format < .third ? .oldFormat(format) : .otherFormat(format)) }
         case .otherFiles(let files):
             refuse(.otherFiles(registration.files?.differences(from: files) ?? []))
-        case .full: refuse(.full(nodesCount: AdmissionFacts.nodesMaximum))
+        case .full: refuse(.full)
         case .otherClusterID: break
         }
     }

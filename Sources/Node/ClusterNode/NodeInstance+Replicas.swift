@@ -28,6 +28,12 @@ extension NodeInstance {
     mutating func change(
         _ group: ReplicaGroupID, _ change: ConfigurationChange, at moment: Moment
     ) -> ConfigurationChangeOutcome {
+        if case .addLearner(let member) = change,
+            let present = replicas.raft(of: group)?.configuration,
+            !present.hasRoom(for: member.node, in: storage.format)
+        {
+            return .refused(.tooManyLearners)
+        }
         defer { noteLeader(of: group) }
         return replicas.change(group, change, at: moment.monotonic)
     }

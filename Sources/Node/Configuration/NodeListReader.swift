@@ -2,7 +2,7 @@ import Base
 
 /// Reads the list of nodes and validates it as a whole.
 struct NodeListReader {
-    static let nodesMaximum = 100
+    static let nodesMaximum = Limits.nodesMaximum
 
     let paths: PathResolver
     let state: String

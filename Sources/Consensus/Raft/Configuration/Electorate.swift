@@ -3,31 +3,37 @@ import Settings
 
 /// The configuration in force as positions and bits, so that counting allocates no memory.
 struct Electorate: Sendable {
-    /// A set of replicas: the bit at each one's position.
-    typealias Positions = UInt128
+    /// A set of voters. Learners have no bit, so their number does not matter here.
+    typealias Voters = UInt64
 
     /// All replicas in ascending order. The index in this array is a replica's position.
     let members: [RaftMember]
+    /// The positions of the incoming and outgoing voters. The index in this array is their bit.
+    private let counted: [Int]
     /// The voters' bits; while joint, those of the incoming voters.
-    let incoming: Positions
+    let incoming: Voters
     /// The outgoing voters' bits; 0 unless joint.
-    let outgoing: Positions
+    let outgoing: Voters
     /// The position of this replica; nil if the configuration does not contain it.
     let ownPosition: Int?
 
     init(_ configuration: RaftConfiguration, own: RaftMember) {
         let members = configuration.members
-        func bits(_ some: [RaftMember]) -> Positions {
-            var bits: Positions = 0
-            for position in members.indices where some.contains(members[position]) {
-                bits |= Self.bit(position)
+        let counted = members.indices.filter {
+            configuration.voters.contains(members[$0])
+                || configuration.outgoing.contains(members[$0]) || isPlanted(.learnerCounted)
+        }
+        func bits(_ some: [RaftMember]) -> Voters {
+            var bits: Voters = 0
+            for rank in counted.indices where some.contains(members[counted[rank]]) {
+                bits |= 1 << Voters(rank)
             }
             return bits
         }
-        invariant(members.count <= Positions.bitWidth, "\(members.count) replicas")
         self.members = members
+        self.counted = counted
         var (voters, former) = (bits(configuration.voters), bits(configuration.outgoing))
-        if isPlanted(.learnerCounted) { voters = Self.bit(members.count) &- 1 }
+        if isPlanted(.learnerCounted) { voters = bits(members) }
         if isPlanted(.jointNeedsOnlyNewMajority) { former = 0 }
         if isPlanted(.jointNeedsOnlyOldMajority), former != 0 { (voters, former) = (former, 0) }
         incoming = voters
@@ -35,39 +41,42 @@ struct Electorate: Sendable {
         ownPosition = members.firstIndex(of: own)
     }
 
-    var voters: Positions { incoming | outgoing }
+    var voters: Voters { incoming | outgoing }
     var votersCount: Int { voters.nonzeroBitCount }
     var isOwnVoter: Bool { ownPosition.map(isVoter) ?? false }
     /// This replica alone is the majority.
     var isOwnOnlyVoter: Bool { isOwnVoter && votersCount == 1 }
 
-    func isVoter(_ position: Int) -> Bool { voters & Self.bit(position) != 0 }
+    func isVoter(_ position: Int) -> Bool { voters & bit(position) != 0 }
 
     func position(of member: RaftMember) -> Int? {
         for position in members.indices where members[position] == member { return position }
         return nil
     }
 
-    static func bit(_ position: Int) -> Positions { 1 << Positions(position) }
+    /// The bit of the replica at this position; 0 for a learner.
+    func bit(_ position: Int) -> Voters {
+        counted.firstIndex(of: position).map { 1 << Voters($0) } ?? 0
+    }
 
     /// True if `some` contains a majority of the voters and, while joint, of the outgoing voters.
-    func hasQuorum(_ some: Positions) -> Bool {
+    func hasQuorum(_ some: Voters) -> Bool {
         Self.isMajority(some, of: incoming)
             && (outgoing == 0 || Self.isMajority(some, of: outgoing))
     }
 
-    static func isMajority(_ some: Positions, of voters: Positions) -> Bool {
+    static func isMajority(_ some: Voters, of voters: Voters) -> Bool {
         (some & voters).nonzeroBitCount > voters.nonzeroBitCount / 2
     }
 
     /// True if so many voters refused that no majority is left. With a `margin`, true if that many
     /// more refusals would be too many.
-    func isLost(refused: Positions, margin: Int = 0) -> Bool {
+    func isLost(refused: Voters, margin: Int = 0) -> Bool {
         Self.isLost(refused, in: incoming, margin)
             || outgoing != 0 && Self.isLost(refused, in: outgoing, margin)
     }
 
-    private static func isLost(_ refused: Positions, in voters: Positions, _ margin: Int) -> Bool {
+    private static func isLost(_ refused: Voters, in voters: Voters, _ margin: Int) -> Bool {
         let count = (refused & voters).nonzeroBitCount
         let spare = (voters.nonzeroBitCount - 1) / 2
         return count >= 1 && count + margin > spare
@@ -79,11 +88,11 @@ struct Electorate: Sendable {
         return outgoing == 0 ? reached : min(reached, self.reached(in: outgoing, value))
     }
 
-    private func reached(in voters: Positions, _ value: (Int) -> UInt64) -> UInt64 {
+    private func reached(in voters: Voters, _ value: (Int) -> UInt64) -> UInt64 {
         var tally = QuorumTally()
         var left = voters
         while left != 0 {
-            tally.insert(value(left.trailingZeroBitCount))
+            tally.insert(value(counted[left.trailingZeroBitCount]))
             left &= left - 1
         }
         return tally.value(reachedBy: voters.nonzeroBitCount / 2 + 1)

@@ -16,8 +16,9 @@ public struct RaftConfiguration: Hashable, Sendable {
 
     /// The limit for one group. Further learners are refused.
     ///
-    /// Each node of a cluster is at least a learner of the coordination group.
-    public static let learnersMaximum = 100
+    /// Each node of a cluster is at least a learner of the coordination group. The encoding counts
+    /// learners in one byte.
+    public static let learnersMaximum = Limits.nodesMaximum - 1
     /// Programs that only know the first format cannot read a configuration with more.
     public static let learnersMaximumInFirstFormat = 7
 
@@ -65,6 +66,13 @@ public struct RaftConfiguration: Hashable, Sendable {
     /// The first entry of a change of voters: from here on both sets must agree.
     func entering(voters next: [RaftMember], learners: [RaftMember]) -> RaftConfiguration {
         RaftConfiguration(voters: next, outgoing: voters, learners: learners)
+    }
+
+    /// Whether the group may get a replica on this node. A node has at most one learner, so no
+    /// later demotion or replacement leads to more learners than programs of `format` can read.
+    public func hasRoom(for node: NodeID, in format: ClusterFormat) -> Bool {
+        let nodes = Set(members.map(\.node))
+        return nodes.contains(node) || nodes.count < Limits.nodesMaximum(in: format)
     }
 
     /// The second entry: the outgoing voters no longer count.
@@ -134,7 +142,6 @@ extension RaftConfiguration: ByteCodable {
         from reader: inout ByteReader
     ) throws(DecodeFailure) -> [RaftMember] {
         let count = Int(try reader.read(UInt8.self))
-        try reader.expect(count <= max(Limits.votersMaximum, learnersMaximum), "\(count) replicas")
         var members: [RaftMember] = []
         for _ in 0..<count { members.append(try reader.read()) }
         return members

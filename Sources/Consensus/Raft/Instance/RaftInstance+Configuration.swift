@@ -23,11 +23,10 @@ extension RaftInstance {
     /// nothing but what is on its way to them.
     public func membersInStep(at now: Instant) -> [RaftMember] {
         guard let leadership else { return [] }
-        let responding = respondingMembers(within: responseTimeout, at: now)
         return electorate.members.indices.filter { position in
             if position == electorate.ownPosition { return true }
             let follower = leadership.followers[position]
-            return responding & Electorate.bit(position) != 0 && follower.hasResponded
+            return responds(position, within: responseTimeout, at: now) && follower.hasResponded
                 && follower.mode == .replicate
                 && follower.match.distance(to: log.lastIndex) <= settings.windowEntriesMaximum
         }.map { electorate.members[$0] }

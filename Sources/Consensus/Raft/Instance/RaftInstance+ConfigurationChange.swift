@@ -46,12 +46,11 @@ extension RaftInstance {
     /// known.
     private func risk(of next: RaftConfiguration, at now: Instant) -> ConfigurationChangeRefusal? {
         guard let leadership else { return .notLeader(leader: leader) }
-        let responding = respondingMembers(within: responseTimeout, at: now)
         // `lastResponseAt` of a new leader's followers begins with its election, so only actual
         // responses count here.
         func isResponding(_ member: RaftMember) -> Bool {
             guard let position = electorate.position(of: member) else { return false }
-            return responding & Electorate.bit(position) != 0
+            return responds(position, within: responseTimeout, at: now)
                 && (position == electorate.ownPosition
                     || leadership.followers[position].hasResponded)
         }
@@ -110,7 +109,7 @@ extension RaftInstance {
         at now: Instant, into directives: inout [RaftDirective]
     ) {
         guard configuration.isJoint, !configurations.isCommitted, hasCommittedInTerm else { return }
-        let responding = respondingMembers(within: settings.jointTimeout, at: now)
+        let responding = respondingVoters(within: settings.jointTimeout, at: now)
         guard !Electorate.isMajority(responding, of: electorate.incoming) else { return }
         append(configuration.reverted, at: now, into: &directives)
     }
@@ -151,12 +150,11 @@ extension RaftInstance {
         from sender: RaftMember, at now: Instant, into directives: inout [RaftDirective]
     ) {
         guard role == .leader, sender.replica != .none else { return }
-        let responding = respondingMembers(within: responseTimeout, at: now)
         // Ignore delayed messages from this node's previous replica.
         let others = electorate.members.indices.filter {
             electorate.members[$0].node == sender.node && electorate.members[$0] != sender
         }
-        guard others.allSatisfy({ responding & Electorate.bit($0) == 0 }) else { return }
+        guard others.allSatisfy({ !responds($0, within: responseTimeout, at: now) }) else { return }
         if configuration.contains(sender) {
             dropLearner(replacedBy: sender, at: now, into: &directives)
         } else if !others.isEmpty {

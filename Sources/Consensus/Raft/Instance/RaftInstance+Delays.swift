@@ -78,12 +78,12 @@ extension RaftInstance {
         else { return false }
         // The others must be able to elect a successor among themselves. Without an entry of this
         // term they may even lack the configuration, and would elect this node again and again.
-        var able = respondingMembers(within: responseTimeout, at: now)
+        var able = respondingVoters(within: responseTimeout, at: now)
         for position in electorate.members.indices
         where position == electorate.ownPosition
             || leadership.followers[position].match < leadership.firstIndex
         {
-            able &= ~Electorate.bit(position)
+            able &= ~electorate.bit(position)
         }
         return electorate.hasQuorum(able)
     }

@@ -182,7 +182,8 @@ extension RaftInstance {
     /// A removed voter may campaign but does not vote for itself.
     private mutating func countOwnVote() {
         guard let position = electorate.ownPosition else { return }
-        ballot?.note(isGranted: true, by: position)
+        let voter = electorate.bit(position)
+        ballot?.note(isGranted: true, by: voter)
     }
 
     private mutating func requestVotes(into directives: inout [RaftDirective]) {
@@ -287,7 +288,8 @@ extension RaftInstance {
         }
         guard role == .preCandidate, let position = electorate.position(of: sender) else { return }
         guard !response.isGranted || response.term == term.next else { return }
-        ballot?.note(isGranted: response.isGranted, by: position)
+        let voter = electorate.bit(position)
+        ballot?.note(isGranted: response.isGranted, by: voter)
         campaignIfPreVoteWon(at: now, into: &directives)
         if role == .preCandidate {
             retrySoonIfUnlikelyToWin(delay: settings.heartbeatInterval * 3, at: now)
@@ -301,7 +303,8 @@ extension RaftInstance {
         guard role == .candidate, response.term == term,
             let position = electorate.position(of: sender)
         else { return }
-        ballot?.note(isGranted: response.isGranted, by: position)
+        let voter = electorate.bit(position)
+        ballot?.note(isGranted: response.isGranted, by: voter)
         becomeLeaderIfElected(at: now, into: &directives)
         guard role == .candidate, let ballot else { return }
         retrySoonIfUnlikelyToWin(delay: settings.electionTimeoutMinimum, at: now)

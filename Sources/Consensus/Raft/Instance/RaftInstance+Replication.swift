@@ -60,23 +60,24 @@ extension RaftInstance {
     /// Until a joint phase is committed, the outgoing voters suffice. So the leader stays in office
     /// and can revert the change if the incoming voters have failed.
     public func isQuorumResponding(within duration: Duration, at now: Instant) -> Bool {
-        let responding = respondingMembers(within: duration, at: now)
+        let responding = respondingVoters(within: duration, at: now)
         if electorate.outgoing != 0, !configurations.isCommitted {
             return Electorate.isMajority(responding, of: electorate.outgoing)
         }
         return electorate.hasQuorum(responding)
     }
 
-    /// The bits of this node and of all replicas that responded after `now - duration`.
-    func respondingMembers(within duration: Duration, at now: Instant) -> Electorate.Positions {
-        guard let leadership else { return 0 }
-        var responding: Electorate.Positions = 0
+    /// On a leader: whether the replica is this one, or has responded after `now - duration`.
+    func responds(_ position: Int, within duration: Duration, at now: Instant) -> Bool {
+        guard let last = leadership?.followers[position].lastResponseAt else { return false }
+        return position == electorate.ownPosition || now - last < duration
+    }
+
+    func respondingVoters(within duration: Duration, at now: Instant) -> Electorate.Voters {
+        var responding: Electorate.Voters = 0
         for position in electorate.members.indices {
-            if position == electorate.ownPosition
-                || now - leadership.followers[position].lastResponseAt < duration
-            {
-                responding |= Electorate.bit(position)
-            }
+            let bit = electorate.bit(position)
+            if bit != 0, responds(position, within: duration, at: now) { responding |= bit }
         }
         return responding
     }

@@ -1,15 +1,14 @@
 import Base
 
-/// The responses to one request for votes, by the voters' positions.
+/// The responses to one request for votes, by the voters' bits.
 struct Ballot: Sendable {
-    private(set) var granted: Electorate.Positions = 0
-    private(set) var refused: Electorate.Positions = 0
+    private(set) var granted: Electorate.Voters = 0
+    private(set) var refused: Electorate.Voters = 0
     let began: Instant
 
     init(began: Instant) { self.began = began }
 
-    mutating func note(isGranted: Bool, by position: Int) {
-        let bit = Electorate.bit(position)
+    mutating func note(isGranted: Bool, by bit: Electorate.Voters) {
         if isGranted {
             granted |= bit
             refused &= ~bit
@@ -21,14 +20,14 @@ struct Ballot: Sendable {
     /// Voters that refused are asked again.
     mutating func forgetRefusals() { refused = 0 }
 
-    /// The same responses, by the positions of another configuration.
+    /// The same responses, by the bits of another configuration.
     func moved(from old: Electorate, to new: Electorate) -> Ballot {
         var moved = Ballot(began: began)
         for (position, member) in old.members.enumerated() {
             guard let place = new.position(of: member) else { continue }
-            let bit = Electorate.bit(position)
-            if granted & bit != 0 { moved.note(isGranted: true, by: place) }
-            if refused & bit != 0 { moved.note(isGranted: false, by: place) }
+            let bit = old.bit(position)
+            if granted & bit != 0 { moved.note(isGranted: true, by: new.bit(place)) }
+            if refused & bit != 0 { moved.note(isGranted: false, by: new.bit(place)) }
         }
         return moved
     }

@@ -66,6 +66,12 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
         return body(&orderedValues[index])
     }
 
+    /// Changes all values in place, in the order of their keys.
+    @inlinable
+    public mutating func updateEach(_ body: (Key, inout Value) -> Void) {
+        for index in sortedKeys.indices { body(sortedKeys[index], &orderedValues[index]) }
+    }
+
     @discardableResult @inlinable
     public mutating func removeValue(forKey key: Key) -> Value? {
         let index = lowerBound(of: key)

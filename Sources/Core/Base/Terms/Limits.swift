@@ -11,6 +11,13 @@ public enum Limits {
     public static let lifetimeSecondsMaximum: UInt32 = 3_653 * 86_400
     /// Bytes of a WebSocket message or an HTTP body.
     public static let clientMessageBytesMaximum = 2 << 20
+    /// Nodes of a cluster. Each is a voter or a learner of the coordination group.
+    public static let nodesMaximum = 256
+    /// The limit while programs may run that read at most 100 learners.
+    public static let nodesMaximumBeforeFifthFormat = 100
+    /// A cluster with more nodes is large: its nodes batch and index the work that they would
+    /// otherwise repeat for each peer. In a small cluster that would cost more than it saves.
+    public static let smallClusterNodesMaximum = 16
     /// Voters of one replica group.
     public static let votersMaximum = 7
     /// Bytes of one command of a chat client: the longest text in four-byte scalars, and its other
@@ -25,4 +32,8 @@ public enum Limits {
     public static let znodesMaximum = 1_000_000
     /// Expired messages wait no longer for their purge, so that it begins within a day.
     public static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
+
+    public static func nodesMaximum(in format: ClusterFormat) -> Int {
+        format >= .fifth ? nodesMaximum : nodesMaximumBeforeFifthFormat
+    }
 }

@@ -69,7 +69,7 @@ struct GroupRefusal: Hashable, Sendable {
         case .tooManyLearners:
             self.init(
                 "too_many_learners",
-                "\(group) can have at most \(RaftConfiguration.learnersMaximum) learners")
+                "\(group) has replicas on as many nodes as a cluster can have")
         }
     }
 

@@ -33,8 +33,8 @@ extension GrowthOrder {
                     + " first, or choose the node's id yourself"
             ).forNow
         }
-        guard tables.nodes.count < AdmissionFacts.nodesMaximum else {
-            throw Refusal("limit_reached", "\(NodeRefusal.full(nodesCount: tables.nodes.count))")
+        guard tables.nodes.count < Limits.nodesMaximum(in: tables.format) else {
+            throw Refusal("limit_reached", "\(NodeRefusal.full)")
         }
         // An initial voter that has not started yet has no record, but its id is taken.
         let voters = tables.groups.flatMap(\.voters) + tables.voters.values.joined()

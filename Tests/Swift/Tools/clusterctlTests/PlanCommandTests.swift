@@ -37,7 +37,7 @@ struct PlanCommandTests {
         #expect(plan["text_bytes_per_day"] == 2_000_000_000_000)
         #expect(plan["text_bytes"] == 3_650_000_000_000_000)
         #expect(plan["fits"] == false)
-        #expect(plan["obstacles"]?.array?.first?.string == "A cluster has at most 100 nodes.")
+        #expect(plan["obstacles"]?.array?.first?.string == "A cluster has at most 256 nodes.")
     }
 
     @Test(
@@ -171,7 +171,7 @@ struct PlanCommandTests {
         let millions = try stride(from: 5, to: 200, by: 5).filter {
             try plan("--users \($0)M")["fits"] == true
         }
-        let opening = "With the default inputs, 100 nodes serve about"
+        let opening = "With the default inputs, 256 nodes serve about"
         let sentence = try #require(lines.firstIndex { $0.hasPrefix(opening) })
         lines[sentence] = "\(opening) \(try #require(millions.last)) million users for one year."
 

@@ -82,4 +82,14 @@ struct AdmissionTests {
         caller.formats = .first...ClusterFormat(newest)
         #expect(facts.decide(on: caller, of: node).answer == .format(.fifth))
     }
+
+    @Test(arguments: [(ClusterFormat.fourth, UInt16(100)), (.fifth, 256)])
+    func `takes as many nodes as the format allows`(format: ClusterFormat, limit: UInt16) {
+        var (facts, caller) = (self.facts(with: NodeRecord(), format: format), self.caller)
+        (caller.files, caller.formats) = (facts.files, ClusterFormat.supported)
+        for id in 1..<limit { facts.current?[NodeID(id)] = NodeRecord() }
+        #expect(facts.decide(on: caller, of: NodeID(999)).write != nil)
+        facts.current?[NodeID(limit)] = NodeRecord()
+        #expect(facts.decide(on: caller, of: NodeID(999)).answer == .full)
+    }
 }
