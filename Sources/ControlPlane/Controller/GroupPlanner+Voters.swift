@@ -61,7 +61,7 @@ extension GroupPlanner {
             return nil
         }
         let source = inForce(group).first { !assigned(group).contains($0) && watch.isPresent($0) }
-        return (source ?? newcomer(to: group, replacing: lost)).flatMap {
+        return (source ?? newcomer(to: group, replacing: lost, within: repairBudget)).flatMap {
             change((group, lost, $0))
         }
     }
@@ -78,7 +78,7 @@ extension GroupPlanner {
     func addition(to group: ReplicaGroupID) -> ControllerChange? {
         guard mayChangeCount(of: group), let wanted = wantedCount(of: group),
             assigned(group).count < wanted, let assignment = groups[group],
-            let node = newcomer(to: group, replacing: nil)
+            let node = newcomer(to: group, replacing: nil, within: budget)
         else { return nil }
         let next = assignment.next(
             voters: assignment.voters + [node], leader: assignment.preferredLeader)
@@ -98,13 +98,18 @@ extension GroupPlanner {
         let away = leaving.first { !watch.isPresent($0) }
         guard let node = away ?? (mayBeUncreated(group) ? nil : leaving.first) else { return nil }
         return dropping(node, from: group)
-            ?? newcomer(to: group, replacing: node).flatMap { change((group, node, $0)) }
+            ?? newcomer(to: group, replacing: node, within: budget).flatMap { change((group, node, $0)) }
     }
 
-    /// The group needs a voter, so it takes an avoided node if there is no other.
-    private func newcomer(to group: ReplicaGroupID, replacing old: NodeID?) -> NodeID? {
-        moves.newcomer(to: group, replacing: old, among: preferredReceivers(for: group))
-            ?? moves.newcomer(to: group, replacing: old, among: receivers(for: group))
+    /// The group needs a voter, so it takes an avoided node if there is no other. It waits for a
+    /// busy node rather than take one in a more crowded zone or host.
+    private func newcomer(
+        to group: ReplicaGroupID, replacing old: NodeID?, within budget: MoveBudget
+    ) -> NodeID? {
+        let preferred = preferredReceivers(for: group)
+        return moves.newcomer(
+            to: group, replacing: old, among: preferred.isEmpty ? receivers(for: group) : preferred,
+            isFree: budget.isFree)
     }
 
     // MARK: Low disks
@@ -127,7 +132,7 @@ extension GroupPlanner {
                     && assigned($0).contains(node)
             }
             return held.sorted { (bytes($1), $0) < (bytes($0), $1) }.firstResult { group in
-                let receivers = preferredReceivers(for: group)
+                let receivers = preferredReceivers(for: group).filter(budget.isFree)
                 guard let target = moves.newcomer(to: group, replacing: node, among: receivers),
                     picture.spaces[node]?.isFull == true
                         || moves.crowding(of: group, after: (group, node, target))

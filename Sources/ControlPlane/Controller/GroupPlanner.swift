@@ -21,6 +21,9 @@ struct GroupPlanner {
     /// The room that the replicas need which are on their way to each node.
     private var incomingBytes = SortedMap<NodeID, Int>()
     let moves: ReplicaMoves
+    private(set) var budget = MoveBudget()
+    /// Only other repairs make a repair wait.
+    private(set) var repairBudget = MoveBudget()
 
     init(
         _ picture: DecodedTables, watch: NodeWatch, balance: BalanceWatch,
@@ -43,13 +46,25 @@ struct GroupPlanner {
         }
         let named = Set(groups.values.flatMap(\.voters) + picture.members.keys).sorted()
         moves = ReplicaMoves(groups: groups, places: named.compactMap(watch.place))
+        let repairs = moving.filter {
+            inForce($0).contains(where: isLost) || isPlanted(.repairWaitsForMove)
+        }
+        budget = makeBudget(beside: moving)
+        repairBudget = makeBudget(beside: repairs)
+    }
+
+    private func makeBudget(beside running: [ReplicaGroupID]) -> MoveBudget {
+        MoveBudget(
+            moves: running.map { Set(inForce($0) + assigned($0)).filter(watch.isPresent) },
+            nodesCount: picture.members.count, settings)
     }
 
     /// The most urgent change; nil if all groups are as they should be, or must wait.
     func next() -> ControllerChange? {
         if let change = groups.keys.firstResult(wayBack) { return change }
+        let repairable = moving.filter(hasQuorum) + startable(within: repairBudget)
         if let change = repairable.firstResult(repair) { return change }
-        let free = moving.count < settings.groupsMovingMaximum ? settled.filter(hasQuorum) : []
+        let free = startable(within: budget)
         if let change = free.firstResult(addition) ?? free.firstResult(evacuation) { return change }
         if let change = relief(among: free) ?? leader() { return change }
         if let change = spreadingMove() ?? free.firstResult(reduction) { return change }
@@ -59,12 +74,10 @@ struct GroupPlanner {
         return balancingMove()
     }
 
-    /// The groups in which a lost voter may be replaced now. Only other repairs make one wait.
-    private var repairable: [ReplicaGroupID] {
-        let running = moving.count {
-            inForce($0).contains(where: isLost) || isPlanted(.repairWaitsForMove)
-        }
-        return (moving + (running < settings.groupsMovingMaximum ? settled : [])).filter(hasQuorum)
+    /// The groups that may begin a move now.
+    private func startable(within budget: MoveBudget) -> [ReplicaGroupID] {
+        guard budget.allowsMove else { return [] }
+        return settled.filter { hasQuorum($0) && inForce($0).allSatisfy(budget.isFree) }
     }
 
     // MARK: Leaders
@@ -142,13 +155,13 @@ struct GroupPlanner {
         let isAwaited = { (node: NodeID) in
             !picture.isLeaving(node) && !watch.isPresent(node) && !isLost(node)
         }
-        guard !picture.roster.isEmpty, moving.isEmpty, balance.isCalm(at: now),
+        guard !picture.roster.isEmpty, budget.allowsBalance, balance.isCalm(at: now),
             groups.count == picture.groups.count, !picture.roster.keys.contains(where: isAwaited)
         else { return [] }
         return groups.filter { id, assignment in
             assignment.orderedEpoch == nil && assignment.parent == nil
                 && picture.facts.votersInForce[id] == assignment.voters
-                && assignment.voters.allSatisfy(watch.isPresent)
+                && assignment.voters.allSatisfy { watch.isPresent($0) && budget.isFree($0) }
         }.map(\.key)
     }
 
@@ -157,7 +170,8 @@ struct GroupPlanner {
         guard mendsPlacement, !isPlanted(.crowdingNotMended) else { return nil }
         return movable.firstResult { group in
             guard moves.crowding(of: group) > (0, 0) else { return nil }
-            return moves.spreadingMove(in: group, to: preferredReceivers(for: group))
+            let receivers = preferredReceivers(for: group).filter(budget.isFree)
+            return moves.spreadingMove(in: group, to: receivers)
         }.flatMap(change)
     }
 
@@ -166,10 +180,12 @@ struct GroupPlanner {
             $0 != GroupNumbers.coordination
                 && picture.version(of: RookeryPaths.sharedRuns(of: $0)) == nil
         }
+        // A move to the second emptiest node may have to be passed on later, so balance waits
+        // while the best target is busy.
         return moves.balancingMove(
             among: groups, from: picture.members.keys.filter(isUsable), to: soundNodes(.storage),
             where: { hasRoom($0, for: $1) && !isAvoided($0, by: $1) }
-        ).flatMap(change)
+        ).flatMap { budget.isFree($0.to) ? change($0) : nil }
     }
 
     // MARK: Nodes

@@ -32,16 +32,20 @@ public struct ReplicaMoves: Sendable {
     /// Returns the candidate that should become a voter of `group`.
     ///
     /// It prefers the zone with the fewest remaining voters, then the host with the fewest, then
-    /// the node with the fewest replicas, then the lowest id.
+    /// the node with the fewest replicas, then the lowest id. It returns nil if none in the best
+    /// zones and hosts is free.
     public func newcomer(
-        to group: ReplicaGroupID, replacing old: NodeID? = nil, among candidates: [NodeID]
+        to group: ReplicaGroupID, replacing old: NodeID? = nil, among candidates: [NodeID],
+        isFree: (NodeID) -> Bool = { _ in true }
     ) -> NodeID? {
         guard let voters = groups[group]?.voters else { return nil }
         let staying = voters.filter { $0 != old }
-        return candidates.filter { !voters.contains($0) && places[$0] != nil }.map { id in
+        let ranked = candidates.filter { !voters.contains($0) && places[$0] != nil }.map { id in
             let near = neighbours(of: id, among: staying)
-            return (near.inZone, near.onHost, held[id] ?? 0, id)
-        }.min(by: <)?.3
+            return (near.inZone, near.onHost, isFree(id) ? 0 : 1, held[id] ?? 0, id)
+        }
+        guard let best = ranked.min(by: <)?.4, isFree(best) else { return nil }
+        return best
     }
 
     /// Returns the voter that `group` should give up first: the opposite of `newcomer`, but the
@@ -68,14 +72,19 @@ public struct ReplicaMoves: Sendable {
     ) -> Move? {
         let ofMessages = counts(of: GroupNumbers.storesMessages)
         let ofMembership = counts(of: GroupNumbers.storesAccounts)
+        let fewestOfMessages = receivers.map { ofMessages[$0] ?? 0 }.min() ?? 0
+        let fewestOfMembership = receivers.map { ofMembership[$0] ?? 0 }.min() ?? 0
         var best: (move: Move, gain: (Int, Int))?
         for group in movable {
             guard let assignment = groups[group] else { continue }
             let counts = GroupNumbers.storesMessages(group) ? ofMessages : ofMembership
+            let fewest = GroupNumbers.storesMessages(group) ? fewestOfMessages : fewestOfMembership
             for from in assignment.voters where givers.contains(from) {
+                let follows = from == assignment.preferredLeader ? 0 : 1
+                let gainMaximum = ((counts[from] ?? 0) - fewest, follows)
+                guard gainMaximum.0 >= 2, gainMaximum > best?.gain ?? (0, 0) else { continue }
                 let staying = assignment.voters.filter { $0 != from }
                 let before = neighbours(of: from, among: staying)
-                let follows = from == assignment.preferredLeader ? 0 : 1
                 for to in receivers where !assignment.voters.contains(to) {
                     let gain = ((counts[from] ?? 0) - (counts[to] ?? 0), follows)
                     guard gain.0 >= 2, gain > best?.gain ?? (0, 0) else { continue }
