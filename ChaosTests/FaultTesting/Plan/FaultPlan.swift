@@ -46,6 +46,8 @@ public struct FaultPlan: Sendable {
     public var replacesMachines = false
     /// Whether the run ends with a change of voters while one node has the last copies of files.
     public var leavesLastCopies = false
+    /// Whether the run ends with the death of a node, whose replicas must be replaced.
+    public var hasDeadNode = false
     /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,
     /// each node has a zone of its own.
     public var zones = 0

@@ -33,7 +33,7 @@ public struct PlanKey: Sendable {
         PlanKey(
             "pauseSecondsMaximum", .number(\.pauseSecondsMaximum, 1...3_600),
             "the longest wait while a majority is unharmed"),
-        PlanKey("nodes", .count(\.nodes, 1...100), "nodes in all"),
+        PlanKey("nodes", .count(\.nodes, 1...256), "nodes in all"),
         PlanKey("lateNodes", .count(\.lateNodes, 0...99), "those of them that join later"),
         PlanKey("splits", .count(\.splits, 0...64), "splits at random times"),
         PlanKey("accountSplits", .count(\.accountSplits, 0...64), "splits of membership groups"),
@@ -51,6 +51,7 @@ public struct PlanKey: Sendable {
         PlanKey("newMachines", .flag(\.replacesMachines), "all machines are replaced at the end"),
         PlanKey(
             "lastCopies", .flag(\.leavesLastCopies), "one voter alone has some files at the end"),
+        PlanKey("deadNode", .flag(\.hasDeadNode), "one node dies for good at the end"),
         PlanKey("zones", .count(\.zones, 0...100), "zones, of which one is lost at the end"),
         PlanKey("hosts", .count(\.hosts, 0...100), "hosts, each in one zone"),
         PlanKey("uneven", .flag(\.isUneven), "zones and hosts have different numbers of nodes"),

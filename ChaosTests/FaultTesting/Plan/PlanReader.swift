@@ -69,6 +69,9 @@ private struct PlanReader {
         }
         if plan.zones > 0, plan.goesBack { refuse("zones", "does not fit \"goesBack\"") }
         if plan.hasRegions, plan.zones != 3 { refuse("regions", "needs \"zones\": 3") }
+        if plan.hasDeadNode, plan.nodes < 6 || plan.replicaGraceSeconds == 0 {
+            refuse("deadNode", "needs six nodes and \"replicaGraceSeconds\"")
+        }
         if plan.leavesLastCopies, plan.nodes < 4 || plan.shards != 1 || plan.splits > 0 {
             refuse("lastCopies", "needs four nodes, \"shards\": 1 and no \"splits\"")
         }

@@ -23,6 +23,11 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// At rest, three voters of the coordination group on five nodes or more.
     case threeCoordinators
     case movesEnded, movesTakenBack, repairsBesideMoves
+    case replicasOfDeadNode
+    /// What the median node and the coordination group's leader send in an idle second.
+    case idleFrames, idleSections, idleBytes, leaderFrames, leaderSections, leaderBytes
+    /// The most memory that a node uses to know who is connected where.
+    case connectedUsersBytes
     case removalsWatched, lastCopiesReturned
     case oneAddressChanged, allAddressesChanged, joinsAtOnce, removedIDsEmpty
     case foundersReturned, foundersStoodAside, newClustersKept, bootstrapsInterrupted

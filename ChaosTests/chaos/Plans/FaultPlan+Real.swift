@@ -36,6 +36,9 @@ extension FaultPlan {
         if hasThefts { found.append(problem(with: "thefts", "chaos does not have \"thefts\"")) }
         if hasPhones { found.append(problem(with: "phones", "chaos does not have \"phones\"")) }
         if hasReaders { found.append(problem(with: "readers", "chaos does not have \"readers\"")) }
+        if hasDeadNode {
+            found.append(problem(with: "deadNode", "chaos does not have \"deadNode\""))
+        }
         if leavesLastCopies {
             found.append(problem(with: "lastCopies", "chaos does not have \"lastCopies\""))
         }

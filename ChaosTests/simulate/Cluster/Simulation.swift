@@ -38,14 +38,15 @@ public struct Simulation: Sendable {
 
     /// Interval between checks of all invariants.
     private static let sweepInterval = 250 * Nanoseconds.millisecond
-    /// A run with more events than this counts as stuck.
-    private static let eventsMaximum = 60_000_000
+    /// A run with more events than this counts as stuck. Links grow with the square of the nodes.
+    private let eventsMaximum: Int
 
     public init(
         plan: FaultPlan, seed: UInt64, detail: Transcript.Detail = .hashOnly
     ) {
         self.plan = plan
         self.seed = seed
+        eventsMaximum = max(60_000_000, 6_000 * plan.nodes * plan.nodes)
         let chance = Chance(seed: seed)
         let blueprint = ClusterBlueprint(plan: plan, chance: chance)
         cluster = SimulatedCluster(
@@ -115,7 +116,9 @@ public struct Simulation: Sendable {
         if plan.has(.cancelMove), !hasViolations { perform(StuckMove(self)) }
         if plan.replacesMachines, !hasViolations { perform(NewMachines(self)) }
         guard !hasViolations else { return result }
-        if plan.goesBack {
+        if plan.hasDeadNode {
+            perform(DeadNode(self))
+        } else if plan.goesBack {
             end(with: Rewind(self))
         } else if plan.has(.wipeGroup) {
             end(
@@ -170,7 +173,7 @@ public struct Simulation: Sendable {
 
     /// Handles the next event. Returns false if the run counts as stuck.
     mutating func step() -> Bool {
-        guard eventsCount < Self.eventsMaximum, let next = cluster.events.popFirst() else {
+        guard eventsCount < eventsMaximum, let next = cluster.events.popFirst() else {
             return false
         }
         cluster.now = next.time

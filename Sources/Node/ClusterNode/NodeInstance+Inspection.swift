@@ -1,5 +1,6 @@
 import AdminWire
 public import Base
+import ClusterRequests
 public import Coordination
 import Gateway
 public import HistoryStorage
@@ -64,6 +65,9 @@ extension NodeInstance {
 
     /// Sessions of clients that are connected to this node.
     public var sessionsCount: Int { gateway.read { $0.counters.sessions } }
+
+    /// The memory in which this node notes who is connected where.
+    public var connectedUsersBytes: Int { gateway.read { $0.connected.allocatedBytes } }
 
     /// The node to which sections go over this connection; nil if it belongs to other nodes.
     public func peer(over connection: ConnectionID) -> NodeID? { peers.peer(over: connection) }

@@ -24,9 +24,12 @@ extension SimulatedCluster {
         guard let peer = peer(of: node, over: connection) else { return }
         let other = Int(peer.rawValue) - 1
         checkLives(sending: frame, from: node, over: connection)
+        nodes[node].sent.frames += 1
+        nodes[node].sent.bytes += frame.count
         var hasVoted = false
         do throws(DecodeFailure) {
             for section in sections(in: frame) {
+                nodes[node].sent.sections += 1
                 let group = section.group
                 switch section.kind {
                 case .consensus where Self.isVote(section.body):

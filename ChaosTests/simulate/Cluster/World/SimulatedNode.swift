@@ -58,6 +58,8 @@ struct SimulatedNode: Sendable {
     /// Consecutive turns that only the node's own deadline has caused, and their start.
     var idleTurns = 0
     var idleSince = WorldTime.start
+    /// What the node has sent to its peers.
+    var sent = (frames: 0, sections: 0, bytes: 0)
 
     /// No process starts before.
     var awayUntil = WorldTime.start
