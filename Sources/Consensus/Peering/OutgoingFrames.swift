@@ -29,7 +29,7 @@ public struct OutgoingFrames: Sendable {
     }
 
     private let frameBytesMaximum: Int
-    private let deferralMaximum: Duration
+    public var deferralMaximum: Duration
     private var routes: SortedMap<Route, Waiting> = SortedMap()
     /// Whether a section was added since the last `flush`.
     private var hasNewSections = false
@@ -64,28 +64,25 @@ public struct OutgoingFrames: Sendable {
         guard hasNewSections || nextDeadline.map({ $0 <= now }) == true else { return }
         let deferralEnd = now + deferralMaximum
         var earliest: Instant?
-        for route in routes.keys {
-            var sections: [PeerSection] = []
-            routes.update(route) { waiting in
-                guard !waiting.sections.isEmpty else { return }
-                if waiting.isUrgent || waiting.deferralEnd <= now {
-                    swap(&sections, &waiting.sections)
-                    (waiting.isUrgent, waiting.deferralEnd) = (false, deferralEnd)
-                } else {
-                    earliest = Instant.earliest(earliest, waiting.deferralEnd)
-                }
+        routes.updateEach { [frameBytesMaximum] route, waiting in
+            guard !waiting.sections.isEmpty else { return }
+            guard waiting.isUrgent || waiting.deferralEnd <= now else {
+                earliest = Instant.earliest(earliest, waiting.deferralEnd)
+                return
             }
-            guard !sections.isEmpty else { continue }
-            send(sections, over: route, through: &links, at: moment, into: &directives)
-            sections.removeAll(keepingCapacity: true)
-            routes.update(route) { swap(&sections, &$0.sections) }
+            Self.send(
+                waiting.sections, over: route, frameBytesMaximum: frameBytesMaximum,
+                through: &links, at: moment, into: &directives)
+            waiting.sections.removeAll(keepingCapacity: true)
+            (waiting.isUrgent, waiting.deferralEnd) = (false, deferralEnd)
         }
         (hasNewSections, nextDeadline) = (false, earliest)
     }
 
-    private func send(
-        _ sections: [PeerSection], over route: Route, through links: inout PeeringInstance,
-        at moment: Moment, into directives: inout [PeeringDirective]
+    private static func send(
+        _ sections: [PeerSection], over route: Route, frameBytesMaximum: Int,
+        through links: inout PeeringInstance, at moment: Moment,
+        into directives: inout [PeeringDirective]
     ) {
         var start = 0
         while start < sections.count {

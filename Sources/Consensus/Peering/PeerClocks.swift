@@ -66,6 +66,8 @@ public struct PeerClocks: Sendable {
     private static let overtakingMaximum: Duration = .seconds(30)
 
     private var reportedAt: Instant?
+    /// Each timer asks for the deviation. A large cluster calculates it once a second.
+    private var nextComparison = Instant(nanoseconds: .min)
     private var readings: SortedMap<NodeID, Reading> = SortedMap()
 
     public init() {}
@@ -144,6 +146,10 @@ public struct PeerClocks: Sendable {
         if let reported = reportedAt, moment.monotonic - reported < Self.reportInterval {
             return nil
         }
+        if nodes.count > Limits.smallClusterNodesMaximum {
+            guard nextComparison <= moment.monotonic else { return nil }
+            nextComparison = moment.monotonic + .seconds(1)
+        }
         let median = medianOffset(of: nodes, own: own, at: moment)
         guard abs(median) > Self.offMaximumMilliseconds else { return nil }
         reportedAt = moment.monotonic
@@ -166,6 +172,10 @@ public struct PeerClocks: Sendable {
     /// The median of the voters' clocks minus this clock, which counts as 0. With an even number of
     /// clocks, the lower of the two in the middle.
     private func medianOffset(of voters: [NodeID], own: NodeID, at moment: Moment) -> Int64 {
+        if voters.count > Limits.smallClusterNodesMaximum {
+            let others = voters.compactMap { offset(of: $0, own: own, at: moment) }
+            return (others + [0]).sorted()[others.count / 2]
+        }
         let known = 1 + voters.count { offset(of: $0, own: own, at: moment) != nil }
         let place = (known - 1) / 2
         // `place` clocks are below the median. There are only a few, so this needs no array.

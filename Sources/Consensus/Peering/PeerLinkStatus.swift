@@ -49,7 +49,7 @@ extension PeeringInstance {
     /// One for each peer, in ascending order.
     public var statuses: [PeerLinkStatus] {
         links.filter { $0.channel == .consensus }.map { consensus in
-            let both = links.filter { $0.peer == consensus.peer }
+            let both = links.range(of: consensus.peer).map { links[$0] }
             let broken = both.filter { $0.condition != .works }
             let helpers = both.filter(\.isOpen).compactMap { $0.detour?.helper }
             return PeerLinkStatus(

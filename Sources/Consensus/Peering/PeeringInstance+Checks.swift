@@ -12,6 +12,7 @@ extension PeeringInstance {
     /// Checks in a row without an answer to a `PeerQuestion`. On a slow link the question waits
     /// behind everything in the kernel's buffers.
     private static var unansweredChecksMaximum: Int { 30 }
+    private static var pingPause: Duration { .seconds(5) }
 
     /// A link that has opened without a ping gets its large question at once.
     static func firstCheck(of link: PeerLink, at now: Instant) -> Instant? {
@@ -59,10 +60,15 @@ extension PeeringInstance {
     /// Sends a large frame over each open link, because another one was lost. If this node's
     /// network loses large packets, all its links now stick and end. Otherwise the node could go on
     /// leading over links that have carried only heartbeats so far.
+    ///
+    /// In a large cluster a round is megabytes, and a lost zone ends a hundred links one after the
+    /// other. So rounds lie some seconds apart there, and leave out the bulk channel.
     mutating func pingAll(at moment: Moment, into directives: inout [PeeringDirective]) {
         pingAt = nil
         if isPlanted(.otherLinksNotPinged) { return }
-        for index in links.indices {
+        let isLarge = links.count / PeerChannel.allCases.count >= Limits.smallClusterNodesMaximum
+        nextPingsAt = isLarge ? moment.monotonic + Self.pingPause : nil
+        for index in links.indices where !isLarge || links[index].channel == .consensus {
             guard case .open(_, let process) = links[index].state else { continue }
             if links[index].format >= .third {
                 send(.ping, PeerPing().encoded(), to: process, onLink: index, moment, &directives)

@@ -9,7 +9,6 @@ extension PeeringInstance {
     /// The peers that are connected and not silent, ascending. Both values are nil for a peer that
     /// sends no reports.
     public var responsivePeers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] {
-        let links = links.span
         var peers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] = []
         for index in links.indices where links[index].channel == .consensus {
             guard links[index].isOpen, links[index].watch.silentChecks <= Self.measuredChecksMaximum

@@ -13,9 +13,9 @@ extension PeeringInstance {
         for node in meters.keys where !peers.contains(node) { meters[node] = nil }
         awaitsPeers = false
         let before = links
-        links = Self.links(of: identity.node, to: peers, at: now)
+        links = PeerLinkTable(Self.links(of: identity.node, to: peers, at: now))
         let places = before.map { link in
-            links.firstIndex { $0.peer == link.peer && $0.channel == link.channel }
+            links.range(of: link.peer).first { links[$0].channel == link.channel }
         }
         for (link, place) in zip(before, places) {
             if let place {

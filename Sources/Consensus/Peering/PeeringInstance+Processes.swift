@@ -14,7 +14,7 @@ extension PeeringInstance {
         _ node: NodeID, at moment: Moment, into directives: inout [PeeringDirective]
     ) {
         guard let present = process(of: node) else { return }
-        for index in links.indices where links[index].peer == node {
+        for index in links.range(of: node) {
             guard case .open(let connection, let process) = links[index].state else { continue }
             if process == present {
                 links[index].isConfirmed = true
@@ -28,10 +28,9 @@ extension PeeringInstance {
 
     /// The process of `node` that is connected over the consensus channel.
     public func process(of node: NodeID) -> Incarnation? {
-        for link in links where link.peer == node && link.channel == .consensus {
-            if case .open(_, let incarnation) = link.state { return incarnation }
-        }
-        return nil
+        guard let index = consensusLink(to: node), case .open(_, let process) = links[index].state
+        else { return nil }
+        return process
     }
 
     /// The processes of other nodes that live, as far as this node knows.
@@ -54,7 +53,7 @@ extension PeeringInstance {
     ) {
         for (node, incarnation) in running {
             reportedProcesses[node] = (incarnation, moment.monotonic + Self.silenceMaximum)
-            for index in links.indices where links[index].peer == node {
+            for index in links.range(of: node) {
                 guard case .open(let connection, let other) = links[index].state,
                     other != incarnation, !links[index].isConfirmed
                 else { continue }

@@ -11,7 +11,7 @@ public struct PeeringInstance: Sendable {
     var identity: PeeringIdentity
     let settings: PeeringSettings
     let authenticator: PeerAuthenticator
-    var links: [PeerLink]
+    var links: PeerLinkTable
     /// Accepted connections whose dialers have proved nothing yet.
     var unauthenticated: SortedMap<ConnectionID, UnauthenticatedConnection> = SortedMap()
     /// Processes that other peers are connected to, and until when their word counts.
@@ -24,6 +24,8 @@ public struct PeeringInstance: Sendable {
     var call: PeerCall?
     /// When a link was lost, until the others are pinged.
     var pingAt: Instant?
+    /// In a large cluster, no further round of pings begins before this.
+    var nextPingsAt: Instant?
     /// Of other nodes, through this one.
     var detours = PeerDetours()
     /// The round trips of the last consensus connection to each peer.
@@ -75,38 +77,30 @@ public struct PeeringInstance: Sendable {
         self.settings = settings
         self.random = random
         authenticator = PeerAuthenticator(secret: identity.secret)
-        links = Self.links(of: identity.node, to: peers, at: now)
+        links = PeerLinkTable(Self.links(of: identity.node, to: peers, at: now))
     }
 
     public func isOpen(_ peer: NodeID, _ channel: PeerChannel) -> Bool {
         openLink(to: peer, channel) != nil
     }
 
-    private func link(with connection: ConnectionID) -> Int? {
-        let links = links.span
-        return links.indices.first { links[$0].connection == connection }
-    }
-
-    /// Reads the links in place: they are large, and each message to a peer asks.
     func openLink(to peer: NodeID, _ channel: PeerChannel) -> Int? {
-        links.indices.first {
-            links[$0].peer == peer && links[$0].channel == channel && links[$0].isOpen
-        }
+        links.openIndex(to: peer, channel)
     }
 
     /// The peer whose channel `connection` carries; nil for connections of other nodes.
     public func peer(over connection: ConnectionID) -> NodeID? {
-        links.first { $0.connection == connection }?.peer
+        links.index(with: connection).map { links[$0].peer }
     }
 
     /// The connection that carries `channel` to `peer` at present.
     public func connection(to peer: NodeID, _ channel: PeerChannel) -> ConnectionID? {
-        links.first { $0.peer == peer && $0.channel == channel && $0.isOpen }?.connection
+        openLink(to: peer, channel).flatMap { links[$0].connection }
     }
 
     /// The format that both nodes have agreed on; nil while they are not connected.
     public func format(of peer: NodeID) -> ClusterFormat? {
-        links.first { $0.peer == peer && $0.isOpen }?.format
+        links.range(of: peer).first { links[$0].isOpen }.map { links[$0].format }
     }
 
     /// Peers must read `format` from now on: connections of those that do not are closed, and they
@@ -125,20 +119,15 @@ public struct PeeringInstance: Sendable {
         }
     }
 
-    /// Bytes to `peer` that wait for the channel's socket.
-    public func backlogBytes(to peer: NodeID, _ channel: PeerChannel) -> Int {
-        openLink(to: peer, channel).map { links[$0].backlogBytes } ?? 0
+    /// The peers for which more than `bytes` wait on the bulk channel, ascending.
+    public func peersWithBacklog(above bytes: Int) -> [NodeID] {
+        links.peersWithBacklog(above: bytes)
     }
 
     /// The earliest moment at which time alone changes something.
     public var nextDeadline: Instant? {
         var earliest = unauthenticated.isEmpty ? nil : unauthenticated.values.map(\.deadline).min()
-        // Through the span: an element taken out of an array is a copy of all that it refers to.
-        let links = links.span
-        for index in links.indices {
-            guard let deadline = links[index].nextDeadline else { continue }
-            earliest = earliest.map { min($0, deadline) } ?? deadline
-        }
+        earliest = Instant.earliest(earliest, links.nextDeadline)
         for probe in probes.values {
             earliest = earliest.map { min($0, probe.deadline) } ?? probe.deadline
         }
@@ -190,7 +179,7 @@ public struct PeeringInstance: Sendable {
         }
         if trialConnected(connection, at: moment, into: &directives) { return }
         if detourConnected(connection, into: &directives) { return }
-        guard let index = link(with: connection) else {
+        guard let index = links.index(with: connection) else {
             directives.append(.close(connection))
             return
         }
@@ -214,7 +203,7 @@ public struct PeeringInstance: Sendable {
             return
         }
         if endDetour(connection, into: &directives) { return }
-        guard let index = link(with: connection) else { return }
+        guard let index = links.index(with: connection) else { return }
         if links[index].channel == .consensus {
             directives.append(.observe(.unreachable(links[index].peer)))
         }
@@ -239,7 +228,7 @@ public struct PeeringInstance: Sendable {
     }
 
     func consensusLink(to peer: NodeID) -> Int? {
-        links.firstIndex { $0.peer == peer && $0.channel == .consensus }
+        links.range(of: peer).first { links[$0].channel == .consensus }
     }
 
     public mutating func closed(
@@ -250,7 +239,7 @@ public struct PeeringInstance: Sendable {
         endCall(connection, call?.isChallenged == true ? .failed : .hungUp, into: &directives)
         if failTrial(connection, .closedByPeer, at: moment.monotonic) { return }
         if endDetour(connection, into: &directives) { return }
-        guard let index = link(with: connection) else { return }
+        guard let index = links.index(with: connection) else { return }
         guard case .greeting = links[index].state else {
             return lose(index, at: moment.monotonic, into: &directives)
         }
@@ -264,7 +253,7 @@ public struct PeeringInstance: Sendable {
     ) {
         let refusal = PeerLinkStatus.Refusal.failedTLS(reason: reason)
         failTrial(connection, refusal, at: moment.monotonic)
-        guard let index = link(with: connection),
+        guard let index = links.index(with: connection),
             case .greeting = links[index].state
         else { return }
         failGreeting(index, refusal, at: moment.monotonic, into: &directives)
@@ -275,12 +264,10 @@ public struct PeeringInstance: Sendable {
         into directives: inout [PeeringDirective]
     ) {
         do throws(PeerFrameFailure) {
-            if let index = link(with: connection) {
-                links[index].decoder.append(bytes)
-                links[index].heardAt = moment.monotonic
-                links[index].watch.silentChecks = 0
+            if let index = links.index(with: connection) {
+                links.received(bytes, on: index, at: moment.monotonic)
                 refuseOthers(than: index, at: moment, into: &directives)
-                while let frame = try nextFrame(ofLink: index, connection) {
+                while let frame = try links.nextFrame(on: index, connection) {
                     take(frame, onLink: index, connection, at: moment, into: &directives)
                 }
             } else if unauthenticated[connection] != nil {
@@ -301,7 +288,7 @@ public struct PeeringInstance: Sendable {
     public mutating func backlogChanged(
         _ connection: ConnectionID, to bytes: Int, into directives: inout [PeeringDirective]
     ) {
-        guard let index = link(with: connection) else {
+        guard let index = links.index(with: connection) else {
             return limitDetour(connection, backlog: bytes, into: &directives)
         }
         if bytes < links[index].backlogBytes { links[index].watch.unansweredChecks = 0 }
@@ -313,7 +300,7 @@ public struct PeeringInstance: Sendable {
     ) {
         let now = moment.monotonic
         for index in links.indices {
-            guard let deadline = links[index].nextDeadline, deadline <= now else { continue }
+            guard let deadline = links.deadline(of: index), deadline <= now else { continue }
             switch links[index].state {
             case .idle where !links[index].dials: probe(index, at: now, into: &directives)
             case .idle: dial(index, at: moment, into: &directives)
@@ -327,7 +314,7 @@ public struct PeeringInstance: Sendable {
             }
         }
         if let call, call.deadline <= now { giveUp(call.connection, at: moment, into: &directives) }
-        if pingAt != nil { pingAll(at: moment, into: &directives) }
+        if let pingAt, pingAt <= now { pingAll(at: moment, into: &directives) }
         for (connection, trial) in trials where trial.deadline <= now {
             giveUp(connection, at: moment, into: &directives)
         }
@@ -356,14 +343,6 @@ public struct PeeringInstance: Sendable {
 
     // MARK: Helpers
 
-    /// Nil once the link has moved on to another connection.
-    private mutating func nextFrame(
-        ofLink index: Int, _ connection: ConnectionID
-    ) throws(PeerFrameFailure) -> PeerFrame? {
-        guard links[index].connection == connection else { return nil }
-        return try links[index].decoder.next()
-    }
-
     mutating func nextConnection() -> ConnectionID {
         lastConnection += 2
         return ConnectionID(lastConnection)
@@ -384,7 +363,7 @@ public struct PeeringInstance: Sendable {
             links[index].note(isUnanswered ? .losesLargeFrames : condition, at: now)
             if isUnanswered { links[index].failures = 1 }
         }
-        pingAt = now
+        pingAt = max(now, nextPingsAt ?? now)
         links[index].state = .idle(retryAt: now)
         links[index].decoder = PeerFrameDecoder()
         admitNext(of: link.peer, at: now)
@@ -462,7 +441,7 @@ public struct PeeringInstance: Sendable {
         unauthenticated.removeValue(forKey: connection)
         endCall(connection, .failed, into: &directives)
         failTrial(connection, .rejected(reason), at: moment.monotonic)
-        guard let index = link(with: connection) else { return }
+        guard let index = links.index(with: connection) else { return }
         lose(index, at: moment.monotonic, into: &directives)
         if links[index].detour == nil { links[index].note(.rejected(reason), at: moment.monotonic) }
     }

@@ -98,7 +98,9 @@ extension GroupPlanner {
         let away = leaving.first { !watch.isPresent($0) }
         guard let node = away ?? (mayBeUncreated(group) ? nil : leaving.first) else { return nil }
         return dropping(node, from: group)
-            ?? newcomer(to: group, replacing: node, within: budget).flatMap { change((group, node, $0)) }
+            ?? newcomer(to: group, replacing: node, within: budget).flatMap {
+                change((group, node, $0))
+            }
     }
 
     /// The group needs a voter, so it takes an avoided node if there is no other. It waits for a

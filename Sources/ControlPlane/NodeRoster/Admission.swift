@@ -86,7 +86,9 @@ package struct AdmissionFacts: Sendable {
             return (.otherClusterID, nil)
         }
         guard caller.files == files else { return (.otherFiles(files), nil) }
-        if record == nil, current.values.count(where: { !$0.isGone }) >= Limits.nodesMaximum(in: format) {
+        if record == nil,
+            current.values.count(where: { !$0.isGone }) >= Limits.nodesMaximum(in: format)
+        {
             return (.full, nil)
         }
         return (.later(known), NodeRecord(caller, state: record?.state ?? .active))

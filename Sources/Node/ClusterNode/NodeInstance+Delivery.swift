@@ -57,7 +57,7 @@ extension NodeInstance {
                 gateway.call { $0.groupSucceeded(parent, by: groups, at: moment, into: &$1) }
             case .groups(let groups):
                 gateway.call { $0.streamingGroupsChanged(to: groups, at: moment, into: &$1) }
-            case .findLeader(let group): sendToPeers(LeaderSearch.askForStream(facts(of: group)))
+            case .findLeader(let group): sendToPeers(LeaderSearch.askVoters(facts(of: group)))
             }
         }
         delivery.reuse(taken)

@@ -29,7 +29,12 @@ package struct PeerLinks: Sendable {
         watch = Boxed(DelayWatch(own: own))
         self.nodes = nodes
         outgoing = OutgoingFrames(
-            frameBytesMaximum: frameBytesMaximum, deferralMaximum: RoutedRequest.deferralMaximum)
+            frameBytesMaximum: frameBytesMaximum, deferralMaximum: Self.deferral(among: nodes))
+    }
+
+    /// Deferrable sections cause at most 2,500 frames a second, however many peers a node has.
+    private static func deferral(among nodes: [NodeID]) -> Duration {
+        max(RoutedRequest.deferralMaximum, .microseconds(400 * nodes.count))
     }
 
     package var hasDirectives: Bool { !directives.isEmpty }
@@ -79,6 +84,7 @@ package struct PeerLinks: Sendable {
         guard nodes != self.nodes else { return }
         self.nodes = nodes
         outgoing.keepOnly(nodes)
+        outgoing.deferralMaximum = Self.deferral(among: nodes)
         instance.setPeers(nodes, at: now, into: &directives.waiting)
     }
 
@@ -124,7 +130,7 @@ package struct PeerLinks: Sendable {
 
     /// The nodes whose sockets have more than `bytes` to send.
     @inline(never) package func nodesWithBacklog(above bytes: Int) -> [NodeID] {
-        nodes.filter { instance.backlogBytes(to: $0, .bulk) > bytes }
+        instance.peersWithBacklog(above: bytes)
     }
 
     package mutating func handle(_ event: NodeEvent, at moment: Moment) {

@@ -108,20 +108,54 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     ) -> [(node: NodeID, batch: StreamedBatch<Machine.Event>)] {
         var batches: [(node: NodeID, batch: StreamedBatch<Machine.Event>)] = []
         start = max(start, machine.forgottenThrough)
-        for node in subscribers.keys {
+        let nodes =
+            turn.connected.isLarge ? skipUnconcerned(turn, applied, machine) : subscribers.keys
+        for node in nodes {
             guard var subscriber = subscribers[node] else { continue }
             if turn.crowded.contains(node) {
                 subscriber.nextProgress = nextProgress(after: turn.now)
             } else if let cut = nextCut(for: &subscriber, applied: applied, at: turn.now) {
                 let batch = batch(cut, for: node, &subscriber, turn, applied, machine)
                 if let batch {
-                    batches.reserveCapacity(subscribers.count)
+                    batches.reserveCapacity(nodes.count)
                     batches.append((node, batch))
                 }
             }
             subscribers.update(node) { $0 = subscriber }
         }
         return batches
+    }
+
+    /// Moves the cursors of the subscribers for which the new effects have no event, and returns
+    /// the other subscribers. So a message costs work for the nodes of its readers, not for all.
+    private mutating func skipUnconcerned(
+        _ turn: StreamTurn, _ applied: LogIndex, _ machine: borrowing Machine
+    ) -> [NodeID] {
+        let cursor = subscribers.values.reduce(start) { max($0, min($1.cursor, applied)) }
+        var concerned = HashTable<NodeID, Bool>()
+        var eventsForAll: [Machine.Event] = []
+        for position in firstPosition(after: cursor)..<recent.count {
+            guard recent[position].index <= applied else { break }
+            // A node that has none of the users in question would give the same answers, and so
+            // get the same events.
+            machine.addEvents(
+                of: recent[position].effect,
+                where: { user in
+                    for node in turn.connected.nodes(of: user) { concerned[node] = true }
+                    return false
+                }, to: &eventsForAll)
+            guard eventsForAll.isEmpty else { return subscribers.keys }
+        }
+        var others: [NodeID] = []
+        subscribers.updateEach { node, subscriber in
+            let isDue = subscriber.sentThrough == nil || subscriber.nextProgress <= turn.now
+            if isDue || subscriber.cursor != cursor || concerned[node] != nil {
+                others.append(node)
+            } else {
+                subscriber.cursor = max(cursor, applied)
+            }
+        }
+        return others
     }
 
     /// Where a subscriber's next batch starts, and whether to send it even if it is empty.
@@ -170,7 +204,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             gather(positions, for: users, applied, machine, into: &events)
             isEmpty = events.count == 0
             subscriber.cursor = events.through
-            batch = .elsewhere(events.take(), isDeferrable: events.isDeferrable && !cut.isDue)
+            // In a large cluster, reports of progress would be most of a node's frames.
+            let mayWait = !cut.isDue || turn.connected.isLarge && subscriber.sentThrough != nil
+            batch = .elsewhere(events.take(), isDeferrable: events.isDeferrable && mayWait)
         }
         guard !isEmpty || cut.isDue else { return nil }
         subscriber.sentThrough = subscriber.cursor

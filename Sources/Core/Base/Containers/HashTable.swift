@@ -24,6 +24,10 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
 
     @inlinable public var count: Int { countHeld }
     @inlinable public var isEmpty: Bool { count == 0 }
+    /// The memory of the slots, without what the values refer to.
+    public var allocatedBytes: Int {
+        keys.count * (MemoryLayout<UInt64>.stride + MemoryLayout<Value?>.stride + 1)
+    }
 
     /// The value of `key`. Setting nil removes it.
     @inlinable

@@ -14,6 +14,7 @@ extension GatewayInstance {
         into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
+        announceBatch()
         connected.linked(peer)
         if format >= .third { relay.linked(peer) }
         let users = sessions.users
@@ -30,7 +31,8 @@ extension GatewayInstance {
         _ peer: NodeID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        presence.nodeLost(with: connected.users(on: peer), at: self.now)
+        presence.nodeLost(
+            with: connected.users(on: peer), linksCount: connected.linkedNodes.count, at: self.now)
         connected.lost(peer)
         finish(relay.lost(peer))
         continueKnown()
@@ -48,9 +50,11 @@ extension GatewayInstance {
             for user in users { presence.socketChanged(of: user, isOpen: true, at: self.now) }
             tell(peer, .acknowledged(change: change))
         case .changed(let change, let user, let isHere):
-            noteSocket(of: user, on: peer, isOpen: isHere)
-            connected.set(user, on: peer, isHere: isHere)
+            apply(SessionChange(isHere ? .began : .ended, of: user), on: peer)
             tell(peer, .acknowledged(change: change))
+        case .batch(let number, let changes):
+            for change in changes { apply(change, on: peer) }
+            self.directives.append(.tellSoon(peer, .acknowledged(change: number)))
         case .socket(let user, let isOpen): noteSocket(of: user, on: peer, isOpen: isOpen)
         case .probe(let users): ping(users, for: peer)
         case .present(let user): self.directives.append(.notePresent(user))
@@ -65,6 +69,14 @@ extension GatewayInstance {
         end(&directives)
     }
 
+    private mutating func apply(_ change: SessionChange, on peer: NodeID) {
+        let (user, kind) = (change.user, change.kind)
+        noteSocket(of: user, on: peer, isOpen: kind == .began || kind == .resumed)
+        if kind == .began || kind == .ended {
+            connected.set(user, on: peer, isHere: kind == .began)
+        }
+    }
+
     private mutating func noteSocket(of user: UserID, on node: NodeID, isOpen: Bool) {
         guard connected.isConnected(user, to: node) != isOpen else { return }
         connected.set(user, on: node, hasSocket: isOpen)
@@ -76,7 +88,11 @@ extension GatewayInstance {
         of users: [UserID], isDeferrable: Bool = false,
         _ message: ([UserID]) -> ConnectedUsersMessage
     ) {
-        for peer in connected.linkedNodes {
+        let peers =
+            connected.isLarge
+            ? Set(users.flatMap(connected.nodes)).filter(connected.isLinked).sorted()
+            : connected.linkedNodes
+        for peer in peers {
             let there = connected.users(on: peer)
             let some = users.filter { there[$0] == true }
             guard !some.isEmpty else { continue }
@@ -125,17 +141,33 @@ extension GatewayInstance {
         let isOpen = sessions.hasSocket(user)
         guard connected.isConnected(user, to: node) != isOpen else { return }
         noteSocket(of: user, on: node, isOpen: isOpen)
-        for peer in connected.linkedNodes { tell(peer, .socket(of: user, isOpen: isOpen)) }
+        announce(SessionChange(isOpen ? .resumed : .suspended, of: user))
     }
 
     /// Returns the number of the change.
     private mutating func announce(_ user: UserID, isHere: Bool) -> UInt64 {
         noteSocket(of: user, on: node, isOpen: isHere)
         let change = connected.changeOwn(user, on: node, isHere: isHere)
-        for peer in connected.linkedNodes {
-            tell(peer, .changed(change: change, user, isHere: isHere))
-        }
+        announce(SessionChange(isHere ? .began : .ended, of: user))
         return change
+    }
+
+    private mutating func announce(_ change: SessionChange) {
+        if connected.isLarge, format >= .fifth {
+            unannounced.add(change, at: now.monotonic)
+            if unannounced.isFull { announceBatch() }
+        } else {
+            let message = change.message(numbered: connected.lastChange)
+            for peer in connected.linkedNodes { tell(peer, message) }
+        }
+    }
+
+    /// Sends the changes that have been collected.
+    mutating func announceBatch() {
+        guard !unannounced.changes.isEmpty else { return }
+        let message = ConnectedUsersMessage.batch(change: connected.lastChange, unannounced.changes)
+        unannounced = SessionChangeBatch()
+        for peer in connected.linkedNodes { directives.append(.tellSoon(peer, message)) }
     }
 
     /// Continues with what waited until other nodes know of the users here.

@@ -203,6 +203,7 @@ extension GatewayInstance {
         finish(relay.takeOverdue(at: now.monotonic))
         sendDueGoaways()
         askForMissed()
+        if let due = unannounced.deadline, due <= now.monotonic { announceBatch() }
         continuePresence()
         sendDueParts()
     }

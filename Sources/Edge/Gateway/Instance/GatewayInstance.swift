@@ -59,6 +59,7 @@ public struct GatewayInstance: Sendable {
     var relay = PollRelay()
     /// The leaders of message groups on this node stream by it.
     public internal(set) var connected = ConnectedUsers()
+    var unannounced = SessionChangeBatch()
     var gaps: StreamGaps
     var presence = PresenceTracker()
     var receipts = ReceiptQueue()
@@ -284,6 +285,7 @@ public struct GatewayInstance: Sendable {
         consider(polls.nextDeadline)
         consider(relay.nextDeadline)
         consider(sessions.suspended.earliestNanoseconds.map(Instant.init(nanoseconds:)))
+        consider(unannounced.deadline)
         consider(presence.nextDeadline)
         consider(receipts.nextDeadline)
         consider(archives.nextDeadline)

@@ -24,8 +24,8 @@ struct PresenceTracker: Sendable {
         }
     }
 
-    mutating func nodeLost(with users: HashTable<UserID, Bool>, at now: Moment) {
-        recent.add(ofLostNode: users, at: now)
+    mutating func nodeLost(with users: HashTable<UserID, Bool>, linksCount: Int, at now: Moment) {
+        recent.add(ofLostNode: users, linksCount: linksCount, at: now)
     }
 
     /// Returns some users who have not come back in time, and tells their watchers.

@@ -13,13 +13,14 @@ struct RecentUsers: Sendable {
     private static let settlingDelay: Duration = .seconds(10)
     /// A dead node's registration ends after 6 s. Its clients have 30 s more to come back.
     private static let lostNodeDelay: Duration = .seconds(36)
-    /// If links break more often than this within the delay, the oldest ones end early.
-    private static let lostNodesMaximum = 32
     private static let turnUsersMaximum = 256
 
     /// When each user's socket closed. Only used for look-ups.
     private var closedAt = HashTable<UserID, WallTime>()
     private var deadlines = DeadlineQueue<UserID>()
+    /// If links break more often than this within the delay, the oldest ones end early. It grows
+    /// with the cluster, so that a whole zone fits.
+    private var lostNodesMaximum = 32
     /// The oldest first.
     private var lostNodes: [LostNode] = []
     /// Users of a lost node whose time is over, and who are not taken yet.
@@ -37,7 +38,8 @@ struct RecentUsers: Sendable {
         deadlines.set(user, atNanoseconds: (due / 1_000_000_000 + 1) * 1_000_000_000)
     }
 
-    mutating func add(ofLostNode users: HashTable<UserID, Bool>, at now: Moment) {
+    mutating func add(ofLostNode users: HashTable<UserID, Bool>, linksCount: Int, at now: Moment) {
+        lostNodesMaximum = max(lostNodesMaximum, linksCount)
         if !users.isEmpty { lostNodes.append(LostNode(users: users, at: now)) }
     }
 
@@ -50,7 +52,7 @@ struct RecentUsers: Sendable {
 
     private var lostNodeDeadline: Instant? {
         guard let first = lostNodes.first?.at.monotonic else { return nil }
-        return lostNodes.count > Self.lostNodesMaximum ? first : first + Self.lostNodeDelay
+        return lostNodes.count > lostNodesMaximum ? first : first + Self.lostNodeDelay
     }
 
     /// Takes some users whose time is over. They may be connected again by now.

@@ -9,6 +9,8 @@ public enum ConnectedUsersMessage: Hashable, Sendable {
     case everybody(change: UInt64, [UserID], suspended: [UserID] = [])
     /// A user's first session on the sender has begun, or the last one has ended.
     case changed(change: UInt64, UserID, isHere: Bool)
+    /// Several changes in their order, up to this number. In large clusters, from format 5 on.
+    case batch(change: UInt64, [SessionChange])
     /// The receiver's changes up to this one are known.
     case acknowledged(change: UInt64)
     /// A `typing` or `signal` frame for the sockets of these users on the receiver.
@@ -38,6 +40,10 @@ extension ConnectedUsersMessage: ByteCodable {
             writer.write(change)
             writer.write(user)
             writer.write(isHere)
+        case .batch(let change, let changes):
+            writer.write(UInt8(245))
+            writer.write(change)
+            writer.write(list: changes)
         case .acknowledged(let change):
             writer.write(UInt8(2))
             writer.write(change)
@@ -85,6 +91,7 @@ extension ConnectedUsersMessage: ByteCodable {
             self = .polled(
                 RequestID(rawValue: try reader.read()), status: try reader.read(),
                 try reader.readCounted())
+        case 245: self = .batch(change: try reader.read(), try reader.readList())
         case let tag: throw reader.unknown("message about connected users", tag: tag)
         }
     }

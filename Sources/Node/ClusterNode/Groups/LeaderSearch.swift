@@ -12,12 +12,13 @@ import Settings
 /// replica, and those that are not members any more or not yet. A former member may know only nodes
 /// that have left the group like itself.
 enum LeaderSearch {
-    /// In a larger cluster, the frequent questions of streams go to the voters only.
-    private static let askedNodesMaximum = 16
-
     /// Asks for the leader, or reports this node's replica to the one that others have named.
     static func check(_ group: GroupFacts) -> [GroupMessage] {
-        guard let raft = group.raft else { return group.routedLeader == nil ? ask(group) : [] }
+        guard let raft = group.raft else {
+            guard group.routedLeader == nil else { return [] }
+            // Without a replica of the tree, this node may not know the present voters.
+            return group.isCoordinationGroup ? ask(group) : askVoters(group)
+        }
         guard group.leader == nil else { return [] }
         guard let leader = group.routedLeader, leader != group.node.id else { return ask(group) }
         return [.report(raft, to: leader)]
@@ -31,9 +32,10 @@ enum LeaderSearch {
             .map { GroupMessage(.whoLeads, of: group.id, to: $0.id) }
     }
 
-    /// A stream asks many times a second. All nodes asking all others would grow with their square.
-    static func askForStream(_ group: GroupFacts) -> [GroupMessage] {
-        guard group.node.clusterNodes.count > askedNodesMaximum, let assigned = group.plan?.voters
+    /// Asks only the voters in a large cluster, where all nodes miss the same leaders at once.
+    static func askVoters(_ group: GroupFacts) -> [GroupMessage] {
+        guard group.node.clusterNodes.count > Limits.smallClusterNodesMaximum,
+            let assigned = group.plan?.voters
         else { return ask(group) }
         guard group.leader == nil else { return [] }
         return Set(assigned + (group.writtenVoters ?? [])).subtracting([group.node.id]).sorted()

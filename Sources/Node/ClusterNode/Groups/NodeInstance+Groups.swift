@@ -18,6 +18,9 @@ extension NodeInstance {
         let groups = tables.groups.map(\.id)
         reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
         for group in groups where replicas.leader(of: group) == nil {
+            guard replicas.hasReplica(of: group) || router.leader(of: group) == nil else {
+                continue
+            }
             sendToPeers(LeaderSearch.check(facts(of: group)))
         }
         reconcile(tables.unfoundedGroups, by: GroupBootstrap.check, at: moment)

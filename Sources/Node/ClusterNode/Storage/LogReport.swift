@@ -32,11 +32,18 @@ package struct LogReport: Equatable, Sendable {
 }
 
 extension LogReport {
-    init(of node: borrowing NodeInstance, to peer: NodeID, at moment: Moment) {
+    init(
+        of node: borrowing NodeInstance, to peer: NodeID, running: SortedMap<NodeID, Incarnation>,
+        at moment: Moment
+    ) {
+        // A process in `running` takes part, and no longer reads the list. In a large cluster the
+        // lists would be most of an idle node's traffic.
+        let process = node.peers.process(of: peer)
+        let isNeeded = running.count < Limits.smallClusterNodesMaximum || running[peer] != process
         self = node.rollback.report(
             to: peer, durableFrame: node.storage.durableFrame,
             hasRecorded: node.storage.hasRecorded,
-            running: node.peers.runningProcesses(at: moment))
+            running: isNeeded ? running : SortedMap())
         released = node.rollback.rolledBackPeers.released(
             for: peer, replicas: node.replicas, tables: node.tables, at: moment.monotonic)
     }

@@ -72,18 +72,21 @@ extension NodeInstance {
     /// A connection to the peer opened: the first section on it tells what this node remembers.
     mutating func peerConnected(_ node: NodeID, at moment: Moment) {
         guard peers.speaks(.rules, with: node) else { return rollback.peerIsSilent(node) }
-        reportLog(to: node, at: moment)
+        reportLog(to: node, running: peers.runningProcesses(at: moment), at: moment)
     }
 
     mutating func sendLogReports(at moment: Moment) {
         guard rollback.beginReportsIfDue(at: moment.monotonic) else { return }
+        let running = peers.runningProcesses(at: moment)
         for node in peers.nodes where peers.speaks(.rules, with: node) {
-            reportLog(to: node, at: moment)
+            reportLog(to: node, running: running, at: moment)
         }
     }
 
-    private mutating func reportLog(to node: NodeID, at moment: Moment) {
-        let report = LogReport(of: self, to: node, at: moment)
+    private mutating func reportLog(
+        to node: NodeID, running: SortedMap<NodeID, Incarnation>, at moment: Moment
+    ) {
+        let report = LogReport(of: self, to: node, running: running, at: moment)
         sendSection(.logReport, report.encoded(), of: GroupNumbers.coordination, to: node)
     }
 

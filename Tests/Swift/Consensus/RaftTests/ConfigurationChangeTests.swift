@@ -303,4 +303,31 @@ import Base
         bench.receive(preVote(1), from: m(2))
         #expect(bench.instance.role == .candidate)
     }
+
+    @Test("only the voters count among 256 replicas, wherever they stand")
+    func largestGroup() throws {
+        let full = RaftConfiguration(
+            voters: [m(1), m(200), m(256)],
+            learners: (UInt16(2)...255).filter { $0 != 200 }.map { m($0) })
+        #expect(try RaftConfiguration(decoding: full.encoded()) == full)
+        var bench = Bench(configuration: full)
+        bench.expire()
+        bench.receive(preVote(1), from: 256)
+        bench.receive(vote(1), from: 255)
+        #expect(bench.instance.role != .leader)
+        bench.receive(vote(1), from: 200)
+        #expect(bench.instance.role == .leader)
+        for node: UInt16 in [2, 129, 255] { bench.receive(matched(1, 1), from: node) }
+        #expect(bench.instance.commitIndex == .zero)
+        bench.receive(matched(1, 1), from: 256)
+        #expect(bench.instance.commitIndex == i(1))
+    }
+
+    @Test("a group reaches a 101st node only from format 5 on")
+    func room() {
+        let group = RaftConfiguration(voters: [m(1)], learners: (UInt16(2)...100).map { m($0) })
+        #expect(group.hasRoom(for: n(1), in: .fourth))
+        #expect(!group.hasRoom(for: n(101), in: .fourth))
+        #expect(group.hasRoom(for: n(101), in: .fifth))
+    }
 }

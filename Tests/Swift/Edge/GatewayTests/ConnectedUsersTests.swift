@@ -144,6 +144,7 @@ import Testing
     }
 
     static let messages: [ConnectedUsersMessage] = [
+        .batch(change: 3, [SessionChange(.began, of: UserID(1))]),
         .everybody(change: 9, [UserID(1), UserID(.max)]), .everybody(change: .max, []),
         .changed(change: 10, UserID(4), isHere: true),
         .changed(change: 10, UserID(4), isHere: false), .acknowledged(change: .max),

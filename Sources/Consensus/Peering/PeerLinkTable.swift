@@ -1,0 +1,92 @@
+import Base
+
+/// A node's links, in the order of their peers.
+///
+/// Each frame looks for its link, and each turn asks for the earliest deadline. Links are large and
+/// a node may have hundreds, so the table answers both from small copies of their fields.
+struct PeerLinkTable: RandomAccessCollection, Sendable {
+    private struct Summary: Sendable {
+        let peer: NodeID
+        let connection: ConnectionID?
+        /// The link's channel; nil unless the link is open.
+        let openChannel: PeerChannel?
+        let deadline: Instant?
+        let backlogBytes: Int
+
+        init(_ link: PeerLink) {
+            (peer, connection) = (link.peer, link.connection)
+            openChannel = link.isOpen ? link.channel : nil
+            (deadline, backlogBytes) = (link.nextDeadline, link.backlogBytes)
+        }
+    }
+
+    private var links: [PeerLink]
+    private var summaries: [Summary]
+    private(set) var nextDeadline: Instant?
+
+    /// - Precondition: the links are sorted by peer.
+    init(_ links: [PeerLink]) {
+        self.links = links
+        summaries = links.map(Summary.init)
+        nextDeadline = summaries.compactMap(\.deadline).min()
+    }
+
+    var startIndex: Int { 0 }
+    var endIndex: Int { links.count }
+
+    subscript(index: Int) -> PeerLink {
+        @inline(__always) get { links[index] }
+        @inline(__always) _modify {
+            defer { summarize(index) }
+            yield &links[index]
+        }
+    }
+
+    /// Takes bytes that have arrived, which changes nothing in the summary.
+    mutating func received(_ bytes: Bytes, on index: Int, at now: Instant) {
+        links[index].decoder.append(bytes)
+        links[index].heardAt = now
+        links[index].watch.silentChecks = 0
+    }
+
+    /// Nil once the link has moved on to another connection.
+    mutating func nextFrame(
+        on index: Int, _ connection: ConnectionID
+    ) throws(PeerFrameFailure) -> PeerFrame? {
+        guard summaries[index].connection == connection else { return nil }
+        return try links[index].decoder.next()
+    }
+
+    func index(with connection: ConnectionID) -> Int? {
+        summaries.firstIndex { $0.connection == connection }
+    }
+
+    /// The links to this peer, one for each channel.
+    func range(of peer: NodeID) -> Range<Int> {
+        let start = summaries.indices.lowerBound { summaries[$0].peer < peer }
+        var end = start
+        while end < summaries.count, summaries[end].peer == peer { end += 1 }
+        return start..<end
+    }
+
+    func openIndex(to peer: NodeID, _ channel: PeerChannel) -> Int? {
+        range(of: peer).first { summaries[$0].openChannel == channel }
+    }
+
+    func peersWithBacklog(above bytes: Int) -> [NodeID] {
+        summaries.compactMap { $0.backlogBytes > bytes && $0.openChannel == .bulk ? $0.peer : nil }
+    }
+
+    func deadline(of index: Int) -> Instant? { summaries[index].deadline }
+
+    private mutating func summarize(_ index: Int) {
+        let before = summaries[index].deadline
+        summaries[index] = Summary(links[index])
+        let deadline = summaries[index].deadline
+        guard deadline != before else { return }
+        nextDeadline =
+            before == nextDeadline
+            ? summaries.reduce(nil) { Instant.earliest($0, $1.deadline) }
+            : Instant.earliest(nextDeadline, deadline)
+    }
+}

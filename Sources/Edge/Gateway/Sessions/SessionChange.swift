@@ -1,0 +1,58 @@
+public import Base
+
+/// A change of one user's sessions on a node, which all other nodes must learn.
+public struct SessionChange: Hashable, Sendable {
+    public enum Kind: UInt8, Sendable {
+        /// The user's first session has begun, or the last one has ended.
+        case began, ended
+        /// The user's sessions have lost their last socket, or have one again.
+        case suspended, resumed
+    }
+
+    let kind: Kind
+    let user: UserID
+
+    public init(_ kind: Kind, of user: UserID) {
+        self.kind = kind
+        self.user = user
+    }
+
+    /// The message for this change alone.
+    func message(numbered number: UInt64) -> ConnectedUsersMessage {
+        switch kind {
+        case .began, .ended: .changed(change: number, user, isHere: kind == .began)
+        case .suspended, .resumed: .socket(of: user, isOpen: kind == .resumed)
+        }
+    }
+}
+
+extension SessionChange: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(kind.rawValue)
+        writer.write(user)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        let tag = try reader.read(UInt8.self)
+        guard let kind = Kind(rawValue: tag) else {
+            throw reader.unknown("change of sessions", tag: tag)
+        }
+        self.init(kind, of: try reader.read())
+    }
+}
+
+/// The changes that a node of a large cluster collects, to send them in one message.
+struct SessionChangeBatch: Sendable {
+    private static let delay: Duration = .milliseconds(25)
+    private static let changesMaximum = 1_024
+
+    private(set) var changes: [SessionChange] = []
+    private(set) var deadline: Instant?
+
+    var isFull: Bool { changes.count >= Self.changesMaximum }
+
+    mutating func add(_ change: SessionChange, at now: Instant) {
+        changes.append(change)
+        deadline = deadline ?? now + Self.delay
+    }
+}
