@@ -10,14 +10,25 @@ struct RecentUsers: Sendable {
         let at: Moment
     }
 
+    private struct Closing: Sendable {
+        let user: UserID
+        let number: UInt64
+        let time: WallTime
+        let due: Instant
+    }
+
     private static let settlingDelay: Duration = .seconds(10)
     /// A dead node's registration ends after 6 s. Its clients have 30 s more to come back.
     private static let lostNodeDelay: Duration = .seconds(36)
     private static let turnUsersMaximum = 256
 
-    /// When each user's socket closed. Only used for look-ups.
-    private var closedAt = HashTable<UserID, WallTime>()
-    private var deadlines = DeadlineQueue<UserID>()
+    /// The number of each user's last closing. Only used for look-ups.
+    private var lastClosing = HashTable<UserID, UInt64>()
+    private var closingsCount: UInt64 = 0
+    /// All closings wait equally long, so a plain queue orders them. Each node notes those of the
+    /// whole cluster, which would be slow with a heap. The one at `head` is its user's last.
+    private var closings = ChunkedArray<Closing>()
+    private var head = 0
     /// If links break more often than this within the delay, the oldest ones end early. It grows
     /// with the cluster, so that a whole zone fits.
     private var lostNodesMaximum = 32
@@ -27,15 +38,25 @@ struct RecentUsers: Sendable {
     private var ending: (users: [UserID], lostAt: Moment)?
 
     func contains(_ user: UserID) -> Bool {
-        closedAt[user] != nil || lostNodes.contains { $0.users[user] == true }
+        lastClosing[user] != nil || lostNodes.contains { $0.users[user] == true }
     }
 
     /// The user's last socket on some node has closed.
     mutating func add(_ user: UserID, at now: Moment) {
-        closedAt[user] = now.wall
+        closingsCount += 1
+        lastClosing[user] = closingsCount
         // At a full second, so that the users of that second are recorded by one command.
-        let due = (now.monotonic + Self.settlingDelay).nanoseconds
-        deadlines.set(user, atNanoseconds: (due / 1_000_000_000 + 1) * 1_000_000_000)
+        let second = (now.monotonic + Self.settlingDelay).nanoseconds / 1_000_000_000 + 1
+        let due = Instant(nanoseconds: second * 1_000_000_000)
+        closings.append(Closing(user: user, number: closingsCount, time: now.wall, due: due))
+        skipOutdated()
+    }
+
+    private var firstClosing: Closing? { head < closings.count ? closings[head] : nil }
+
+    private mutating func skipOutdated() {
+        while let first = firstClosing, lastClosing[first.user] != first.number { head += 1 }
+        head -= closings.removeChunks(before: head)
     }
 
     mutating func add(ofLostNode users: HashTable<UserID, Bool>, linksCount: Int, at now: Moment) {
@@ -45,7 +66,7 @@ struct RecentUsers: Sendable {
 
     var nextDeadline: Instant? {
         if let ending { return ending.lostAt.monotonic }
-        let closed = deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:))
+        let closed = firstClosing?.due
         guard let lost = lostNodeDeadline else { return closed }
         return min(lost, closed ?? lost)
     }
@@ -65,10 +86,10 @@ struct RecentUsers: Sendable {
         while settled.count < Self.turnUsersMaximum {
             if let time = ending?.lostAt.wall, let user = ending?.users.popLast() {
                 settled.append(LastSeen(user, at: time))
-            } else if let user = deadlines.popDue(atNanoseconds: now.nanoseconds),
-                let time = closedAt.removeValue(forKey: user)
-            {
-                settled.append(LastSeen(user, at: time))
+            } else if let first = firstClosing, first.due <= now {
+                settled.append(LastSeen(first.user, at: first.time))
+                lastClosing[first.user] = nil
+                skipOutdated()
             } else {
                 break
             }

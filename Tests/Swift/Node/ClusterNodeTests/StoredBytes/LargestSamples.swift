@@ -609,7 +609,8 @@ enum LargestSamples {
 
     static let connectedUsers: [ConnectedUsersMessage] = [
         .batch(
-            change: .max, Array(repeating: SessionChange(.resumed, of: UserID(.max)), count: 1_024)),
+            change: .max,
+            Array(repeating: SessionChange(.resumed, of: UserID(.max)), count: 1_024)),
         // No process has more than a million descriptors.
         .everybody(change: .max, [UserID](repeating: user, count: 1 << 20)),
         .changed(change: .max, user, isHere: true), .acknowledged(change: .max),
