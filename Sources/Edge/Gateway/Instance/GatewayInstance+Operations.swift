@@ -17,6 +17,7 @@ extension GatewayInstance {
         (request.format, request.push) = (format, pushOffer)
         (request.reach, request.hasDirectory) = (settings.reach, settings.hasDirectory)
         (request.isStrict, request.serviceName) = (settings.isStrict, serviceName)
+        request.messageGroupsCount = gaps.messageGroupsCount
         request.sendsResetCodes = notices.sendsResetCodes
         if type is OpenSession.Type || type is RefreshSession.Type {
             request.logInTerms = LogInTerms(
@@ -84,6 +85,7 @@ extension GatewayInstance {
         case .settle(let holds, let result, let last):
             settle(holds, after: result)
             return take(last, of: operation, for: context)
+        case .signal(let call, let users): return passOn(call, recipients: users, for: context)
         case .download(let download): begin(download, for: context)
         case .continueWith(let next): return start(next, for: context)
         case .restart(let type, let request): return start(type, request, for: context)

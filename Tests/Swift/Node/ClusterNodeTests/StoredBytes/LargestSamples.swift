@@ -230,6 +230,10 @@ enum LargestSamples {
                 count: PushRecipient.usersMaximum)),
         .filteringRecipients(
             [FilteringRecipient](repeating: requested, count: PushRecipient.usersMaximum)),
+        .filteringRecipients(
+            [FilteringRecipient](
+                repeating: FormatValues.with(requested) { $0.partitions.removeFirst() },
+                count: PushRecipient.usersMaximum)),
         .lastRevocations(through: LogIndex(.max), TokenEpoch(.max), []),
         .app(.audit(audited)),
         .account(account), .ownAccount(account, PrivacyChoices()),
@@ -357,6 +361,7 @@ enum LargestSamples {
 
     static let messages: [MessageCommand] = [
         .expiry(.date([EntryPlace](repeating: found.place, count: 2_048))),
+        .expiry(.purgeExpired(expiredFiles.order)),
         .expiry(.releaseFiles(expiredFiles)), .expiry(.forgetFiles(expiredFiles.claims)),
         // A ciphertext stands in place of the text.
         .post(
@@ -608,6 +613,9 @@ enum LargestSamples {
         ]
 
     static let connectedUsers: [ConnectedUsersMessage] = [
+        .batch(
+            change: .max,
+            Array(repeating: SessionChange(.resumed, of: UserID(.max)), count: 1_024)),
         // No process has more than a million descriptors.
         .everybody(change: .max, [UserID](repeating: user, count: 1 << 20)),
         .changed(change: .max, user, isHere: true), .acknowledged(change: .max),
