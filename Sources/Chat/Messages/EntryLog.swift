@@ -94,7 +94,7 @@ struct EntryLog: Sendable {
     }
 
     /// The bytes of the piece from `start` on are the entry at `end`.
-    private mutating func noteContent(from start: Int, in piece: Int) {
+    @inline(__always) private mutating func noteContent(from start: Int, in piece: Int) {
         let stop = pieces[piece].content.count
         count += 1
         bytesCount += stop - start
@@ -103,11 +103,15 @@ struct EntryLog: Sendable {
     }
 
     /// The index of the piece for an entry of this size.
-    private mutating func openPiece(for bytes: Int) -> Int {
+    @inline(__always) private mutating func openPiece(for bytes: Int) -> Int {
         if let last = pieces.indices.last, pieces[last].content.count + bytes <= pieces[last].limit
         {
             return last
         }
+        return addPiece(for: bytes)
+    }
+
+    @inline(never) private mutating func addPiece(for bytes: Int) -> Int {
         let limit = min(max(bytesCount / 8, Self.pieceBytesMinimum), Self.pieceBytesMaximum)
         // Most chats are short, so the first piece reserves no more than its first entry needs.
         let content = ByteWriter(reserving: pieces.isEmpty ? bytes : max(limit, bytes))
@@ -194,9 +198,10 @@ struct EntryLog: Sendable {
     func encoded(at seq: SequenceNumber) -> EncodedEntry {
         let (piece, offset) = find(seq)
         let place = pieces[piece].places[offset]
+        let start = offset == 0 ? 0 : Int(pieces[piece].places[offset - 1].end)
         return EncodedEntry(
             seq: seq, ord: base.ord + UInt64(place.messages), digest: place.digest,
-            content: content(of: offset, in: piece))
+            content: pieces[piece].content.written(start..<Int(place.end)))
     }
 
     var last: EncodedEntry? { count == 0 ? nil : encoded(at: head) }
@@ -266,12 +271,9 @@ struct EntryLog: Sendable {
         for piece in pieces { piece.content.withUnsafeBytes { writer.writeRaw($0) } }
     }
 
-    private func content(of offset: Int, in piece: Int) -> Bytes {
-        pieces[piece].content.written(pieces[piece].range(of: offset))
-    }
-
+    @inline(__always)
     private func find(_ seq: SequenceNumber) -> (piece: Int, offset: Int) {
-        invariant(contains(seq), "entry \(seq) of \(count) after \(base.head)")
+        invariant(contains(seq), "the log has no entry \(seq)")
         let index = Int(seq.rawValue - base.head.rawValue) - 1
         // Most reads are of the newest entries.
         let isInLast = pieces[pieces.count - 1].first <= index

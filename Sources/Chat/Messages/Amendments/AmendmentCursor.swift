@@ -11,6 +11,10 @@ struct AmendmentCursor {
     private var block: [EntryChunk] = []
     /// Only used for look-ups.
     private var nodes: [NodePlace: AmendmentTree] = [:]
+    /// The node of level 1 that `isUntouched` found last, or an empty one. It also answers for the
+    /// siblings of `parentSearch.target`, unless they need earlier amendments.
+    private var parent = AmendmentTree(number: 0)
+    private var parentSearch = (target: SequenceNumber.zero, earlier: UInt64.max)
 
     init(_ history: ChatHistory) {
         self.history = history
@@ -51,7 +55,14 @@ struct AmendmentCursor {
         -> Bool
     {
         guard hasAmendments(after: target) else { return true }
-        guard try summary(of: target, after: target, load) == nil else { return false }
+        let earlier = history.amendmentsCount(beforeLogWith: target)
+        if earlier < parentSearch.earlier || !AmendmentTree.areSiblings(target, parentSearch.target)
+        {
+            let found = try descend(to: 1, toward: target, newerThan: earlier, load)
+            (parent, parentSearch) = (found ?? AmendmentTree(number: 0), (target, earlier))
+        }
+        if parent.hasLeaf(for: target) { return false }
+        guard history.end.amendments.lastRecorded > target else { return true }
         return try records.records(of: target, after: target, load).isEmpty
     }
 
@@ -65,6 +76,15 @@ struct AmendmentCursor {
         of target: SequenceNumber, after seq: SequenceNumber, _ load: ChunkLoader
     ) throws(SealedPlace) -> AmendmentSummary? {
         let earlier = history.amendmentsCount(beforeLogWith: seq)
+        return try descend(to: 0, toward: target, newerThan: earlier, load)?.summary
+    }
+
+    /// The node of level `lowest` on the path to `target`. Nil if there is none, or if it has not
+    /// changed after the amendment with the number `earlier`.
+    @inline(never) private mutating func descend(
+        to lowest: Int, toward target: SequenceNumber, newerThan earlier: UInt64,
+        _ load: ChunkLoader
+    ) throws(SealedPlace) -> AmendmentTree? {
         var next = history.newest.root
         for level in (0...AmendmentTree.rootLevel).reversed() {
             guard var node = next, node.number > earlier else { break }
@@ -72,7 +92,7 @@ struct AmendmentCursor {
                 node = try self.node(
                     at: NodePlace(number: node.number, level: level), toward: target, load)
             }
-            guard level > 0 else { return node.summary }
+            guard level > lowest else { return node }
             next = node.child(toward: target, at: level)
         }
         return nil
@@ -139,8 +159,12 @@ extension ChatHistory {
     }
 
     /// 0 if only runs have the entry.
+    @inline(__always)
     fileprivate func amendmentsCount(beforeLogWith seq: SequenceNumber) -> UInt64 {
         if newest.base.head < seq { return newest.base.amendments.count }
-        return older.first { $0.base.head < seq }?.base.amendments.count ?? 0
+        for log in older.indices where older[log].base.head < seq {
+            return older[log].base.amendments.count
+        }
+        return 0
     }
 }

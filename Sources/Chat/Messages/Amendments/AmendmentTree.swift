@@ -34,7 +34,9 @@ struct AmendmentTree: Hashable, Sendable {
     /// A node that is not loaded.
     init(number: UInt64) { self.number = number }
 
-    var isLoaded: Bool { !children.isEmpty || summary != nil }
+    var isLoaded: Bool {
+        if case .present = _summary { true } else { !children.isEmpty }
+    }
 
     /// About what it takes in memory without the nodes below.
     var bytesEstimate: Int {
@@ -47,6 +49,18 @@ struct AmendmentTree: Hashable, Sendable {
         return index < children.count && children[index].key == key ? children[index] : nil
     }
 
+    /// Whether this node of level 1 has a summary of the message.
+    func hasLeaf(for target: SequenceNumber) -> Bool {
+        let (key, index) = place(of: target, at: 1)
+        return index < children.count && children[index].key == key
+    }
+
+    /// Whether the summaries of two messages belong to the same node of level 1.
+    static func areSiblings(_ one: SequenceNumber, _ other: SequenceNumber) -> Bool {
+        one.rawValue >> keyBits == other.rawValue >> keyBits
+    }
+
+    @inline(__always)
     private func place(of target: SequenceNumber, at level: Int) -> (key: UInt64, index: Int) {
         let high = target.rawValue >> (Self.keyBits * (level - 1))
         let key = level == Self.rootLevel ? high : high & (1 << Self.keyBits - 1)

@@ -80,8 +80,8 @@ struct PresentEntries {
     mutating func show(_ entry: EncodedEntry, _ load: ChunkLoader) throws(SealedPlace)
         -> EncodedEntry
     {
-        guard entry.seq <= lastAmendment else { return entry }
-        if entry.kind == .message, entry.seq >= first, try amendments.isUntouched(entry.seq, load) {
+        guard entry.seq <= lastAmendment, let kind = entry.kind, kind.hasBody else { return entry }
+        if kind == .message, entry.seq >= first, try amendments.isUntouched(entry.seq, load) {
             return entry
         }
         return EncodedEntry(try show(entry.decoded, load))

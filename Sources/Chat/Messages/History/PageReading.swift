@@ -20,8 +20,20 @@ struct PageReading: EntryReading {
     /// reading larger.
     var follower: [ThreadFollower] = []
 
-    /// Entries in memory are copied sooner than a worker wakes.
-    var isQuick: Bool { bounds?.start ?? .max > history.sealedEnd.head.rawValue }
+    /// Entries in memory are copied sooner than a worker wakes. A page that reaches back to sealed
+    /// entries is not tried from memory, since the worker would begin again.
+    var isQuick: Bool {
+        guard let (start, range) = bounds else { return true }
+        let sealedHead = history.sealedEnd.head.rawValue
+        guard start > sealedHead else { return false }
+        // A thread may have too few replies to fill the page.
+        if case .replies = threads { return true }
+        let othersCount = UInt64(entriesMaximum - 1)
+        let earlierCount = othersCount - min(othersCount / 2, range.upperBound - start)
+        return range.lowerBound > sealedHead || start - sealedHead > earlierCount
+    }
+
+    private var entriesMaximum: Int { min(max(Int(limit), 1), Self.pageEntriesMaximum) }
 
     /// Entries around `anchor`, in ascending order, up to the limits of a page. A page has at least
     /// one entry if there is one to show.
@@ -30,7 +42,7 @@ struct PageReading: EntryReading {
         guard let (middle, range) = bounds else { return .page(entries: [], head: history.head) }
         var present = PresentEntries(history, to: user, from: first)
         present.follower = follower
-        let limit = min(max(Int(limit), 1), Self.pageEntriesMaximum)
+        let limit = entriesMaximum
         var order = PageOrder(
             range: range, isOnlyMessages: isOnlyMessages, skipsReplies: threads == .withoutReplies)
         if case .replies(let message) = threads {

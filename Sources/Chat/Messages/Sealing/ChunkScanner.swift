@@ -61,14 +61,14 @@ struct ChunkScanner {
         return true
     }
 
-    private mutating func skipCounted() throws(DecodeFailure) -> Range<Int> {
+    @inline(__always) private mutating func skipCounted() throws(DecodeFailure) -> Range<Int> {
         let count = try reader.readVarintCount()
         try reader.skip(count)
         return reader.offset - count..<reader.offset
     }
 
     /// Writes the present entry as `ChatEntry.encodeContent` does, without checking `rest`.
-    func writeContent(into writer: inout ByteWriter) {
+    @inline(__always) func writeContent(into writer: inout ByteWriter) {
         if form.isExpired { return expiredEntry.encodeContent(into: &writer) }
         let maximum = ChatEntry.textOffset + text.count + rest.count + ChatEntry.emptyFieldsBytes
         chunk.bytes.withUnsafeBytes { bytes in
@@ -83,7 +83,10 @@ struct ChunkScanner {
                 guard form == .plain else {
                     return pen.write(UnsafeRawBufferPointer(rebasing: bytes[rest]))
                 }
-                for _ in 0..<ChatEntry.emptyFieldsBytes { pen.write(UInt8(0)) }
+                // These zeros are `ChatEntry.emptyFieldsBytes`.
+                pen.writeLittleEndian(UInt64(0))
+                pen.writeLittleEndian(UInt32(0))
+                pen.writeLittleEndian(UInt16(0))
             }
         }
     }

@@ -67,6 +67,33 @@ struct AmendmentIndexTests {
         }
     }
 
+    /// Entry 70 is sealed, and shares its node of the index with open entries. The only open
+    /// amendment changes another node.
+    @Test func `shows sealed reactions on a page that begins in memory`() throws {
+        var group = TestGroup(upgrading: try TestGroup(users: [1, 2]))
+        for _ in 2...70 { _ = try group.post(by: 1) }
+        _ = try group.amend(70, .react(emoji: "+", isOn: true), by: 2)
+        try group.restart(isSealed: true)
+        for _ in 72...74 { _ = try group.post(by: 1) }
+        _ = try group.amend(63, .react(emoji: "+", isOn: true), by: 2)
+        let page = try #require(try group.page(of: 1, .newest, limit: 20))
+        let amended = page.filter { $0.kind == .message && !$0.details.isEmpty }
+        #expect(amended.map(\.seq.rawValue) == [63, 70])
+    }
+
+    @Test func `leaves only pages with sealed entries to a worker`() throws {
+        var group = try group(rounds: 1, sealsEvery: 1)
+        let open = try (0..<8).map { _ in SequenceNumber(try group.post(by: 1).seq) }
+        for anchor in open.flatMap({ [PageAnchor.at($0), .before($0), .after($0)] }) {
+            for limit in 1...UInt16(10) {
+                let query = MessageQuery.page(
+                    chat: TestGroup.chat, user: UserID(1), anchor: anchor, limit: limit)
+                guard case .reading = group.machine.respond(to: query.encoded()) else { continue }
+                #expect(group.loadsCount(of: query) > 0)
+            }
+        }
+    }
+
     /// Entries 2 to 21 are messages. Each round edits the first, and reacts to it and to a new one.
     private func group(rounds: Int, sealsEvery: Int) throws -> TestGroup {
         var group = TestGroup(upgrading: try TestGroup(users: [1, 2]))
