@@ -4,8 +4,9 @@ public import Base
 /// subscribers.
 public enum DeliveryEvent: Hashable, Sendable {
     /// `entry` was added to a chat. `readers` are the members as of that entry, in order. `removed`
-    /// can read nothing from this entry on.
-    case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
+    /// can read nothing from this entry on. The case is indirect, because an event is copied several
+    /// times on its way to the gateway.
+    indirect case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
     /// A user's positions moved forward to these values. `others` are the other members who get a
     /// receipt, of `membersCount` in all.
     case marked(
@@ -21,8 +22,14 @@ public enum DeliveryEvent: Hashable, Sendable {
 extension [DeliveryEvent] {
     /// The readers of the last event, if that has an entry.
     public var lastReaders: [UserID] {
-        guard !isEmpty, case .appended(_, _, let readers, _) = self[count - 1] else { return [] }
-        return readers
+        isEmpty ? [] : read(at: count - 1) { $0.entryReaders }
+    }
+}
+
+extension DeliveryEvent {
+    // Not inlined, because a match on an array's element copies the whole entry.
+    @inline(never) var entryReaders: [UserID] {
+        if case .appended(_, _, let readers, _) = self { readers } else { [] }
     }
 }
 

@@ -20,15 +20,16 @@ extension MessageMachine {
             guard !here.isEmpty || removedHere != nil else { return }
             // A closure that uses `self` would copy the whole machine for each entry.
             let (erased, isRetained) = (chats.erasures.users, chats.retentionSeconds > 0)
-            let stored: ChatEntry?? = chats.withChat(chat) { state, _ in
+            let stored: EncodedEntry? = chats.withChat(chat) { state, _ in
                 !isRetained && !state.isDeleted
                     && Self.isPushedAsStored(seq, of: state.entries, erased)
-                    ? .some(state.entries.entry(at: seq)) : .some(nil)
+                    ? state.entries.encoded(at: seq) : nil
             }
-            guard let entry = stored ?? nil else {
+            guard let stored else {
                 return events += presentEvents(at: seq, of: chat, here, removed: removedHere)
             }
-            events.append(.appended(chat: chat, entry: entry, readers: here, removed: removedHere))
+            events.append(
+                .appended(chat: chat, entry: stored.decoded, readers: here, removed: removedHere))
         case .marked(let mark, let left, hasReceipt: true):
             if let event = event(of: mark, left: left, where: isHere) { events.append(event) }
         case .marked(let mark, let left, hasReceipt: false):

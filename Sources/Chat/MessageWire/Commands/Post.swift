@@ -152,6 +152,14 @@ extension MessageBody: ByteCodable {
     private static let mentionsAllBit: UInt32 = 1 << 31
 
     public func encode(into writer: inout ByteWriter) {
+        guard !isPlain else {
+            return writer.write(atMost: 4 + text.count + 9) { [text] pen in
+                pen.writeCounted(text)
+                // No reply, and the counts of mentions and attachments.
+                pen.write(UInt8(0))
+                pen.writeLittleEndian(UInt64(0))
+            }
+        }
         writer.writeCounted(text)
         writer.write(optional: replyTo)
         writer.write(list: mentions)

@@ -34,6 +34,7 @@ public struct ChatEntry: Hashable, Sendable {
     /// The running hash of the chat's log, see `EntryDigest`.
     public var digest: UInt64
 
+    @inline(__always)
     public init(
         seq: SequenceNumber, ord: UInt64, time: WallTime, from: UserID, kind: Kind,
         clientID: ClientMessageID? = nil, body: MessageBody? = nil, users: [UserID] = [],
@@ -67,10 +68,7 @@ extension ChatEntry: ByteCodable {
         let seq = try reader.read(SequenceNumber.self)
         let ord = try reader.read(UInt64.self)
         let digest = try reader.read(UInt64.self)
-        try self.init(contentFrom: &reader)
-        self.seq = seq
-        self.ord = ord
-        self.digest = digest
+        self = try Self.read(from: &reader, seq: seq, ord: ord, digest: digest)
     }
 
     /// Writes everything but `seq`, `ord` and `digest`, which follow from the entries before.
@@ -88,11 +86,30 @@ extension ChatEntry: ByteCodable {
 
     /// `seq`, `ord` and `digest` are 0 until the caller sets them.
     public init(contentFrom reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(
-            seq: .zero, ord: 0, time: try reader.read(), from: try reader.read(),
-            kind: try reader.read(), clientID: try reader.readOptional(),
-            body: try reader.readOptional(), digest: 0)
-        try readAfterBody(from: &reader)
+        self = try Self.read(from: &reader, seq: .zero, ord: 0, digest: 0)
+    }
+
+    /// Reads an entry's content. A message with only a text has its fields at fixed offsets.
+    static func read(
+        from reader: inout ByteReader, seq: SequenceNumber, ord: UInt64, digest: UInt64
+    ) throws(DecodeFailure) -> ChatEntry {
+        guard let (text, end) = reader.withRest(plainMessage),
+            end == text.upperBound + emptyFieldsBytes
+        else {
+            var entry = ChatEntry(
+                seq: seq, ord: ord, time: try reader.read(), from: try reader.read(),
+                kind: try reader.read(), clientID: try reader.readOptional(),
+                body: try reader.readOptional(), digest: digest)
+            try entry.readAfterBody(from: &reader)
+            return entry
+        }
+        let (time, from, id) = reader.withRest {
+            (Self.time(in: $0), Self.sender(in: $0), Self.clientID(in: $0))
+        }
+        let bytes = try reader.readRaw(end).slice(text)
+        return ChatEntry(
+            seq: seq, ord: ord, time: time, from: from, kind: .message, clientID: id,
+            body: MessageBody(text: bytes), digest: digest)
     }
 
     public mutating func readAfterBody(from reader: inout ByteReader) throws(DecodeFailure) {

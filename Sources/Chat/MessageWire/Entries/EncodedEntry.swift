@@ -35,9 +35,7 @@ public struct EncodedEntry: Hashable, Sendable {
     public var decoded: ChatEntry {
         do throws(DecodeFailure) {
             var reader = ByteReader(content)
-            var entry = try ChatEntry(contentFrom: &reader)
-            (entry.seq, entry.ord, entry.digest) = (seq, ord, digest)
-            return entry
+            return try ChatEntry.read(from: &reader, seq: seq, ord: ord, digest: digest)
         } catch {
             unreachable("the stored entry \(seq) does not decode: \(error)")
         }
