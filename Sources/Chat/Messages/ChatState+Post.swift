@@ -112,7 +112,7 @@ extension ChatState {
         _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
         into effects: inout [AppliedChange]
     ) -> MessageOutcome? {
-        let (key, hash) = (post.key, post.key.hash)
+        let (key, hash) = (post.key, MessageIndex.hash(of: post.key, amongCount: entries.count))
         guard post.text.count <= rules.limits.textScalarsMaximum,
             groupRules.isEmpty || groupRules[0].takesPlainMessages,
             recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 2 > 1,
@@ -248,6 +248,7 @@ extension ChatState {
     }
 
     /// Before format 4, own messages can move `read`.
+    @inline(__always)
     private mutating func noteOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
         -> Mark?
     {

@@ -44,6 +44,11 @@ struct MessageIndex: Sendable {
     /// Offsets from the log's base.
     private var offsets = HashIndex()
 
+    /// The key's hash; nil if a log with so many entries is searched without it.
+    static func hash(of key: MessageKey, amongCount count: Int) -> UInt32? {
+        count > searchedEntriesMaximum ? key.hash : nil
+    }
+
     /// - Parameter hash: that of the key, if the caller has it.
     func position(
         of key: MessageKey, hash: UInt32? = nil, in entries: borrowing EntryLog

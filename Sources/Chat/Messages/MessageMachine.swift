@@ -380,7 +380,7 @@ public struct MessageMachine: ReplicatedMachine {
             var copy = chats.open[partition].chats[slot]
             return copy.add(batch, at: applied, under: rules, knowing: findings)
         }
-        let (start, bytes) = chats.open[partition].withChat(at: slot) {
+        let (start, bytes) = chats.open[partition].chats.read(at: slot) {
             ($0.entries.end, $0.entries.memoryBytes)
         }
         let reply = chats.open[partition].chats[slot].add(
@@ -479,22 +479,9 @@ public struct MessageMachine: ReplicatedMachine {
         _ mark: Mark, knowing findings: Findings, into effects: inout [AppliedChange]
     ) -> Bool {
         let partition = ChatTable.partition(of: mark.chat)
-        guard let slot = chats.openSlot(of: mark.chat, in: partition),
-            let member = chats.open[partition].chats[slot].memberIndex(of: mark.user)
-        else { return false }
-        let hadAnswered = chats.open[partition].chats[slot].hasAnswered(member)
-        let moved = chats.open[partition].chats[slot].raise(
-            member, to: mark, at: applied.index, under: rules, knowing: findings)
-        if let moved {
-            chats.open[partition].chats[slot].announce(
-                moved, of: member, under: rules, into: &effects)
-        }
-        if rules.isThirdFormat, !hadAnswered, chats.open[partition].chats[slot].hasAnswered(member)
-        {
-            let version = chats.open[partition].chats[slot].membersVersion
-            effects.append(.answered(chat: mark.chat, user: mark.user, membersVersion: version))
-        }
-        return true
+        guard let slot = chats.openSlot(of: mark.chat, in: partition) else { return false }
+        return chats.open[partition].chats[slot].apply(
+            mark, at: applied.index, under: rules, knowing: findings, into: &effects)
     }
 
     private mutating func carryOut(

@@ -19,11 +19,6 @@ struct MessagePartition: Sendable {
         chats.append(chat)
     }
 
-    /// Lends a chat: a copy costs more than most reads.
-    func withChat<Result>(at slot: Int, _ body: (borrowing ChatState) -> Result) -> Result {
-        chats.read(at: slot, body)
-    }
-
     /// In order of their chats' ids.
     var sortedSlots: [Int] { chats.indices.sorted { chats[$0].chat < chats[$1].chat } }
 

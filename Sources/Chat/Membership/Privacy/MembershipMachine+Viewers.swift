@@ -24,10 +24,7 @@ extension MembershipMachine {
         case .friendRequest(let sender, let user):
             let relation = index(of: user).flatMap { users[$0].friends.relations[sender] }
             return .users(relation == .incoming ? [sender] : [])
-        case .withheld(let signs):
-            let readers = signs.filter { $0.kind == .receipt }.flatMap { $0.audience + [$0.user] }
-            return .withheld(
-                signs.map(excluded), privateReaders: privateReaders(among: Set(readers).sorted()))
+        case .withheld(let signs): return withheld(signs)
         case .absencesHidden(let pairs):
             return .blocks(pairs.filter { hidesAbsence($0.by, from: $0.user) })
         case .blockers(let user, let chat):
@@ -85,7 +82,25 @@ extension MembershipMachine {
     // MARK: Signs of life
 
     func privateReaders(among wanted: [UserID]) -> [UserID] {
-        wanted.filter { user in index(of: user).map { !users[$0].sharesReads } ?? false }
+        wanted.filter { readsPrivately($0) }
+    }
+
+    // It has loops, because a closure that uses `self` would copy the whole machine.
+    private func withheld(_ signs: [SignOfLife]) -> MembershipAnswer {
+        var (lists, readers) = ([[UserID]](), [UserID]())
+        lists.reserveCapacity(signs.count)
+        for sign in signs {
+            lists.append(excluded(from: sign))
+            guard sign.kind == .receipt else { continue }
+            if readsPrivately(sign.user) { readers.append(sign.user) }
+            for user in sign.audience where readsPrivately(user) { readers.append(user) }
+        }
+        return .withheld(lists, privateReaders: readers.count > 1 ? Set(readers).sorted() : readers)
+    }
+
+    private func readsPrivately(_ user: UserID) -> Bool {
+        guard let index = index(of: user) else { return false }
+        return !users[index].sharesReads
     }
 
     /// Returns the users of the audience who must not get the sign.

@@ -51,7 +51,7 @@ extension ChatState {
 extension MessageMachine {
     /// Ends the attachments of the commits whose welcomes and GroupInfo the chat no longer keeps.
     mutating func releaseFilesOfCommits(_ partition: Int, _ slot: Int) {
-        let (chat, released) = chats.open[partition].withChat(at: slot) {
+        let (chat, released) = chats.open[partition].chats.read(at: slot) {
             ($0.chat, $0.storedRare.first?.commits.released ?? [])
         }
         guard !released.isEmpty else { return }

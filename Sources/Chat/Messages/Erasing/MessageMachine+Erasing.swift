@@ -11,7 +11,7 @@ extension MessageMachine {
 
     /// Notes what an entry that was just added to an open chat means for attachments and purges.
     mutating func noteContent(of seq: SequenceNumber, _ partition: Int, _ slot: Int) {
-        let (chat, stored) = chats.open[partition].withChat(at: slot) {
+        let (chat, stored) = chats.open[partition].chats.read(at: slot) {
             ($0.chat, $0.entries.encoded(at: seq))
         }
         guard stored.plainText == nil else { return }

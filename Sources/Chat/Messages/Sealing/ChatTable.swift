@@ -194,11 +194,11 @@ struct ChatTable: Sendable {
         _ chat: ChatID, in partition: Int, _ body: (borrowing ChatState, _ isOpen: Bool) -> Result
     ) -> Result? {
         if let slot = open[partition].slot(of: chat) {
-            return open[partition].withChat(at: slot) { body($0, true) }
+            return open[partition].chats.read(at: slot) { body($0, true) }
         }
         for table in held.indices.reversed() {
             guard let slot = held[table].partitions[partition].slot(of: chat) else { continue }
-            return held[table].partitions[partition].withChat(at: slot) {
+            return held[table].partitions[partition].chats.read(at: slot) {
                 lend(sealed: $0, to: body)
             }
         }
@@ -268,7 +268,7 @@ struct ChatTable: Sendable {
         var older: [EntryLog] = []
         for table in held.indices.reversed() {
             guard let slot = held[table].partitions[partition].slot(of: chat) else { continue }
-            held[table].partitions[partition].withChat(at: slot) {
+            held[table].partitions[partition].chats.read(at: slot) {
                 if $0.entries.base.head < start { older.append($0.entries) }
             }
         }

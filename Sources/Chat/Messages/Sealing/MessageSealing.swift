@@ -47,7 +47,7 @@ struct MessageSealing: MachineSealing {
         if places == nil { places = sortedPlaces()[...] }
         if let chunk = index.popFirst() { return chunk }
         guard let (id, partition, slot) = places?.first else { return nil }
-        let (chat, log) = table.partitions[partition].withChat(at: slot) { ($0.chat, $0.entries) }
+        let (chat, log) = table.partitions[partition].chats.read(at: slot) { ($0.chat, $0.entries) }
         guard id == chat else {
             places?.removeFirst()
             index = EntryChunk.index(of: chat, in: log)[...]

@@ -6,6 +6,22 @@ internal import Settings
 // Moves the positions of members. Since format 4 only a member's own call does that, so every
 // receipt is true. The one exception is an import, which passes nothing unread.
 extension ChatState {
+    /// Returns false and changes nothing if the mark's user is no member.
+    @inline(never) mutating func apply(
+        _ mark: Mark, at index: LogIndex, under rules: MessageRules, knowing findings: Findings,
+        into effects: inout [AppliedChange]
+    ) -> Bool {
+        guard let member = memberIndex(of: mark.user) else { return false }
+        let hadAnswered = hasAnswered(member)
+        if let moved = raise(member, to: mark, at: index, under: rules, knowing: findings) {
+            announce(moved, of: member, under: rules, into: &effects)
+        }
+        if rules.isThirdFormat, !hadAnswered, hasAnswered(member) {
+            effects.append(.answered(chat: chat, user: mark.user, membersVersion: membersVersion))
+        }
+        return true
+    }
+
     /// Moves a member's positions forward, at most to the head. Returns what changed; nil if
     /// nothing did.
     mutating func raise(
@@ -70,8 +86,9 @@ extension ChatState {
             ?? findings.ord(of: chat, at: seq).map { min($0, seq.rawValue) }
     }
 
-    /// Adds the effects of what `raise` has returned.
-    func announce(
+    /// Adds the effects of what `raise` has returned. It is `mutating` only so that callers do not
+    /// copy the chat.
+    mutating func announce(
         _ moved: Mark, of member: Int, under rules: MessageRules,
         into effects: inout [AppliedChange]
     ) {
@@ -79,10 +96,17 @@ extension ChatState {
         guard moved.read != nil || moved.threadRead != nil else {
             return effects.append(.marked(moved, left: UnreadCounts(), hasReceipt: hasReceipt))
         }
-        let left = concerns(of: member, under: rules).unread.counts
+        let left =
+            hasReadAll(member) ? UnreadCounts() : concerns(of: member, under: rules).unread.counts
         effects.append(.marked(moved, left: left, hasReceipt: hasReceipt))
         guard moved.threadRead != nil, moved.threads != .likeRead else { return }
         announce(moved.thread, to: [member], isAfterReading: true, under: rules, into: &effects)
+    }
+
+    /// Whether nothing is left that `Concerns` could count, as after most read receipts.
+    @inline(__always) private func hasReadAll(_ member: Int) -> Bool {
+        recent != nil && members[member].read == head && members[member].threads.isEmpty
+            && members[member].main.older == nil && members[member].main.mentions.isEmpty
     }
 
     /// Imported entries count as read by the members who had nothing unread before them. Those of
@@ -106,7 +130,7 @@ extension ChatState {
 
     /// Whether a member has written in the chat or, in a group, has read something. Both accept a
     /// request.
-    func hasAnswered(_ member: Int) -> Bool {
+    @inline(__always) func hasAnswered(_ member: Int) -> Bool {
         members[member].newestID != .zero
             || kind == .group && members[member].read > members[member].joined
     }
