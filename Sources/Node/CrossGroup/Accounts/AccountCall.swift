@@ -61,9 +61,9 @@ public struct AccountCall: Sendable {
     }
 
     private enum Kind: Sendable {
-        case command(CommandCall)
+        indirect case command(CommandCall)
         case query(QueryCall)
-        case claim(ClaimCall)
+        indirect case claim(ClaimCall)
     }
 
     private var kind: Kind

@@ -53,9 +53,19 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         var isInDoubt: Bool { call.mayHaveHappened || steps.contains { $0.kind != .query } }
     }
 
+    /// A query to the only membership group. The group's answer is final, so the query needs an
+    /// `AccountCall` only if it fails or the group splits meanwhile.
+    private struct Lookup: Sendable {
+        let query: MembershipQuery
+        let group: ReplicaGroupID
+        let purpose: Purpose
+        let deadline: Instant
+    }
+
     private let timeout: Duration
     private var shares = AccountShares()
     private var running = HashTable<RequestID, Running>()
+    private var lookups = HashTable<RequestID, Lookup>()
     private var lastCall: UInt64 = 0
     /// The end of a pause, or the deadline of a call beyond its first round.
     private var timers = DeadlineQueue<RequestID>()
@@ -74,10 +84,13 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         _ wanted: AccountCall.Request, for purpose: Purpose, in format: ClusterFormat,
         _ accounts: PartitionMap, at now: Instant
     ) {
+        shares.follow(accounts)
+        if shares.all.count == 1, case .lookUp(let query) = wanted {
+            return lookUp(query, in: shares.all[0].group, for: purpose, at: now)
+        }
         guard let request = wanted.request(in: format) else {
             return directives.append(.answer(.failed(.notReady), for: purpose))
         }
-        shares.follow(accounts)
         // With several groups, questions about such a command would go out before it.
         if shares.all.count > 1, case .decide(let command) = request,
             command.encoded().count > Limits.commandBytesMaximum
@@ -89,8 +102,21 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         advance(&call, as: RequestID(lastCall), with: [], isFirst: true, at: now)
     }
 
+    private mutating func lookUp(
+        _ query: MembershipQuery, in group: ReplicaGroupID, for purpose: Purpose, at now: Instant
+    ) {
+        lastCall += 1
+        let id = RequestID(lastCall)
+        let sending = Sending(
+            payload: query.encoded(), place: (group, nil), kind: .query, repetition: .harmless)
+        directives.append(.send(sending, for: AccountStepID(call: id, place: 0)))
+        lookups[id] = Lookup(query: query, group: group, purpose: purpose, deadline: now + timeout)
+    }
+
     /// The purpose of the call to which `step` belongs; nil if that call has ended.
-    public mutating func purpose(of step: AccountStepID) -> Purpose? { running[step.call]?.purpose }
+    public mutating func purpose(of step: AccountStepID) -> Purpose? {
+        lookups[step.call]?.purpose ?? running[step.call]?.purpose
+    }
 
     /// The answer to a command that is too long for the log. Only a text or a list beyond its limit
     /// makes a command that long.
@@ -157,8 +183,17 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         _ response: ClusterResponse, for step: AccountStepID, _ accounts: PartitionMap,
         at now: Instant
     ) {
-        guard var open = running.removeValue(forKey: step.call) else { return }
         shares.follow(accounts)
+        if let lookup = lookups.removeValue(forKey: step.call) {
+            if shares.all.count == 1, case .found = response {
+                return directives.append(.answer(response, for: lookup.purpose))
+            }
+            running[step.call] = Running(
+                call: AccountCall(.lookUp(lookup.query)), purpose: lookup.purpose,
+                deadline: lookup.deadline, steps: [Step(group: lookup.group, kind: .query)],
+                missingCount: 1)
+        }
+        guard var open = running.removeValue(forKey: step.call) else { return }
         guard let outcome = outcome(of: open.steps[step.place], from: response) else {
             var failure = GatewayFailure.timeout
             if case .failed(let reason) = response,

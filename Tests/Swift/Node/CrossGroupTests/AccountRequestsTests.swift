@@ -83,6 +83,17 @@ struct AccountRequestsTests {
         #expect(scene.answers == [.failed(failure)])
     }
 
+    @Test(
+        "a query to the only group is answered once",
+        arguments: [ClusterResponse.found(.blocks([])), .failed(.overloaded)])
+    func lookup(_ response: ClusterResponse) throws {
+        var scene = Scene(.lookUp(.privacy(.absencesHidden(among: []))))
+        try scene.answer(0, with: response)
+        try scene.answer(0, with: response)
+        #expect(scene.groups == [GroupNumbers.membership])
+        #expect(scene.answers == [response])
+    }
+
     @Test("a command that is too new or too long is not sent")
     func notSent() {
         let early = Scene(.decide(.timeline(.voidTokens)), in: .rules)
