@@ -4,32 +4,34 @@ public import MessageWire
 
 /// A request to a replica group, from the gateway or any other part of a node.
 /// The answer arrives within about 10 seconds.
+///
+/// Large cases are indirect, because a request is copied several times on its way.
 public enum ClusterRequest: Hashable, Sendable {
     /// Answered when the change is in force (`.settled`, never `.pending`) or refused.
-    case decide(MembershipCommand)
+    indirect case decide(MembershipCommand)
     /// Answered when the command is committed. Only for commands that change no chat's members.
-    case record(MembershipCommand)
+    indirect case record(MembershipCommand)
     /// Linearizable.
-    case lookUp(MembershipQuery)
+    indirect case lookUp(MembershipQuery)
     /// Linearizable, at this membership group.
-    case lookUpIn(MembershipQuery, ReplicaGroupID)
+    indirect case lookUpIn(MembershipQuery, ReplicaGroupID)
     /// Answered when this membership group has committed the command.
-    case recordIn(MembershipCommand, ReplicaGroupID)
+    indirect case recordIn(MembershipCommand, ReplicaGroupID)
     /// Answered when the command is committed.
-    case command(MessageCommand, chat: ChatID)
+    indirect case command(MessageCommand, chat: ChatID)
     /// Answered when this message group has committed the command.
-    case groupCommand(MessageCommand, ReplicaGroupID)
+    indirect case groupCommand(MessageCommand, ReplicaGroupID)
     /// Answered at once. The node collects marks and proposes them together.
     case mark(Mark)
     /// Linearizable, at the chat's group.
-    case query(MessageQuery, chat: ChatID)
+    indirect case query(MessageQuery, chat: ChatID)
     /// Linearizable, at this message group.
-    case groupQuery(MessageQuery, ReplicaGroupID)
+    indirect case groupQuery(MessageQuery, ReplicaGroupID)
     /// A search, a list of threads or unread totals. `partitions` says where the chats of each user
     /// in the query are. Only their groups are asked, and the answers are merged.
-    case merged(MessageQuery, partitions: [[PartitionID]])
+    indirect case merged(MessageQuery, partitions: [[PartitionID]])
     /// A page of a chat list. The answers of the user's groups are merged.
-    case list(ListRequest)
+    indirect case list(ListRequest)
     /// The log index through which a replica of the coordination tree must have applied to give
     /// linearizable answers.
     case treeIndex
@@ -112,15 +114,15 @@ public struct HeadsPosition: Hashable, Comparable, Sendable {
 /// The answer to a `ClusterRequest`: the case that belongs to it, or `.failed`.
 public enum ClusterResponse: Hashable, Sendable {
     /// To `decide`, `record` and `recordIn`.
-    case membership(MembershipReply)
+    indirect case membership(MembershipReply)
     /// To `lookUp` and `lookUpIn`.
-    case found(MembershipAnswer)
+    indirect case found(MembershipAnswer)
     /// To `command`, `groupCommand` and `mark`.
     case message(MessageReply)
     /// To `query`, `groupQuery` and `merged`.
-    case page(MessageAnswer)
+    indirect case page(MessageAnswer)
     /// To `list`.
-    case list(ListedChats)
+    indirect case list(ListedChats)
     /// To `treeIndex`.
     case treeIndex(LogIndex)
     case failed(GatewayFailure)

@@ -22,15 +22,19 @@ public struct OutgoingFrames: Sendable {
         var isUrgent = false
         var deferralEnd = Instant(nanoseconds: .min)
 
-        mutating func add(_ section: PeerSection) {
+        /// Returns whether the section is the first.
+        mutating func add(_ section: PeerSection) -> Bool {
             isUrgent = isUrgent || !section.isDeferrable
             sections.append(section)
+            return sections.count == 1
         }
     }
 
     private let frameBytesMaximum: Int
     public var deferralMaximum: Duration
     private var routes: SortedMap<Route, Waiting> = SortedMap()
+    /// The routes with sections, ascending, so that `flush` does not visit idle peers.
+    private var occupied: [Route] = []
     /// Whether a section was added since the last `flush`.
     private var hasNewSections = false
     /// When `flush` must be called for the deferred sections.
@@ -42,17 +46,25 @@ public struct OutgoingFrames: Sendable {
     }
 
     public mutating func add(_ section: PeerSection, to node: NodeID, over channel: PeerChannel) {
-        routes[Route(node: node, channel: channel), default: Waiting()].add(section)
+        let route = Route(node: node, channel: channel)
+        if routes[route, default: Waiting()].add(section) {
+            let place = occupied.indices.lowerBound { occupied[$0] < route }
+            occupied.insert(route, at: place)
+        }
         hasNewSections = true
     }
 
     public mutating func discard(to node: NodeID, over channel: PeerChannel) {
-        routes.removeValue(forKey: Route(node: node, channel: channel))
+        let route = Route(node: node, channel: channel)
+        routes.removeValue(forKey: route)
+        occupied.removeAll { $0 == route }
     }
 
     /// Discards the sections for all other nodes.
     public mutating func keepOnly(_ nodes: [NodeID]) {
-        for route in routes.keys where !nodes.contains(route.node) { routes[route] = nil }
+        for route in routes.keys where !nodes.contains(route.node) {
+            discard(to: route.node, over: route.channel)
+        }
     }
 
     /// Sends the frames that are due.
@@ -62,20 +74,37 @@ public struct OutgoingFrames: Sendable {
     ) {
         let now = moment.monotonic
         guard hasNewSections || nextDeadline.map({ $0 <= now }) == true else { return }
+        sendDue(through: &links, at: moment, into: &directives)
+    }
+
+    /// Not inlined, so that a `flush` without work needs no large stack frame.
+    @inline(never) private mutating func sendDue(
+        through links: inout PeeringInstance, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        let now = moment.monotonic
         let deferralEnd = now + deferralMaximum
         var earliest: Instant?
-        routes.updateEach { [frameBytesMaximum] route, waiting in
-            guard !waiting.sections.isEmpty else { return }
-            guard waiting.isUrgent || waiting.deferralEnd <= now else {
-                earliest = Instant.earliest(earliest, waiting.deferralEnd)
-                return
+        var keptCount = 0
+        for place in occupied.indices {
+            let route = occupied[place]
+            let isDeferred = routes.update(route) { [frameBytesMaximum] waiting in
+                guard waiting.isUrgent || waiting.deferralEnd <= now else {
+                    earliest = Instant.earliest(earliest, waiting.deferralEnd)
+                    return true
+                }
+                Self.send(
+                    waiting.sections, over: route, frameBytesMaximum: frameBytesMaximum,
+                    through: &links, at: moment, into: &directives)
+                waiting.sections.removeAll(keepingCapacity: true)
+                (waiting.isUrgent, waiting.deferralEnd) = (false, deferralEnd)
+                return false
             }
-            Self.send(
-                waiting.sections, over: route, frameBytesMaximum: frameBytesMaximum,
-                through: &links, at: moment, into: &directives)
-            waiting.sections.removeAll(keepingCapacity: true)
-            (waiting.isUrgent, waiting.deferralEnd) = (false, deferralEnd)
+            guard isDeferred == true else { continue }
+            occupied[keptCount] = route
+            keptCount += 1
         }
+        occupied.removeLast(occupied.count - keptCount)
         (hasNewSections, nextDeadline) = (false, earliest)
     }
 

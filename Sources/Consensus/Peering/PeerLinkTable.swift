@@ -11,20 +11,29 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         /// The link's channel; nil unless the link is open.
         let openChannel: PeerChannel?
         let deadline: Instant?
-        let backlogBytes: Int
+        /// The peer's process; nil unless the link is open.
+        let process: Incarnation?
+        let needsQuestions: Bool
+        /// Nil unless this is an open bulk link with unsent bytes.
+        let backlogBytes: Int?
 
         init(_ link: PeerLink) {
             (peer, connection) = (link.peer, link.connection)
             openChannel = link.isOpen ? link.channel : nil
-            (deadline, backlogBytes) = (link.nextDeadline, link.backlogBytes)
+            (deadline, needsQuestions) = (link.nextDeadline, link.needsQuestions)
+            process = if case .open(_, let process) = link.state { process } else { nil }
+            let hasBacklog = link.isOpen && link.channel == .bulk && link.backlogBytes > 0
+            backlogBytes = hasBacklog ? link.backlogBytes : nil
         }
     }
 
     private var links: [PeerLink]
     private var summaries: [Summary]
+    private var indexByConnection = SortedMap<ConnectionID, Int>()
+    private(set) var bulkBacklogs = SortedMap<NodeID, Int>()
     private(set) var nextDeadline: Instant?
 
-    /// - Precondition: the links are sorted by peer.
+    /// - Precondition: the links are idle, and sorted by peer.
     init(_ links: [PeerLink]) {
         self.links = links
         summaries = links.map(Summary.init)
@@ -57,9 +66,7 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         return try links[index].decoder.next()
     }
 
-    func index(with connection: ConnectionID) -> Int? {
-        summaries.firstIndex { $0.connection == connection }
-    }
+    func index(with connection: ConnectionID) -> Int? { indexByConnection[connection] }
 
     /// The links to this peer, one for each channel.
     func range(of peer: NodeID) -> Range<Int> {
@@ -73,16 +80,19 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         range(of: peer).first { summaries[$0].openChannel == channel }
     }
 
-    func peersWithBacklog(above bytes: Int) -> [NodeID] {
-        summaries.compactMap { $0.backlogBytes > bytes && $0.openChannel == .bulk ? $0.peer : nil }
-    }
-
+    func process(on index: Int) -> Incarnation? { summaries[index].process }
+    func needsQuestions(_ index: Int) -> Bool { summaries[index].needsQuestions }
     func deadline(of index: Int) -> Instant? { summaries[index].deadline }
 
     private mutating func summarize(_ index: Int) {
-        let before = summaries[index].deadline
-        summaries[index] = Summary(links[index])
-        let deadline = summaries[index].deadline
+        let (old, new) = (summaries[index], Summary(links[index]))
+        summaries[index] = new
+        if new.connection != old.connection {
+            if let connection = old.connection { indexByConnection[connection] = nil }
+            if let connection = new.connection { indexByConnection[connection] = index }
+        }
+        if new.backlogBytes != old.backlogBytes { bulkBacklogs[new.peer] = new.backlogBytes }
+        let (before, deadline) = (old.deadline, new.deadline)
         guard deadline != before else { return }
         nextDeadline =
             before == nextDeadline

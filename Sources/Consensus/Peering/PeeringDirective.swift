@@ -22,8 +22,8 @@ public enum PeeringDirective: Sendable {
     /// The process at the peer's address has proved the secret, but has this other id.
     case metOtherCluster(NodeID, ClusterID)
     case received(NodeID, PeerChannel, [PeerSection], PeerProgress)
-    case call(PeerCallEvent)
-    case observe(PeeringObservation)
+    indirect case call(PeerCallEvent)
+    indirect case observe(PeeringObservation)
 }
 
 /// What every frame says of its sender.

@@ -166,13 +166,14 @@ extension PeeringInstance {
         _ frame: PeerFrame, onLink index: Int, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
     ) {
-        switch (links[index].state, frame.kind) {
-        case (.open(_, let incarnation), .sections):
+        if frame.kind == .sections, let incarnation = links.process(on: index) {
             guard frame.sender == incarnation, frame.receiver == identity.incarnation else {
                 dropped.count(.otherIncarnation)
                 return
             }
-            deliver(frame, index, connection, at: moment, into: &directives)
+            return deliver(frame, index, connection, at: moment, into: &directives)
+        }
+        switch (links[index].state, frame.kind) {
         case (.open(_, let incarnation), .detour):
             guard frame.sender == incarnation, frame.receiver == identity.incarnation else {
                 dropped.count(.otherIncarnation)
@@ -223,7 +224,7 @@ extension PeeringInstance {
     ) {
         do throws(DecodeFailure) {
             var sections = try PeerSection.decode(frame.payload)
-            if links[index].needsQuestions {
+            if links.needsQuestions(index) {
                 takeAnswers(from: &sections, of: links[index].peer, at: moment.monotonic)
             }
             guard !sections.isEmpty else { return }

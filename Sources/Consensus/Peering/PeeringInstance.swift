@@ -10,7 +10,9 @@ public struct PeeringInstance: Sendable {
     private let byAddress = PassedByAddress()
     var identity: PeeringIdentity
     let settings: PeeringSettings
-    let authenticator: PeerAuthenticator
+    var authenticator: PeerAuthenticator { storedAuthenticator[0] }
+    /// One element. Only greetings need it, so it is on the heap and the node stays small.
+    private let storedAuthenticator: [PeerAuthenticator]
     var links: PeerLinkTable
     /// Accepted connections whose dialers have proved nothing yet.
     var unauthenticated: SortedMap<ConnectionID, UnauthenticatedConnection> = SortedMap()
@@ -76,7 +78,7 @@ public struct PeeringInstance: Sendable {
         self.identity = identity
         self.settings = settings
         self.random = random
-        authenticator = PeerAuthenticator(secret: identity.secret)
+        storedAuthenticator = [PeerAuthenticator(secret: identity.secret)]
         links = PeerLinkTable(Self.links(of: identity.node, to: peers, at: now))
     }
 
@@ -119,10 +121,8 @@ public struct PeeringInstance: Sendable {
         }
     }
 
-    /// The peers for which more than `bytes` wait on the bulk channel, ascending.
-    public func peersWithBacklog(above bytes: Int) -> [NodeID] {
-        links.peersWithBacklog(above: bytes)
-    }
+    /// The unsent bytes of each open bulk link that has some.
+    public var bulkBacklogs: SortedMap<NodeID, Int> { links.bulkBacklogs }
 
     /// The earliest moment at which time alone changes something.
     public var nextDeadline: Instant? {
@@ -299,7 +299,8 @@ public struct PeeringInstance: Sendable {
         to moment: Moment, into directives: inout [PeeringDirective]
     ) {
         let now = moment.monotonic
-        for index in links.indices {
+        let isLinkDue = links.nextDeadline.map { $0 <= now } == true
+        for index in isLinkDue ? links.indices : 0..<0 {
             guard let deadline = links.deadline(of: index), deadline <= now else { continue }
             switch links[index].state {
             case .idle where !links[index].dials: probe(index, at: now, into: &directives)

@@ -28,6 +28,8 @@ public struct ControllerInstance: Sendable {
     private let planner: ControllerPlanner
     private let settings: ControllerSettings
     private var leading: Leading?
+    /// Stored, because comparing `leading` with nil copies it.
+    public private(set) var isLeading = false
     /// Also of times when another node led: epochs only go up.
     private var epochSeen = RingEpoch(0)
     private var changesCount: UInt64 = 0
@@ -39,8 +41,6 @@ public struct ControllerInstance: Sendable {
         self.settings = settings
     }
 
-    public var isLeading: Bool { leading != nil }
-
     /// This node leads the coordination group and has applied all that was committed before.
     /// Followed by `treeDidChange`.
     public mutating func leadershipDidBegin(at now: Instant) {
@@ -51,12 +51,14 @@ public struct ControllerInstance: Sendable {
                 settings: settings, configured: planner.foundation.nodes, startedAt: now),
             balance: BalanceWatch(settings: settings, startedAt: now),
             ringChangedAt: now, voluntaryMovedAt: now, groupChangedAt: now)
+        isLeading = true
         nextDeadline = nil
     }
 
     /// A change under way may still happen; the next leader sees it in the tree.
     public mutating func leadershipDidEnd() {
         leading = nil
+        isLeading = false
         nextDeadline = nil
     }
 

@@ -40,7 +40,7 @@ public enum NodeEvent: Sendable {
     case diskProgressed(DiskProgress)
     /// Nobody knows what is durable from now on, so the node stops.
     case storageFailed(String)
-    case workCompleted(WorkID, WorkResult)
+    indirect case workCompleted(WorkID, WorkResult)
     /// The node should stop gracefully.
     case shutdownRequested
 }
@@ -122,12 +122,12 @@ public enum NodeDirective: Sendable {
     case sendToPeer(ConnectionID, Bytes)
     case closePeer(ConnectionID)
     case storage(StorageLane, [StorageDirective])
-    case work(WorkID, WorkRequest)
-    case observe(Observation)
+    indirect case work(WorkID, WorkRequest)
+    indirect case observe(Observation)
     /// End the process at once, with this reason.
     case halt(String)
     /// End the process at once. A supervisor should not start it again.
-    case refuse(NodeRefusal)
+    indirect case refuse(NodeRefusal)
     /// End the process at once and start it again: the disk has changed under it.
     case restart
     /// The graceful stop is complete: everything is sent and durable.

@@ -21,6 +21,14 @@ extension NodeInstance {
             isLinked: { peers.isOpen($0, .bulk) })
     }
 
+    mutating func streamEntries(at now: Instant) {
+        // If the closure captured the node, the compiler would copy `replicas` and `peers`.
+        let (connected, backlogs) = (gateway.read { $0.connected }, peers.bulkBacklogs)
+        delivery.endTurn(replicas: replicas, connected: connected, at: now) { bytes in
+            backlogs.isEmpty ? [] : backlogs.compactMap { $0.value > bytes ? $0.key : nil }
+        }
+    }
+
     mutating func carryOutDelivery(at moment: Moment) {
         let taken = delivery.takeDirectives()
         for directive in taken {

@@ -101,9 +101,11 @@ extension NodeInstance {
     }
 
     private mutating func ask(_ wanted: ClusterRequest, for request: RequestID, at moment: Moment) {
-        if case .command(.post(let post), _) = wanted {
-            return submit(wanted, for: .post(request, sender: post.sender), at: moment)
+        if case .command(let command, let chat) = wanted, case .post(let post) = command {
+            let purpose = RequestPurpose.post(request, sender: post.sender)
+            return submit(command, about: chat, for: purpose, at: moment)
         }
+        if case .mark = wanted { return submit(wanted, for: .gateway(request), at: moment) }
         if case .query(let query, let chat) = wanted,
             readOwnPart(query, of: group(of: chat), for: request, at: moment)
         {

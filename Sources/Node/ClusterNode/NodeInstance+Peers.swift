@@ -186,7 +186,7 @@ extension NodeInstance {
     }
 
     mutating func callIfNeeded(at now: Instant) {
-        guard roster.isDue(at: now), stopping == nil else { return }
+        guard boxedRoster.read({ $0.isDue(at: now) }), stopping == nil else { return }
         roster.callIfNeeded(.init(isRegistered: !isFenced, links: peers.formats), at: now)
     }
 

@@ -63,8 +63,9 @@ extension NodeInstance {
             var isRemoved = false
             for index in start..<batch.end {
                 if isHere {
-                    carryOut(taken[index], of: batch.group, at: moment, into: &directives)
-                    if case .observe(.removedFromGroup) = taken[index] { isRemoved = true }
+                    carryOut(
+                        taken[index], of: batch.group, isRemoved: &isRemoved, at: moment,
+                        into: &directives)
                 } else if case .reply(let requester, let result) = taken[index] {
                     reply(result, to: requester, of: batch.group, at: moment)
                 }
@@ -79,8 +80,8 @@ extension NodeInstance {
     }
 
     private mutating func carryOut(
-        _ directive: ReplicaDirective, of group: ReplicaGroupID, at moment: Moment,
-        into directives: inout [NodeDirective]
+        _ directive: ReplicaDirective, of group: ReplicaGroupID, isRemoved: inout Bool,
+        at moment: Moment, into directives: inout [NodeDirective]
     ) {
         switch directive {
         case .record(let record): storage.append(record)
@@ -136,12 +137,12 @@ extension NodeInstance {
         case .observe(let observation):
             directives.append(.observe(.raft(group, observation)))
             handle(observation, of: group, at: moment)
+            if case .removedFromGroup = observation { isRemoved = true }
         case .observeSnapshotFailure(let member, let failure):
             directives.append(.observe(.snapshotRefused(group, from: member.node, failure)))
         case .observeCorrectedTime(let before, let now):
-            directives.append(
-                .observe(
-                    .logTimeCorrected(group, milliseconds: before.milliseconds - now.milliseconds)))
+            let milliseconds = before.milliseconds - now.milliseconds
+            directives.append(.observe(.logTimeCorrected(group, milliseconds: milliseconds)))
         case .observeUnknownRules(let index, let failure):
             directives.append(.observe(.rulesUnknown(group, at: index, failure)))
             replicaStopped(of: group, at: moment)
@@ -216,6 +217,7 @@ extension NodeInstance {
                 submit(.record(command), for: .unawaited, at: moment)
             }
         }
+        guard GroupNumbers.storesAccounts(group) else { return }
         var streamed: [AppliedEffect<MembershipEffect>] = []
         for applied in replicas.takeMembershipEffects(of: group) {
             switch applied.effect {
@@ -231,7 +233,6 @@ extension NodeInstance {
             }
         }
         if !streamed.isEmpty { delivery.applied(streamed, in: group) }
-        guard GroupNumbers.storesAccounts(group) else { return }
         outboxes.follow(group, in: replicas, tables.partitions)
         notes.follow(group, in: replicas, tables.accounts)
     }

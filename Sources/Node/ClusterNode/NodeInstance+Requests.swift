@@ -26,10 +26,6 @@ extension NodeInstance {
             let place = (group, partition)
             router.submit(payload, to: place, as: kind, handling, for: purpose, at: now)
         }
-        func route(_ payload: Bytes, about chat: ChatID, as kind: RoutedRequest.Kind) {
-            let place = tables.partitions.place(of: chat)
-            route(payload, to: place.group, place.partition, as: kind)
-        }
         func call(_ wanted: AccountCall.Request) {
             accountRequests.begin(wanted, for: purpose, in: tables.format, tables.accounts, at: now)
         }
@@ -45,17 +41,18 @@ extension NodeInstance {
                 command.isRepeatable ? .harmless : .harmful)
         case .lookUp(let query): call(.lookUp(query))
         case .lookUpIn(let query, let group): route(query.encoded(), to: group, as: .query)
-        case .command(let command, _) where !command.fits(tables.format),
-            .groupCommand(let command, _) where !command.fits(tables.format):
+        case .groupCommand(let command, _) where !command.fits(tables.format):
             finish(purpose, with: .failed(.notReady), at: moment)
         case .command(let command, let chat):
-            route(buffers.commands.encode(command), about: chat, as: .command)
+            submit(command, about: chat, for: purpose, at: moment)
         case .groupCommand(let command, let group):
             route(command.encoded(), to: group, as: .command)
         case .mark(let mark):
             chatRequests.add(mark, to: group(of: mark.chat), at: now)
             finish(purpose, with: .message(.marked), at: moment)
-        case .query(let query, let chat): route(query.encoded(), about: chat, as: .query)
+        case .query(let query, let chat):
+            let place = tables.partitions.place(of: chat)
+            route(query.encoded(), to: place.group, place.partition, as: .query)
         case .groupQuery(let query, let group): route(query.encoded(), to: group, as: .query)
         case .merged(let query, let partitions):
             let (whole, subrequests) = mergedQueries.begin(
@@ -71,6 +68,21 @@ extension NodeInstance {
                 at: clientTime(at: moment))
         case .treeIndex: route(Bytes(), to: GroupNumbers.coordination, as: .query)
         }
+    }
+
+    mutating func submit(
+        _ command: MessageCommand, about chat: ChatID, for purpose: RequestPurpose,
+        at moment: Moment
+    ) {
+        guard command.fits(tables.format) else {
+            return finish(purpose, with: .failed(.notReady), at: moment)
+        }
+        let payload = buffers.commands.encode(command)
+        let place = tables.partitions.place(of: chat)
+        let handling = RequestHandling(.harmless, isDeferrable: purpose.isDeferrable)
+        router.submit(
+            payload, to: (place.group, place.partition), as: .command, handling, for: purpose,
+            at: moment.monotonic)
     }
 
     func group(of chat: ChatID) -> ReplicaGroupID { tables.partitions.group(of: chat) }

@@ -213,14 +213,56 @@ public struct NodeInstance: Sendable {
     }
 
     /// The turn is over: everything that it collected leaves.
+    ///
+    /// No component has directives after a `dispatch`. So a step needs another one only if the
+    /// components that it has called have new directives.
     public mutating func endTurn(at moment: Moment, into directives: inout [NodeDirective]) {
         keepFence(at: moment)
         leaveIfDue(at: moment)
         askCoordinationBarrier(at: moment)
         askForBlocks(at: moment)
-        if roster.hasDirectives { carryOutRoster(at: moment, into: &directives) }
+        if boxedRoster.read({ $0.hasDirectives }) { carryOutRoster(at: moment, into: &directives) }
         dispatch(at: moment, into: &directives)
         (replicas.isAsked, replicas.isOverloaded) = (false, false)
+        if !replicas.queuedGroups.isEmpty {
+            endTurnsOfReplicas(at: moment)
+            dispatch(at: moment, into: &directives)
+        }
+        coordination?.endTurn()
+        if coordination?.hasDirectives == true { dispatch(at: moment, into: &directives) }
+        let hasEndedProposals = coordination?.hasEndedProposals == true
+        if hasEndedProposals { reportEndedProposals(at: moment) }
+        // All effects of applied entries have been taken by now: streams may go up to the last one.
+        if delivery.mayStream(at: moment.monotonic) { streamEntries(at: moment.monotonic) }
+        settleRevocations(at: moment)
+        if hasEndedProposals || delivery.hasDirectives || revocations.hasDirectives {
+            dispatch(at: moment, into: &directives)
+        }
+        while let piece = replicas.nextPiece(at: moment.monotonic) {
+            drive(piece.group, .pieceAllowed(to: piece.member), at: moment)
+        }
+        if replicas.hasDirectives || router.hasDirectives {
+            dispatch(at: moment, into: &directives)
+        }
+        peers.require(storage.format, at: moment)
+        flushPeers(at: moment, into: &directives)
+        if storage.flush() { storage.syncs.value.batchBegan(at: moment.monotonic) }
+        storage.maintain()
+        if !repairs.pending.isEmpty { finishRepairs() }
+        storage.areSealsRefused =
+            history.isOutOfSpace && replicas.groups.contains(where: replicas.isBackedUp)
+        if let change = storage.takeNewLevel() { observations.append(change) }
+        if storage.hasDirectives || history.hasDirectives || !observations.isEmpty {
+            dispatch(at: moment, into: &directives)
+        }
+        gateway.call { $0.endTurn(into: &$1) }
+        if gateway.hasDirectives { dispatch(at: moment, into: &directives) }
+        // The gateway has just answered the polls that other nodes passed on.
+        flushPeers(at: moment, into: &directives)
+        endStopIfDue(at: moment, into: &directives)
+    }
+
+    private mutating func endTurnsOfReplicas(at moment: Moment) {
         // A copy: the list changes meanwhile.
         buffers.groups.replaceSubrange(buffers.groups.indices, with: replicas.queuedGroups)
         for group in buffers.groups {
@@ -228,38 +270,11 @@ public struct NodeInstance: Sendable {
             drive(group, .turnEnded(clock: clock), at: moment)
             monitor.beginTiming(group, replicas: replicas, at: moment.monotonic)
         }
-        dispatch(at: moment, into: &directives)
-        coordination?.endTurn()
-        dispatch(at: moment, into: &directives)
-        reportEndedProposals(at: moment)
-        // All effects of applied entries have been taken by now: streams may go up to the last one.
-        if delivery.mayStream(at: moment.monotonic) {
-            delivery.endTurn(
-                replicas: replicas, connected: gateway.read({ $0.connected }), at: moment.monotonic,
-                nodesWithBacklog: { peers.nodesWithBacklog(above: $0) })
-        }
-        settleRevocations(at: moment)
-        dispatch(at: moment, into: &directives)
-        while let piece = replicas.nextPiece(at: moment.monotonic) {
-            drive(piece.group, .pieceAllowed(to: piece.member), at: moment)
-        }
-        dispatch(at: moment, into: &directives)
-        peers.require(storage.format, at: moment)
+    }
+
+    private mutating func flushPeers(at moment: Moment, into directives: inout [NodeDirective]) {
         peers.flush(durableFrame: storage.durableFrame, at: moment)
-        dispatch(at: moment, into: &directives)
-        if storage.flush() { storage.syncs.value.batchBegan(at: moment.monotonic) }
-        storage.maintain()
-        if !repairs.pending.isEmpty { finishRepairs() }
-        storage.areSealsRefused =
-            history.isOutOfSpace && replicas.groups.contains(where: replicas.isBackedUp)
-        if let change = storage.takeNewLevel() { observations.append(change) }
-        dispatch(at: moment, into: &directives)
-        gateway.call { $0.endTurn(into: &$1) }
-        dispatch(at: moment, into: &directives)
-        // The gateway has just answered the polls that other nodes passed on.
-        peers.flush(durableFrame: storage.durableFrame, at: moment)
-        dispatch(at: moment, into: &directives)
-        endStopIfDue(at: moment, into: &directives)
+        if peers.hasDirectives { dispatch(at: moment, into: &directives) }
     }
 
     /// The earliest moment at which time alone changes something.
@@ -280,10 +295,11 @@ public struct NodeInstance: Sendable {
 
     @inline(__always)
     private func forEachDeadline(_ consider: (_ name: StaticString, Instant?) -> Void) {
+        let isReady = isReady
         consider("disk", storage.watch.nextCheck)
         consider("peers", peers.nextDeadline)
         consider("rollback", rollback.nextDeadline)
-        consider("roster", stopping == nil ? roster.nextDeadline : nil)
+        consider("roster", stopping == nil ? boxedRoster.read { $0.nextDeadline } : nil)
         consider("history", history.nextDeadline)
         consider("backup", backup.nextDeadline)
         consider("log report", rollback.nextReport)

@@ -128,10 +128,7 @@ package struct PeerLinks: Sendable {
 
     // MARK: Events
 
-    /// The nodes whose sockets have more than `bytes` to send.
-    @inline(never) package func nodesWithBacklog(above bytes: Int) -> [NodeID] {
-        instance.peersWithBacklog(above: bytes)
-    }
+    @inline(never) var bulkBacklogs: SortedMap<NodeID, Int> { instance.bulkBacklogs }
 
     package mutating func handle(_ event: NodeEvent, at moment: Moment) {
         switch event {

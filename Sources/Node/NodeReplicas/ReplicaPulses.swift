@@ -24,23 +24,24 @@ struct ReplicaPulses: Sendable {
 
     /// - Parameter pulse: nil if the replica is gone.
     mutating func set(_ pulse: ReplicaPulse?, of group: ReplicaGroupID) {
-        let count = pulses.count
-        pulses[group] = pulse
-        if pulses.count != count {
+        queued.list(group, pulse?.hasQueued == true)
+        if let pulse, let before = pulses.update(group, { exchange(&$0, with: pulse) }) {
+            if pulse.nextDeadline != before.nextDeadline {
+                deadlines.set(pulse.nextDeadline, at: pulses.lowerBound(of: group))
+            }
+            if pulse.isLeader == before.isLeader, pulse.endIndex == before.endIndex { return }
+        } else if pulse != nil || pulses[group] != nil {
+            pulses[group] = pulse
             deadlines = DeadlineTree(pulses.values.map(\.nextDeadline))
-        } else if let pulse {
-            deadlines.set(pulse.nextDeadline, at: pulses.lowerBound(of: group))
         }
         let isLeader = pulse?.isLeader == true
         let isServed = isLeader && pulse?.endIndex == nil && group != GroupNumbers.coordination
-        queued.list(group, pulse?.hasQueued == true)
         led.list(group, isLeader)
         served.list(group, isServed)
     }
 
-    mutating func noteRequest(to group: ReplicaGroupID) {
-        if pulses[group] != nil { queued.list(group, true) }
-    }
+    /// - Precondition: the group has a replica here.
+    mutating func noteRequest(to group: ReplicaGroupID) { queued.list(group, true) }
 
     /// The groups whose replicas must learn the time, ascending. The coordination group is always
     /// among them, because the node looks at its lease whenever it has handled an event.

@@ -52,8 +52,10 @@ extension ReplicaSet {
 
     /// Nil while the replica here has not applied an end, and without a replica.
     public func end(of group: ReplicaGroupID) -> GroupEnd? {
-        pulses[group]?.endIndex == nil ? nil : loggedRules(of: group)?.end
+        hasEnded(group) ? loggedRules(of: group)?.end : nil
     }
+
+    public func hasEnded(_ group: ReplicaGroupID) -> Bool { pulses[group]?.endIndex != nil }
 
     public func isBackedUp(_ group: ReplicaGroupID) -> Bool { pulses[group]?.isBackedUp ?? false }
 

@@ -179,7 +179,9 @@ public struct ReplicaSet: Sendable {
 
     /// Whether a configuration that may be in force contains this node's replica.
     public func isMember(of group: ReplicaGroupID) -> Bool {
-        raft(of: group)?.isOutside == false
+        var isMember = false
+        readRaft(of: group) { isMember = !$0.isOutside }
+        return isMember
     }
 
     /// 255 campaigns first, 0 last.
@@ -295,25 +297,25 @@ public struct ReplicaSet: Sendable {
         needsReply: Bool = true
     ) {
         isAsked = true
-        pulses.noteRequest(to: group)
         switch slots[group] {
         case .coordination:
             coordination[0].propose(command, for: requester, needsReply: needsReply)
         case .membership(let index): membership[index].propose(command, for: requester)
         case .messages(let index): messages[index].propose(command, for: requester)
-        case nil: break
+        case nil: return
         }
+        pulses.noteRequest(to: group)
     }
 
     public mutating func ask(_ query: Bytes, for requester: Requester, in group: ReplicaGroupID) {
         isAsked = true
-        pulses.noteRequest(to: group)
         switch slots[group] {
         case .coordination: coordination[0].ask(query, for: requester)
         case .membership(let index): membership[index].ask(query, for: requester)
         case .messages(let index): messages[index].ask(query, for: requester)
-        case nil: break
+        case nil: return
         }
+        pulses.noteRequest(to: group)
     }
 
     public mutating func change(

@@ -146,7 +146,7 @@ struct AdminServer: Sendable {
         return current
     }
 
-    var nextDeadline: Instant? {
+    @inline(__always) var nextDeadline: Instant? {
         Instant.earliest(
             postponed.first?.start,
             timeouts.earliestNanoseconds.map(Instant.init(nanoseconds:)))

@@ -45,7 +45,8 @@ struct CoordinationServer: Sendable {
     }
 
     var nextDeadline: Instant? { service.read(at: 0) { $0.nextDeadline } }
-    var hasDirectives: Bool { !directives.isEmpty }
+    /// Mutating, so that asking an optional server does not copy it.
+    var hasDirectives: Bool { mutating get { !directives.isEmpty } }
     mutating func takeDirectives() -> [CoordinationServiceDirective] { directives.take() }
     mutating func reuse(_ taken: consuming [CoordinationServiceDirective]) {
         directives.reuse(taken)
@@ -327,7 +328,7 @@ struct CoordinationServer: Sendable {
         return nil
     }
 
-    var hasEndedProposals: Bool { proposals.hasEnded }
+    var hasEndedProposals: Bool { mutating get { proposals.hasEnded } }
 
     /// Lets nodes forget that they refused streams which are stopped now.
     ///

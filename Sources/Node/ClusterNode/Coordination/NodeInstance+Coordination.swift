@@ -123,7 +123,6 @@ extension NodeInstance {
     }
 
     mutating func reportEndedProposals(at moment: Moment) {
-        guard coordination?.hasEndedProposals == true else { return }
         let reports = coordination?.reportEndedProposals(
             peers: peers, machine: replicas.tree, at: moment)
         for report in reports ?? [] { carryOut(report, at: moment) }

@@ -31,7 +31,7 @@ struct PendingTreeReads: Sendable {
     private var pending: [Pending] = []
 
     var isEmpty: Bool { pending.isEmpty }
-    var nextDeadline: Instant? { pending.map(\.deadline).min() }
+    var nextDeadline: Instant? { pending.isEmpty ? nil : pending.map(\.deadline).min() }
 
     mutating func wait(
         _ connection: ConnectionID, for subject: Subject, through index: LogIndex, at now: Instant

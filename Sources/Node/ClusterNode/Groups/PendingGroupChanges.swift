@@ -33,7 +33,7 @@ package struct PendingGroupChanges: Sendable {
 
     private var pending: [Pending] = []
 
-    package var nextDeadline: Instant? { pending.map(\.deadline).min() }
+    package var nextDeadline: Instant? { pending.isEmpty ? nil : pending.map(\.deadline).min() }
 
     // MARK: The beginning
 

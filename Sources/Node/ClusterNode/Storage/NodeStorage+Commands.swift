@@ -12,11 +12,11 @@ import Raft
 extension NodeStorage {
     /// Whether commands would only pile up in memory: the log's writes hang, or no snapshot can be
     /// written and the log has grown to twice its usual limit.
-    package var isBackedUp: Bool {
+    @inline(__always) package var isBackedUp: Bool {
         watch.isStalled(.log) || watch.isStalled(.writing) && segmentsCount / 2 >= segmentsAllowed
     }
 
-    func takesCommands(in group: ReplicaGroupID) -> Bool {
+    @inline(__always) func takesCommands(in group: ReplicaGroupID) -> Bool {
         !isLogFull || group == GroupNumbers.coordination && !isReserveSpent
     }
 

@@ -21,12 +21,12 @@ package struct NodeStorage: Sendable {
         /// for the replica.
         case replicaCreated(ReplicaGroupID, ReplicaID, requester: NodeID?)
         /// The log has the replica of a successor, and names its first snapshot.
-        case successorBegan(SuccessorImage, ReplicaID)
+        indirect case successorBegan(SuccessorImage, ReplicaID)
         /// The records that a replica waited for are durable.
         case durable(ReplicaGroupID, AwaitedRecords)
         /// The recovered log is durable again: the node may take part.
         case recovered
-        case snapshotSaved(SnapshotMaterial, ReplicaID, as: FileName)
+        indirect case snapshotSaved(SnapshotMaterial, ReplicaID, as: FileName)
         /// The log is too long because of entries that only this group needs.
         case snapshotWanted(ReplicaGroupID)
         /// The newest `LogMarks` are durable.

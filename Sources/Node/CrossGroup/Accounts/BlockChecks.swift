@@ -113,12 +113,12 @@ extension ReplicaSet {
         _ recipients: inout [UserID], of sender: UserID, _ accounts: PartitionMap
     ) -> [UserID] {
         let areHere = removeBlockers(of: sender, from: &recipients, in: accounts)
-        if areHere, accounts.shardsCount == 1, end(of: accounts.membershipGroups[0]) == nil {
+        if areHere, accounts.shardsCount == 1, !hasEnded(accounts.membershipGroups[0]) {
             return []
         }
         return recipients.filter { user in
             let group = accounts.accountsGroup(of: user)
-            return !hasReplica(of: group) || end(of: group) != nil
+            return !hasReplica(of: group) || hasEnded(group)
         }
     }
 }

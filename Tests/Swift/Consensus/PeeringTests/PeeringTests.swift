@@ -388,6 +388,25 @@ struct PeeringTests {
         #expect(three.wires[Pair.End(node: NodeID(1), connection: direct)]?.node == NodeID(2))
     }
 
+    @Test("a backlog is listed until it is sent or its connection closes")
+    func listsBacklogs() throws {
+        var three = Pair.broken()
+        for _ in 0..<30 { three.advance(.milliseconds(50)) }
+        var node = try #require(three.nodes[NodeID(1)])
+        let bulk = try #require(node.connection(to: NodeID(3), .bulk))
+        var directives: [PeeringDirective] = []
+        for bytes in [5, 0, 7] {
+            node.backlogChanged(bulk, to: bytes, into: &directives)
+            #expect(node.bulkBacklogs[NodeID(3)] == (bytes > 0 ? bytes : nil))
+        }
+        three.nodes[NodeID(1)] = node
+        three.run(NodeID(1)) { node, moment, directives in
+            node.closed(bulk, at: moment, into: &directives)
+        }
+        #expect(three.nodes[NodeID(1)]?.bulkBacklogs.isEmpty == true)
+        #expect(three.nodes[NodeID(1)]?.peer(over: bulk) == nil)
+    }
+
     @Test("a detour ends when too many bytes wait for one of its sides")
     func limitsDetour() throws {
         var three = Pair.broken()
