@@ -7,6 +7,7 @@ public struct RaftDelays: Hashable, Sendable {
     public struct Delay: Hashable, Sendable {
         /// No time-out grows by more than this.
         static let allowanceMaximum: Duration = .seconds(10)
+        private static let heartbeatAllowanceMaximum = allowanceMaximum / 2
 
         public var sync: Duration
         public var roundTrip: Duration
@@ -17,11 +18,14 @@ public struct RaftDelays: Hashable, Sendable {
         }
 
         /// The extra time for an answer that needs no write. It is doubled because delays vary.
-        public var answerAllowance: Duration { min(roundTrip * 2, Self.allowanceMaximum) }
+        public var answerAllowance: Duration { min(roundTrip + roundTrip, Self.allowanceMaximum) }
+
+        /// The extra time for a heartbeat: a lost packet delays the next ones by a round trip.
+        var heartbeatAllowance: Duration { min(roundTrip, Self.heartbeatAllowanceMaximum) }
 
         /// The extra time for an answer that must be durable first. A write may have to wait for
         /// the sync before its own.
-        var writeAllowance: Duration { min(sync * 2 + answerAllowance, Self.allowanceMaximum) }
+        var writeAllowance: Duration { min(sync + sync + answerAllowance, Self.allowanceMaximum) }
     }
 
     /// The delays of the fastest majority that can be reached.

@@ -89,8 +89,8 @@ extension RaftInstance {
     mutating func continueConfigurationChange(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
-        let (last, limit) = (log.lastIndex, catchUpLimit)
         for position in electorate.members.indices where !electorate.isVoter(position) {
+            let (last, limit) = (log.lastIndex, catchUpLimit)
             leadership?.followers[position].measureCatchUp(last: last, limit: limit, at: now)
         }
         revertJointIfStuck(at: now, into: &directives)

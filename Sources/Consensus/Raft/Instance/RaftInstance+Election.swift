@@ -83,8 +83,7 @@ extension RaftInstance {
             return false
         }
         renewVoteLease(to: sender, at: now)
-        // On a long link, a lost packet delays the next heartbeats by a round trip.
-        electionDeadline = now + electionTimeout + delays.quorum.answerAllowance / 2
+        electionDeadline = now + electionTimeout + delays.quorum.heartbeatAllowance
         return true
     }
 

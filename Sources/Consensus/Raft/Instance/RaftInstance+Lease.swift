@@ -21,8 +21,8 @@ extension RaftInstance {
 
     /// The vote leases do not grow with the measured delays, so the lease must not either.
     private var leaseDuration: Duration {
-        guard isPlanted(.leaseGrowsWithDelays) else { return settings.leaseDuration }
-        return settings.leaseDuration + delays.slowest.writeAllowance
+        guard isPlanted(.leaseGrowsWithDelays) else { return durations.lease }
+        return durations.lease + delays.slowest.writeAllowance
     }
 
     private var mayTrustCommit: Bool {
@@ -55,7 +55,7 @@ extension RaftInstance {
     /// True when a write has waited for more than half of a lease.
     func isDiskStalled(at now: Instant) -> Bool {
         guard let since = barrier.waitingSince else { return false }
-        return now - since > settings.leaseDuration / 2
+        return now - since > durations.diskStall
     }
 
     /// Whether a quorum of other voters has stored the oldest incomplete write several times as

@@ -35,7 +35,7 @@ extension RaftInstance {
     mutating func beginRound(at now: Instant, into directives: inout [RaftDirective]) {
         guard let round = leadership.map({ $0.round + 1 }) else { return }
         leadership?.round = round
-        leadership?.marks.note(round, at: now, spacing: settings.leaseDuration / 12)
+        leadership?.marks.note(round, at: now, spacing: durations.markSpacing)
         for position in electorate.members.indices where position != electorate.ownPosition {
             guard let follower = leadership?.followers[position] else { return }
             let commit = min(commitIndex, follower.match)

@@ -38,7 +38,7 @@ extension RaftInstance {
         guard let due = leadership?.heartbeatDeadline, now >= due else { return }
         // A process that was suspended has not read its messages either. It judges its followers at
         // the next heartbeat, after reading them.
-        let overslept = now - due >= settings.quorumTimeout / 2
+        let overslept = now - due >= durations.suspension
         guard overslept || isQuorumResponding(within: responseTimeout, at: now) else {
             return makeWay(because: .quorumSilent, at: now, into: &directives)
         }
@@ -236,6 +236,7 @@ extension RaftInstance {
     ///
     /// The delay costs no latency, because the leader itself answers proposals and reads.
     mutating func sendCommitIndex(at now: Instant, into directives: inout [RaftDirective]) {
+        guard role == .leader else { return }
         let isAwaited = leadership?.commitNoticeDeadline != nil
         guard isAwaited || leadership?.hasNewCommit == true else { return }
         leadership?.hasNewCommit = false

@@ -10,6 +10,7 @@ public import Settings
 public struct RaftInstance: Sendable {
     public let identity: RaftIdentity
     public let settings: RaftSettings
+    let durations: LeaderDurations
 
     public internal(set) var role = RaftRole.follower
     public internal(set) var hardState: HardState
@@ -95,6 +96,7 @@ public struct RaftInstance: Sendable {
     ) {
         self.identity = identity
         self.settings = settings
+        durations = LeaderDurations(settings)
         self.random = random
         priority = settings.electionPriority
         hardState = recovery.hardState
@@ -167,10 +169,15 @@ public struct RaftInstance: Sendable {
         return nextRoleDeadline
     }
 
-    private var nextRoleDeadline: Instant? {
-        if let leadership {
-            let heartbeat = leadership.heartbeatDeadline
-            return leadership.commitNoticeDeadline.map { min($0, heartbeat) } ?? heartbeat
+    /// Returns `nextDeadline`. It is mutating only so that the caller does not copy the instance.
+    @inline(never) public mutating func nextDeadlineInPlace() -> Instant? {
+        if let appliesSince { return appliesSince }
+        return nextRoleDeadline
+    }
+
+    @inline(__always) private var nextRoleDeadline: Instant? {
+        if let heartbeat = leadership?.heartbeatDeadline {
+            return leadership?.commitNoticeDeadline.map { min($0, heartbeat) } ?? heartbeat
         }
         if isRemoved { return nil }
         let waits = electorate.ownPosition != nil || canCampaign || bootstrap != nil

@@ -1,17 +1,17 @@
 import Base
 
 /// The start times of some of a leader's rounds. They tell since when a confirmed round proves the
-/// leadership, without a heap allocation.
+/// leadership.
 struct RoundMarks: Sendable {
-    private var rounds = InlineArray<16, UInt64>(repeating: 0)
-    private var begins = InlineArray<16, Instant>(repeating: Instant(nanoseconds: 0))
+    /// A ring buffer. It is on the heap, so that it does not enlarge each copy of a replica.
+    private var marks = Array(
+        repeating: (round: UInt64(0), began: Instant(nanoseconds: 0)), count: 16)
     private var count = 0
 
     /// Records the start of `round`, unless the last recorded one began less than `spacing` ago.
     mutating func note(_ round: UInt64, at now: Instant, spacing: Duration) {
-        if count > 0, now - begins[(count - 1) & 15] < spacing { return }
-        rounds[count & 15] = round
-        begins[count & 15] = now
+        if count > 0, now - marks[(count - 1) & 15].began < spacing { return }
+        marks[count & 15] = (round, now)
         count += 1
     }
 
@@ -21,8 +21,9 @@ struct RoundMarks: Sendable {
         var position = count
         while position > max(0, count - 16) {
             position -= 1
-            guard rounds[position & 15] > floor else { return nil }
-            if rounds[position & 15] <= round { return begins[position & 15] }
+            let mark = marks[position & 15]
+            guard mark.round > floor else { return nil }
+            if mark.round <= round { return mark.began }
         }
         return nil
     }
