@@ -7,6 +7,8 @@ struct PendingReads: Sendable {
     private var confirmed: [(index: LogIndex, queries: [QueuedRequest])] = []
     private var lastBatch: UInt64 = 0
 
+    var hasConfirmed: Bool { !confirmed.isEmpty }
+
     mutating func add(_ queries: [QueuedRequest]) -> RequestID {
         lastBatch += 1
         let batch = RequestID(lastBatch)

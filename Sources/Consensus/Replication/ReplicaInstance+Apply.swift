@@ -25,7 +25,7 @@ extension ReplicaInstance {
             case .observe(let observation): note(observation, into: &directives)
             }
         }
-        raftDirectives.removeAll(keepingCapacity: true)
+        if !raftDirectives.isEmpty { raftDirectives.removeAll(keepingCapacity: true) }
         guard !isStopped else { return }
         answerReads(into: &directives)
         reportEndIfDue(into: &directives)
@@ -139,6 +139,7 @@ extension ReplicaInstance {
     }
 
     mutating func answerReads(into directives: inout [ReplicaDirective]) {
+        guard reads.hasConfirmed else { return }
         for query in reads.takeAnswerable(at: applied) {
             directives.append(answer(query))
         }

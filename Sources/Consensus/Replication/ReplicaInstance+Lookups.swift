@@ -20,11 +20,7 @@ extension ReplicaInstance {
         into directives: inout [ReplicaDirective]
     ) {
         guard Machine.keepsHistory, isLeader, machine.lastSeal.number > 0 else { return }
-        if held.isEmpty,
-            queued.allSatisfy({ machine.lookUp(before: $0.payload, at: time) == nil })
-        {
-            return
-        }
+        if held.isEmpty, !Self.needsLookup(queued, in: &machine, at: time) { return }
         let arrived = queued.map {
             HeldCommands.Command(request: $0, chat: machine.chat(keepingOrderOf: $0.payload))
         }
@@ -48,6 +44,16 @@ extension ReplicaInstance {
             if let chat = command.chat, !rejected.contains(chat) { rejected.append(chat) }
             directives.append(.reply(command.request.requester, .overloaded))
         }
+    }
+
+    /// The state machine is `inout` only so that the compiler does not copy it for each command.
+    @inline(never) private static func needsLookup(
+        _ commands: [QueuedRequest], in machine: inout Machine, at time: WallTime
+    ) -> Bool {
+        for command in commands {
+            if case .some = machine.lookUp(before: command.payload, at: time) { return true }
+        }
+        return false
     }
 
     /// Nil while its lookup runs.

@@ -21,7 +21,8 @@ extension ReplicaInstance {
 
     /// The first commands of a new group wait for its first rules.
     var awaitsFirstRules: Bool {
-        loggedRules == nil && wantedRules != nil && isLeader && proposedRules?.term != term
+        guard case nil = loggedRules, case .some = wantedRules else { return false }
+        return isLeader && proposedRules?.term != term
     }
 
     /// The cluster follows these rules from now on.

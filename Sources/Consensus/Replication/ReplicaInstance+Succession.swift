@@ -52,7 +52,7 @@ extension ReplicaInstance {
     /// Reports the end once, and has a voter make its successors. It waits until all runs are
     /// written, because the successors' snapshots leave out the entries of those runs.
     mutating func reportEndIfDue(into directives: inout [ReplicaDirective]) {
-        guard !hasReportedEnd, loggedRules?.end != nil, seals.unwritten.isEmpty,
+        guard !hasReportedEnd, loggedRules?.end?.index != nil, seals.unwritten.isEmpty,
             var rules = loggedRules, let end = rules.end.take()
         else { return }
         hasReportedEnd = true

@@ -121,17 +121,12 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// borrows it mutably: a getter that does not may copy it, which costs more than the turn.
     public var pulse: ReplicaPulse {
         mutating get {
-            // A call of `raft.nextDeadline` would copy all of `self` first.
             let deadline = Instant.earliest(
-                Self.deadline(of: &raft), snapshots.nextDeadline, isDeferring ? deferralEnd : nil)
+                raft.nextDeadlineInPlace(), snapshots.nextDeadline, isDeferring ? deferralEnd : nil)
             return ReplicaPulse(
                 isLeader: isLeader, leader: leader, isBackedUp: isBackedUp, hasQueued: hasQueued,
                 endIndex: loggedRules?.end?.index, nextDeadline: isStopped ? nil : deadline)
         }
-    }
-
-    @inline(never) private static func deadline(of raft: inout RaftInstance) -> Instant? {
-        raft.nextDeadline
     }
 
     /// What a read that came before `now` must see; nil where a quorum has to be asked first.
