@@ -5,6 +5,7 @@ import EntryDelivery
 import Gateway
 import Membership
 import MembershipWire
+import MessageWire
 import NodeReplicas
 import Peering
 import Placement
@@ -34,8 +35,11 @@ extension NodeInstance {
         for directive in taken {
             switch directive {
             case .send(let section, let node): peers.send(section, to: node, over: .bulk)
-            case .deliver(let delivery):
-                gateway.call { $0.delivered(delivery, at: moment, into: &$1) }
+            case .deliver(let events, let group):
+                for event in events {
+                    let delivery = Delivery(group: group, event: event)
+                    gateway.call { $0.delivered(delivery, at: moment, into: &$1) }
+                }
             case .deliverAccount(.updated(let user, let update), _):
                 gateway.call { $0.delivered(update, to: user, at: moment, into: &$1) }
             case .deliverAccount(.revoked(let revocation), let group):

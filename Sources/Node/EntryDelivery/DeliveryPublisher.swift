@@ -243,9 +243,13 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     }
 
     private func firstPosition(after cursor: LogIndex) -> Int {
-        // Most subscribers lack only the last few, and the others have left the processor's cache.
-        let near = recent.count - 64
-        let first = near > recentHead && recent[near].index <= cursor ? near : recentHead
-        return (first..<recent.count).lowerBound { recent[$0].index <= cursor }
+        // Most subscribers lack only the last few effects, so search exponentially from the end.
+        var (end, step) = (recent.count, 1)
+        while end - step >= recentHead, recent[end - step].index > cursor {
+            end -= step
+            step *= 2
+        }
+        let first = max(recentHead, end - step + 1)
+        return (first..<end).lowerBound { recent[$0].index <= cursor }
     }
 }

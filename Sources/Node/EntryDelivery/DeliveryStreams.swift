@@ -18,7 +18,7 @@ public struct DeliveryStreams: Sendable {
     /// What the streams want from the rest of the node, in array order.
     public enum Directive: Sendable {
         case send(PeerSection, to: NodeID)
-        case deliver(Delivery)
+        case deliver([DeliveryEvent], of: ReplicaGroupID)
         case deliverAccount(MembershipEvent, of: ReplicaGroupID)
         /// This node missed entries of the group after this index.
         case interrupted(ReplicaGroupID, after: LogIndex)
@@ -144,7 +144,7 @@ public struct DeliveryStreams: Sendable {
         guard !stirred.isEmpty else { return }
         let crowded = nodesWithBacklog(settings.backlogBytesMaximum)
         let turn = StreamTurn(own: own, connected: connected, crowded: crowded, now: now)
-        stirred.sort()
+        if stirred.count > 1 { stirred.sort() }
         var keptCount = 0
         var previous: ReplicaGroupID?
         for place in stirred.indices {
@@ -318,9 +318,7 @@ public struct DeliveryStreams: Sendable {
         at now: Instant
     ) {
         guard accept(batch, of: group, from: node, at: now) else { return }
-        for event in batch.events {
-            directives.append(.deliver(Delivery(group: group, event: event)))
-        }
+        if !batch.events.isEmpty { directives.append(.deliver(batch.events, of: group)) }
         directives.append(.advanced(group, through: batch.through))
     }
 
