@@ -41,6 +41,22 @@ struct FriendTests {
         #expect(seen[1].time == WallTime(milliseconds: 120_000))
     }
 
+    @Test("the answer about receipts names each private reader once, in order")
+    func privateReadersOfReceipts() throws {
+        var registry = try Registry(users: 3)
+        var change = ProfileChange()
+        change.sharesReads = false
+        _ = try registry.change(2, .editProfile(change))
+        _ = try registry.change(3, .editProfile(change))
+        func readers(of kind: SignOfLife.Kind) -> [UserID]? {
+            let sign = SignOfLife(kind, of: UserID(3), in: ChatID(1), to: [UserID(1), UserID(2)])
+            let answer = registry.machine.answer(.privacy(.withheld([sign, sign])))
+            return if case .withheld(_, let users) = answer { users } else { nil }
+        }
+        #expect(readers(of: .receipt) == [UserID(2), UserID(3)])
+        #expect(readers(of: .signal) == [])
+    }
+
     @Test("a request is accepted, and both are told")
     func accept() throws {
         var registry = try Registry(users: 2)

@@ -57,6 +57,18 @@ struct ThreadPositionTests {
         #expect(try shown() == [reply, reply, reply])
     }
 
+    @Test func `a read mark at the head still reports unread replies`() throws {
+        var group = try begun()
+        try group.write(by: 2, in: 2)
+        func unreadAfterReading(by user: UInt64) throws -> UInt32? {
+            try group.read(by: user, in: .withoutReplies)
+            guard case .marked(_, let left, _, _)? = group.effects.first else { return nil }
+            return left.total
+        }
+        #expect(try unreadAfterReading(by: 1) == 1)
+        #expect(try unreadAfterReading(by: 3) == 0)
+    }
+
     // MARK: Following
 
     @Test func `a reply concerns the writers of its thread, and nobody else`() throws {
