@@ -2,10 +2,12 @@
 
 import contextlib
 import http.client
+import itertools
 import random
 import shutil
 import struct
 import sys
+from collections.abc import Iterator
 
 from common import HOST
 
@@ -55,7 +57,7 @@ def put_request(key: int) -> bytes:
 
 
 class EtcdWriter(Writer):
-    def __init__(self, port: int, requests: list[bytes]) -> None:
+    def __init__(self, port: int, requests: Iterator[bytes]) -> None:
         super().__init__(port)
         self.requests = requests
         self.next_stream = 1
@@ -68,7 +70,7 @@ class EtcdWriter(Writer):
 
     def send(self, count: int, now: float) -> None:
         frames = []
-        for request in random.choices(self.requests, k=count):
+        for request in itertools.islice(self.requests, count):
             stream = self.next_stream
             self.next_stream += 2
             self.start_times[stream] = now
@@ -120,7 +122,7 @@ class Etcd(Store):
                 f" --quota-backend-bytes {8 << 30} --logger zap --log-level error"
             )
             self.spawn("etcd", *options.split())
-        self.requests = [put_request(key) for key in range(KEYS)]
+        self.requests = itertools.cycle([*map(put_request, random.sample(range(KEYS), KEYS))])
         self.wait_for_ports()
         self.wait_for("a leader", lambda: any(map(is_leader, self.ports)))
         return next(filter(is_leader, self.ports))

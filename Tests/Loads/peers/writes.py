@@ -1,7 +1,8 @@
 """A closed loop of replicated writes: the counterpart of `chatbench send`.
 
-The load shares the processors with the servers. It therefore answers all acknowledgements of one
-read with one write, and reports its own processor time.
+The load shares the processors with the servers. It therefore reads all ready connections first,
+then writes once to each, and reports its own processor time. Writing between the reads would spread
+the requests over a longer time, and the servers could batch fewer of them.
 """
 
 import abc
@@ -23,6 +24,18 @@ class Shape:
 
 
 class Writer(Connection):
+    """Collects its output until `flush`, so that the answer to a ping can go with requests."""
+
+    unsent = b""
+
+    def write(self, data: bytes) -> None:
+        self.unsent += data
+
+    def flush(self) -> None:
+        if self.unsent:
+            self.socket.sendall(self.unsent)
+            self.unsent = b""
+
     @abc.abstractmethod
     def send(self, count: int, now: float) -> None:
         """Starts `count` writes."""
@@ -46,11 +59,14 @@ def keep_writing(poller: Poller[Writer], seconds: int) -> list[float]:
     latencies: list[float] = []
     end = time.monotonic() + seconds
     while time.monotonic() < end:
-        for writer in poller.read(0.02):
+        writers = list(poller.read(0.02))
+        for writer in writers:
             if starts := writer.take_acknowledged():
                 now = time.monotonic()
                 writer.send(len(starts), now)
                 latencies += [now - start for start in starts]
+        for writer in writers:
+            writer.flush()
     return latencies
 
 
@@ -62,6 +78,7 @@ def measure(store: Store, shape: Shape, warm_up: int, seconds: int) -> dict[str,
             poller.add(store.connect(ports[number % len(ports)], number))
         for writer in poller.clients.values():
             writer.send(shape.in_flight, time.monotonic())
+            writer.flush()
         keep_writing(poller, warm_up)
         servers_before, own_before = store.processor_seconds(), time.process_time()
         start = time.monotonic()
