@@ -38,10 +38,10 @@ public struct MessageDraft: Hashable, Sendable {
 
 extension MessageDraft: JSONBody {
     /// Nil unless the body has only `client_id`, `seen` and a text without escapes.
-    public static func plain(in bytes: Bytes) -> MessageDraft? { PlainSend.readDraft(bytes) }
+    public static func plain(in bytes: Bytes) -> MessageDraft? { PlainFrameReader.readDraft(bytes) }
 
     public init(decoding bytes: Bytes) throws(FrameFailure) {
-        if let plain = PlainSend.readDraft(bytes) {
+        if let plain = PlainFrameReader.readDraft(bytes) {
             self = plain
             return
         }

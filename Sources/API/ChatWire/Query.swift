@@ -7,16 +7,23 @@ public struct Query: Sendable {
     private static let pairsMaximum = 32
 
     public init(_ text: Bytes) {
-        pairs = text.split(at: UInt8(ascii: "&"), maximum: Self.pairsMaximum).map { pair in
+        pairs = []
+        guard !text.isEmpty else { return }
+        pairs.reserveCapacity(4)
+        var rest: Bytes? = text
+        while var pair = rest.take() {
+            if pairs.count < Self.pairsMaximum - 1 {
+                (pair, rest) = pair.cut(at: UInt8(ascii: "&"))
+            }
             let (name, value) = pair.cut(at: UInt8(ascii: "="))
-            return (name, value ?? Bytes())
+            pairs.append((name, value ?? Bytes()))
         }
     }
 
     /// The first value of `name` without escapes; nil if there is none.
     public func value(of name: StaticString) throws(ErrorReport) -> Bytes? {
-        for pair in pairs where pair.name.equals(name) {
-            guard let resolved = Self.unescaped(pair.value, plusAs: " ") else {
+        for place in pairs.indices where pairs[place].name.equals(name) {
+            guard let resolved = Self.unescaped(pairs[place].value, plusAs: " ") else {
                 throw .invalidField("\(name)", "has an invalid escape or is not UTF-8")
             }
             return resolved

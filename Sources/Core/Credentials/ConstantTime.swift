@@ -9,7 +9,9 @@ public enum ConstantTime {
         left.withUnsafeBytes { left in
             right.withUnsafeBytes { right in
                 var difference = UInt8(left.count == right.count ? 0 : 1)
-                for index in 0..<max(left.count, right.count) {
+                let common = min(left.count, right.count)
+                for index in 0..<common { difference |= left[index] ^ right[index] }
+                for index in common..<max(left.count, right.count) {
                     let first = index < left.count ? left[index] : 0
                     let second = index < right.count ? right[index] : 0
                     difference |= first ^ second

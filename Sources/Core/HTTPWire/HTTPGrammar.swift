@@ -70,7 +70,11 @@ enum HTTPGrammar {
     /// Whether `text` is `host [":" port]` of RFC 3986 §3.2 with a host and without user
     /// information.
     static func isAuthority(_ text: String) -> Bool {
-        let bytes = Array(text.utf8)
+        var text = text
+        return text.withUTF8 { isAuthority($0) }
+    }
+
+    private static func isAuthority(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
         var host = bytes[...]
         if let colon = bytes.lastIndex(of: UInt8(ascii: ":")), bytes.last != UInt8(ascii: "]") {
             guard bytes[(colon + 1)...].allSatisfy(isDigit) else { return false }
@@ -86,8 +90,19 @@ enum HTTPGrammar {
 
     /// Compares two names, ignoring the case of ASCII letters.
     static func areEqualIgnoringCase(_ left: String, _ right: String) -> Bool {
-        left.utf8.count == right.utf8.count
-            && left.utf8.elementsEqual(right.utf8) { lowered($0) == lowered($1) }
+        left.utf8.count == right.utf8.count && haveSameLetters(left, right)
+    }
+
+    /// - Precondition: both have the same number of bytes.
+    private static func haveSameLetters(_ left: String, _ right: String) -> Bool {
+        var (left, right) = (left, right)
+        return left.withUTF8 { left in
+            right.withUTF8 { right in
+                left.indices.allSatisfy {
+                    left[$0] == right[$0] || lowered(left[$0]) == lowered(right[$0])
+                }
+            }
+        }
     }
 
     private static func lowered(_ byte: UInt8) -> UInt8 {

@@ -25,6 +25,16 @@ public struct HTTPHeaders: Hashable, Sendable, ExpressibleByDictionaryLiteral {
         fields.first { HTTPGrammar.areEqualIgnoringCase($0.name, name) }?.value
     }
 
+    /// The value of the field `name`; nil if it is missing or repeated.
+    public func onlyValue(of name: String) -> String? {
+        var found: Int?
+        for index in fields.indices where fields[index].isNamed(name) {
+            guard found == nil else { return nil }
+            found = index
+        }
+        return found.map { fields[$0].value }
+    }
+
     /// The values of all fields `name`, in order.
     public func values(of name: String) -> [String] {
         fields.compactMap { $0.isNamed(name) ? $0.value : nil }

@@ -43,8 +43,7 @@ public struct HTTPRequest: Hashable, Sendable {
 
     /// The token of `Authorization: Bearer` (RFC 6750 §2.1); nil without exactly one such field.
     public var bearerToken: String? {
-        let values = headers.values(of: "Authorization")
-        guard values.count == 1, let value = values.first else { return nil }
+        guard let value = headers.onlyValue(of: "Authorization") else { return nil }
         let (bytes, scheme) = (Bytes(value), "Bearer ")
         let start = scheme.utf8.count
         guard bytes.count > start,

@@ -167,9 +167,8 @@ public struct HTTPRequestDecoder: Sendable {
     private static func checkHost(
         _ headers: HTTPHeaders, of line: HTTPRequestLine
     ) throws(HTTPFailure) {
-        let hosts = headers.values(of: "Host")
-        guard hosts.count <= 1 else { throw .malformed("duplicate Host") }
-        guard let host = hosts.first else {
+        guard let host = headers.onlyValue(of: "Host") else {
+            guard headers["Host"] == nil else { throw .malformed("duplicate Host") }
             guard !line.isVersion11 else { throw .malformed("missing Host") }
             return
         }

@@ -11,7 +11,13 @@ public struct HTTPTarget: Hashable, Sendable {
     public let path: String
     /// The decoded segments of the path: `/v1/users/a%2Fb` has `v1`, `users`, `a/b`. `/` has none,
     /// and a slash at the end adds an empty one.
-    public let pathSegments: [String]
+    public var pathSegments: [String] {
+        do throws(HTTPFailure) {
+            return try Self.segments(of: Bytes(path))
+        } catch {
+            unreachable("a path that was checked is invalid: \(error)")
+        }
+    }
     /// The decoded items of the query, in order. `+` is a space, as in forms. Names are unique.
     public let queryItems: [QueryItem]
     /// The path and query as text.
@@ -30,15 +36,19 @@ public struct HTTPTarget: Hashable, Sendable {
         guard let text = resource.text else { throw .malformed("target is not UTF-8") }
         self.text = text
         guard text != "*" else {
-            (path, pathSegments, queryItems) = (text, [], [])
+            (path, queryItems) = (text, [])
             return
         }
         let (rawPath, query) = resource.cut(at: UInt8(ascii: "?"))
         guard !rawPath.isEmpty, rawPath[0] == UInt8(ascii: "/") else {
             throw .malformed("target does not start with a slash")
         }
-        path = rawPath.text ?? ""
-        pathSegments = try Self.segments(of: rawPath)
+        path = query == nil ? text : rawPath.text ?? ""
+        let isPlain = rawPath.withUnsafeBytes {
+            $0.allSatisfy { HTTPGrammar.isLetterOrDigit($0) || $0 == UInt8(ascii: "/") }
+        }
+        // Other paths are decoded to check them.
+        if !isPlain { _ = try Self.segments(of: rawPath) }
         queryItems = try Self.items(of: query)
     }
 
@@ -87,6 +97,7 @@ public struct HTTPTarget: Hashable, Sendable {
 
     private static func items(of query: Bytes?) throws(HTTPFailure) -> [QueryItem] {
         var (items, rest) = ([QueryItem](), query)
+        if query != nil { items.reserveCapacity(4) }
         while let (raw, after) = rest?.cut(at: UInt8(ascii: "&")) {
             rest = after
             guard !raw.isEmpty else { continue }

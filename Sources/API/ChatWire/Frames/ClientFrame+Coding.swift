@@ -4,7 +4,7 @@ import ChatTypes
 extension ClientFrame {
     /// Reads one text message of a client.
     public static func decode(_ bytes: Bytes) throws(FrameFailure) -> ClientFrame {
-        if let send = PlainSend.read(bytes) { return .send(send) }
+        if let frame = PlainFrameReader.readFrame(bytes) { return frame }
         let fields = try Fields(decoding: bytes)
         let id = fields.optional("id").flatMap(FrameID.init)
         do throws(ErrorReport) {

@@ -19,6 +19,12 @@ extension ServerFrame {
         }
     }
 
+    /// Appends the answer to a `send`, usually without making a `ServerFrame`, which is large.
+    package static func writeOK(id: FrameID, receipt: SendReceipt, into writer: inout ByteWriter) {
+        if case .number(let id) = id, receipt.writePlainly(id: id, into: &writer) { return }
+        ServerFrame.ok(id: id, .sent(receipt)).encode(into: &writer)
+    }
+
     /// Appends the frame `ok` with an `EntryPage` or a `ConversationPage` that is encoded already.
     public static func writeOK(id: FrameID, page: Bytes, into writer: inout ByteWriter) {
         writer.writeJSON { json in

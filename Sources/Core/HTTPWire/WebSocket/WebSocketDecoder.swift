@@ -36,8 +36,10 @@ public struct WebSocketDecoder: Sendable {
     private var validator = UTF8Validator()
     private var failure: WebSocketFailure?
     private var hasClosed = false
-    /// A copy of the first frames of `input`: whole texts, with their payloads unmasked.
+    /// Whole text frames that were taken from `input`, with their payloads unmasked.
     private var unmasked = Bytes()
+    /// Where the next frame in `unmasked` starts.
+    private var unmaskedOffset = 0
     private var isUnmaskedASCII = false
 
     /// Texts share a copy up to this size. One that is kept keeps the whole copy in memory.
@@ -51,10 +53,13 @@ public struct WebSocketDecoder: Sendable {
     /// Whether a message or frame is incomplete, so that its deadline applies.
     public var hasPartialMessage: Bool {
         frame != nil || messageOpcode != nil || head.hasFirstByte || !input.isEmpty
+            || !unmasked.isEmpty
     }
 
     /// Bytes held for incomplete messages.
-    public var heldBytes: Int { input.count + message.count + control.count }
+    public var heldBytes: Int {
+        input.count + unmasked.count - unmaskedOffset + message.count + control.count
+    }
 
     public mutating func append(_ bytes: Bytes) {
         guard failure == nil, !hasClosed else { return }
@@ -68,6 +73,8 @@ public struct WebSocketDecoder: Sendable {
         if let failure { throw failure }
         do {
             while !hasClosed {
+                if !unmasked.isEmpty { return .text(try takeUnmasked()) }
+                if input.isEmpty { return nil }
                 if let text = try takeWholeText() { return .text(text) }
                 if frame == nil { frame = try readHead() }
                 guard frame != nil else { return nil }
@@ -84,7 +91,7 @@ public struct WebSocketDecoder: Sendable {
 
     private mutating func forgetAll() {
         input.removeAll()
-        unmasked = Bytes()
+        (unmasked, unmaskedOffset) = (Bytes(), 0)
         message = []
         control = []
         frame = nil
@@ -137,12 +144,14 @@ extension WebSocketDecoder {
         }
     }
 
+    private var tooBig: WebSocketFailure {
+        .tooBig("message of more than \(limits.messageBytesMaximum) bytes")
+    }
+
     private mutating func beginFragment(
         _ opcode: WebSocketOpcode, count: Int
     ) throws(WebSocketFailure) {
-        guard count <= limits.messageBytesMaximum - message.count else {
-            throw .tooBig("message of more than \(limits.messageBytesMaximum) bytes")
-        }
+        guard count <= limits.messageBytesMaximum - message.count else { throw tooBig }
         if opcode != .continuation {
             messageOpcode = opcode
             fragmentsCount = 0
@@ -161,30 +170,44 @@ extension WebSocketDecoder {
     /// A fast path for the usual case: an unfragmented text message in one piece. Returns nil for
     /// anything else, which the general path then reads.
     private mutating func takeWholeText() throws(WebSocketFailure) -> Bytes? {
+        let isMasked = role == .server
         guard frame == nil, messageOpcode == nil, !head.hasFirstByte, let front = input.front,
-            let shape = WholeText(at: front, isMasked: role == .server),
+            let shape = front.withUnsafeBytes({ WholeText(at: $0, isMasked: isMasked) }),
             shape.payloadCount <= limits.messageBytesMaximum
         else { return nil }
-        let whole = input.take(atMost: shape.headCount + shape.payloadCount)
-        let payload = whole.suffix(from: shape.headCount)
-        guard role == .server else {
+        let count = shape.headCount + shape.payloadCount
+        guard isMasked else {
+            let payload = input.take(atMost: count).suffix(from: shape.headCount)
             try check(payload)
             return payload
         }
-        if unmasked.isEmpty { unmaskTexts(at: front, firstCount: whole.count) }
-        let text = unmasked.slice(shape.headCount..<whole.count)
-        unmasked = whole.count < unmasked.count ? unmasked.suffix(from: whole.count) : Bytes()
+        unmaskTexts(at: front, firstCount: count)
+        return try takeUnmasked()
+    }
+
+    /// The limit is checked here, because it may have changed since the frame was unmasked.
+    private mutating func takeUnmasked() throws(WebSocketFailure) -> Bytes {
+        let offset = unmaskedOffset
+        let shape = unmasked.withUnsafeBytes {
+            WholeText(at: UnsafeRawBufferPointer(rebasing: $0[offset...]), isMasked: true)
+        }
+        guard let shape else { unreachable("an unmasked frame is incomplete") }
+        guard shape.payloadCount <= limits.messageBytesMaximum else { throw tooBig }
+        unmaskedOffset += shape.headCount + shape.payloadCount
+        let text = unmasked.slice(offset + shape.headCount..<unmaskedOffset)
+        if unmaskedOffset == unmasked.count { (unmasked, unmaskedOffset) = (Bytes(), 0) }
         if !isUnmaskedASCII { try check(text) }
         return text
     }
 
-    /// Unmasks the first text of `front`, and the small ones that follow it, in one copy.
+    /// Moves the first text of `front`, and the small ones that follow it, to `unmasked`.
     private mutating func unmaskTexts(at front: Bytes, firstCount: Int) {
         let source = front.slice(0..<max(firstCount, min(front.count, Self.sharedBytesMaximum)))
         var copy = source.withUnsafeBytes { [UInt8]($0.assumingMemoryBound(to: UInt8.self)) }
         var (end, isASCII) = (0, true)
         copy.withUnsafeMutableBytes { copy in
-            while let shape = WholeText(at: source.suffix(from: end), isMasked: true),
+            while let shape = WholeText(
+                at: UnsafeRawBufferPointer(rebasing: copy[end...]), isMasked: true),
                 let key = shape.key
             {
                 let start = end + shape.headCount
@@ -196,6 +219,7 @@ extension WebSocketDecoder {
             }
         }
         (unmasked, isUnmaskedASCII) = (Bytes(copy).slice(0..<end), isASCII)
+        _ = input.take(atMost: end)
     }
 
     private func check(_ text: Bytes) throws(WebSocketFailure) {

@@ -19,12 +19,13 @@ enum WebSocketMask {
         let word = half | (half << 32)
         var index = 0
         var united: UInt64 = 0
-        while index + 8 <= source.count {
+        let wordsEnd = source.count & ~7
+        while index < wordsEnd {
             let bytes = source.loadUnaligned(fromByteOffset: index, as: UInt64.self)
             let unmasked = bytes ^ word.littleEndian
             united |= unmasked
             destination.storeBytes(of: unmasked, toByteOffset: index, as: UInt64.self)
-            index += 8
+            index &+= 8
         }
         while index < source.count {
             let keyByte = UInt8(truncatingIfNeeded: word >> (UInt64(index & 3) * 8))

@@ -1,5 +1,3 @@
-import Base
-
 /// The head of an unfragmented text frame that has arrived completely.
 struct WholeText {
     let headCount: Int
@@ -10,7 +8,7 @@ struct WholeText {
     private static let firstByte: UInt8 = 0x81
 
     /// Nil unless `bytes` start with such a frame of less than 64 KiB and contain all of it.
-    init?(at bytes: Bytes, isMasked: Bool) {
+    @inline(__always) init?(at bytes: UnsafeRawBufferPointer, isMasked: Bool) {
         guard bytes.count >= 2, bytes[0] == Self.firstByte, bytes[1] & 0x80 == (isMasked ? 0x80 : 0)
         else { return nil }
         let short = Int(bytes[1] & 0x7F)
@@ -25,6 +23,6 @@ struct WholeText {
             key = nil
             return
         }
-        key = (headCount - 4..<headCount).reduce(0) { $0 << 8 | UInt32(bytes[$1]) }
+        key = UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: headCount - 4, as: UInt32.self))
     }
 }

@@ -34,6 +34,21 @@ struct PlainSendTests {
     }
 
     @Test(
+        "and marks and typing give the frames of the general decoder",
+        arguments: [
+            #""op":"mark","chat":"12","delivered":4,"read":0"#, #""op":"mark","chat":"0""#,
+            #""read": 3, "id": 1, "chat": "12", "op": "mark""#,
+            #""op":"typing","chat":"12","on":true"#, #""on":false ,"op":"typing","chat":"1""#,
+            #""op":"typing","chat":"12""#, #""op":"typing","chat":"12","on":truer"#,
+            #""op":"mark","chat":"12","read":1,"read":2"#, #""op":"mark","read":1"#,
+            #""op":"mark","chat":"12","read":1.5"#, #""op":"marks","chat":"12""#,
+            #""op":"send","id":1,"chat":"12",\#(id),"text":"x","on":true"#,
+        ])
+    func others(_ members: String) {
+        #expect(Self.decode(members) == Self.decode(members + #","unknown":[1]"#))
+    }
+
+    @Test(
         "with something wrong are refused as ever",
         arguments: [
             #""op":"send","id":1,"id":2,"chat":"12",\#(id),"text":"x""#,
