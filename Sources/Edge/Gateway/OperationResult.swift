@@ -53,7 +53,7 @@ enum OperationResult: Hashable, Sendable {
         switch self {
         case .refused(let report): ServerFrame.error(id: id, report).encode(into: &writer)
         case .sent(let receipt) where !isCall:
-            ServerFrame.ok(id: id, .sent(receipt)).encode(into: &writer)
+            ServerFrame.writeOK(id: id, receipt: receipt, into: &writer)
         case .page(let page) where !isCall: ServerFrame.writeOK(id: id, page: page, into: &writer)
         case .sent, .page, .body, .signedIn, .partial:
             let (status, body) = document

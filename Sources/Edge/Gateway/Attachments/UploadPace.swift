@@ -15,11 +15,11 @@ package struct UploadPace<Part: Sendable>: Sendable {
     /// Keeps each of very many uploads going.
     private static var waitMaximum: Duration { .seconds(1) }
     /// How long a message counts as recent.
-    private static var memory: Duration { .seconds(1) }
+    private static var memoryNanoseconds: Int64 { 1_000_000_000 }
 
     /// At most one for each request, oldest first.
     private var waiting: [(part: Part, bytes: Int, since: Instant)] = []
-    private var fastest: (latency: Duration, at: Instant)?
+    private var fastest: (nanoseconds: Int64, at: Instant)?
     private var pacedUntil = Instant(nanoseconds: 0)
     private var freeAt = Instant(nanoseconds: 0)
     private var nanosecondsPerByte = Self.nanosecondsPerByteMaximum
@@ -31,14 +31,19 @@ package struct UploadPace<Part: Sendable>: Sendable {
     }
 
     package mutating func messageAccepted(since: Instant, at now: Instant) {
-        pacedUntil = now + Self.memory
-        if let fastest, fastest.latency < now - since, now - fastest.at < Self.memory { return }
-        fastest = (now - since, now)
+        pacedUntil = Instant(nanoseconds: now.nanoseconds + Self.memoryNanoseconds)
+        let latency = now.nanoseconds - since.nanoseconds
+        if let fastest, fastest.nanoseconds < latency,
+            now.nanoseconds - fastest.at.nanoseconds < Self.memoryNanoseconds
+        {
+            return
+        }
+        fastest = (latency, now)
     }
 
     package mutating func partStored(bytes: Int, since: Instant, at now: Instant) {
         guard let fastest else { return }
-        let cost = Int(max(.zero, now - since - fastest.latency).nanoseconds)
+        let cost = Int(max(0, now.nanoseconds - since.nanoseconds - fastest.nanoseconds))
         let wanted = min(cost * Self.costsPerPart / bytes, Self.nanosecondsPerByteMaximum)
         nanosecondsPerByte = (3 * nanosecondsPerByte + wanted) / 4
     }

@@ -44,6 +44,7 @@ struct HTTPSession: Sendable {
     private var decoder: HTTPRequestDecoder
     /// The call of the last request, if it was authenticated.
     private var call: Call?
+    var token: VerifiedToken?
     /// The page of another site that may read the answers.
     var origin: String?
     /// Whether the request comes from a page that must not get the cookie.

@@ -41,11 +41,15 @@ struct RequestQueue: Sendable {
     /// The same as `hasWaiting`, without a copy.
     mutating func checkWaiting() -> Bool { hasWaiting }
 
+    /// Whether a frame that is no query can start without waiting.
+    @inline(__always) func hasRoom(bytes: Int, maximum: Int) -> Bool {
+        !hasWaiting && barrier == nil && outstanding < maximum
+            && (outstanding == 0 || outstandingBytes + bytes <= Self.bytesMaximum)
+    }
+
     /// Counts a command as in progress. Returns false if it must wait.
-    mutating func admit(bytes: Int, _ settings: GatewaySettings) -> Bool {
-        guard !hasWaiting, barrier == nil, outstanding < settings.outstandingMaximum,
-            outstanding == 0 || outstandingBytes + bytes <= Self.bytesMaximum
-        else { return false }
+    mutating func admit(bytes: Int, maximum: Int) -> Bool {
+        guard hasRoom(bytes: bytes, maximum: maximum) else { return false }
         outstanding += 1
         outstandingBytes += bytes
         return true

@@ -33,6 +33,8 @@ struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
     /// Slot `n` is element `n + 1`; the first element is nil, for keys that have no slot.
     private var slots: [Value?] = [nil]
     private var free: [Int] = []
+    /// The last look-up of `update`, because one frame updates its connection many times.
+    private var recent: (key: Key, slot: Int)?
 
     var count: Int { keys.count - free.count }
 
@@ -67,11 +69,13 @@ struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
     mutating func update<Result, Failure: Error>(
         _ key: Key, _ body: (inout Value) throws(Failure) -> Result
     ) throws(Failure) -> Result? {
-        try slots[slot(of: key) + 1]?.hand(to: body)
+        let slot = recentSlot(of: key)
+        return try slots[slot + 1]?.hand(to: body)
     }
 
     /// Adds a value, or replaces the one with this key.
     mutating func insert(_ value: Value, as key: Key) {
+        recent = nil
         let known = slot(of: key)
         guard known < 0 else {
             slots[known + 1] = value
@@ -89,6 +93,7 @@ struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
     }
 
     mutating func remove(_ key: Key) {
+        recent = nil
         guard !index.isEmpty else { return }
         var hole = place(of: key)
         guard index[hole] >= 0 else { return }
@@ -111,6 +116,13 @@ struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
 
     // MARK: The index
 
+    @inline(__always) private mutating func recentSlot(of key: Key) -> Int {
+        if let recent, recent.key == key { return recent.slot }
+        let found = slot(of: key)
+        recent = (key, found)
+        return found
+    }
+
     /// Negative if there is none.
     private func slot(of key: Key) -> Int { index.isEmpty ? -1 : Int(index[place(of: key)]) }
 
@@ -124,7 +136,7 @@ struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
     }
 
     private func firstPlace(of key: Key) -> Int {
-        Int((key.slotNumber &* 0x9E37_79B9_7F4A_7C15) >> shift)
+        Int(truncatingIfNeeded: (key.slotNumber &* 0x9E37_79B9_7F4A_7C15) &>> shift)
     }
 
     private mutating func enter(_ slot: Int) { index[place(of: keys[slot])] = Int32(slot) }

@@ -72,11 +72,12 @@ extension GatewayInstance {
         return .sent(receipt)
     }
 
-    /// Those of `recipients` who have no socket on any node.
-    private func offline(among recipients: [UserID]) -> [UserID]? {
+    /// The recipients who have no socket on any node. Mutating, so that the gateway is not copied.
+    private mutating func offline(among recipients: [UserID]) -> [UserID]? {
         guard !recipients.isEmpty else { return nil }
-        // Usually these are all recipients. Then nothing is copied.
-        return recipients.contains(where: connected.isConnected)
-            ? recipients.filter { !connected.isConnected($0) } : recipients
+        for user in recipients where connected.isConnected(user) {
+            return recipients.count == 1 ? [] : recipients.filter { !connected.isConnected($0) }
+        }
+        return recipients
     }
 }

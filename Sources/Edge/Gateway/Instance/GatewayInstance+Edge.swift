@@ -68,7 +68,8 @@ extension GatewayInstance {
             return write(to: connection) { $0.writeRaw(bytes) }
         }
         flushOutput(of: connection)
-        let sent: Void? = connections[connection]?.backlog.send(bytes.count, at: now.monotonic)
+        let now = now.monotonic
+        let sent: Void? = connections.update(connection) { $0.backlog.send(bytes.count, at: now) }
         if sent != nil { emit(bytes, to: connection) }
     }
 
@@ -84,6 +85,7 @@ extension GatewayInstance {
 
     /// Sends the output of this turn, except for entries that can share a later write.
     mutating func flushWritten() {
+        guard !written.isEmpty else { return }
         let (now, isBusy) = (now.monotonic, written.count >= DeferredOutput.socketsMinimum)
         for connection in written {
             if isBusy, !PollTable.owns(connection),
@@ -164,10 +166,10 @@ extension GatewayInstance {
     /// Must be called where a deadline may have become earlier. A later one needs no call: the
     /// timer fires too early and is set again. So the busy path never has to call this.
     mutating func reschedule(_ connection: ConnectionID) {
-        guard var due = deadline(of: connection), let state = connections[connection] else {
-            return
-        }
-        if let scheduled = state.scheduled, scheduled <= due { return }
+        guard var due = deadline(of: connection),
+            let scheduled = connections.update(connection, { $0.scheduled })
+        else { return }
+        if let scheduled, scheduled <= due { return }
         // A far deadline has nearly always moved by then, so many are checked in one turn.
         if due.nanoseconds - now.monotonic.nanoseconds > Self.farNanoseconds {
             due = Instant(nanoseconds: due.nanoseconds - due.nanoseconds % Self.tickNanoseconds)

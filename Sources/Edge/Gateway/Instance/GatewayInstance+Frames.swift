@@ -13,7 +13,8 @@ extension GatewayInstance {
         } catch {
             return refuseInvalid(text, error, from: connection)
         }
-        if isGreeting(connection) {
+        let isOpen = isOpen(connection)
+        if !isOpen, isGreeting(connection) {
             guard case .hello(let hello) = frame else {
                 return closeSocket(
                     connection, .badFrame,
@@ -22,6 +23,7 @@ extension GatewayInstance {
             return greet(connection, hello)
         }
         guard passesRateLimit(connection, id: frame.id) else { return }
+        if isOpen, startAtOnce(frame, bytes: text.count, from: connection) { return }
         take(frame, bytes: text.count, from: connection)
     }
 
@@ -47,12 +49,14 @@ extension GatewayInstance {
     }
 
     /// Counts a frame against the rate limit. Answers it with an error if it exceeds the limit.
-    private mutating func passesRateLimit(_ connection: ConnectionID, id: FrameID?) -> Bool {
+    private mutating func passesRateLimit(
+        _ connection: ConnectionID, id: @autoclosure () -> FrameID?
+    ) -> Bool {
         let verdict = countRequest(of: connection)
         switch verdict {
         case .passed: return true
-        case .refused: refuse(verdict.report, id: id, on: connection)
-        case .exhausted: closeSocket(connection, .rateLimited, after: verdict.report, id: id)
+        case .refused: refuse(verdict.report, id: id(), on: connection)
+        case .exhausted: closeSocket(connection, .rateLimited, after: verdict.report, id: id())
         }
         return false
     }
@@ -76,16 +80,6 @@ extension GatewayInstance {
             send(.pong(time: now.wall), to: connection)
         case .unknown(let operation, let id):
             refuse(.unknownOperation(operation), id: id, on: connection)
-        case .send(let send) where canStart(bytes: bytes, on: connection):
-            let weight = RequestWeight(bytes: bytes, isQuery: false)
-            let context = RequestContext(connection: connection, form: .frame(send.id, weight))
-            let now = now.monotonic
-            let user = connections.update(connection) { state in
-                state.lastSignAt = now
-                return state.identity.user
-            }
-            guard let user else { return }
-            post(Post(send.draft, to: send.chat, by: user), for: context)
         case .send, .get, .sync, .mark, .call, .watch, .typing, .signal:
             noteSign(in: frame, on: connection)
             let fits = sockets[connection]?.requests.append(
@@ -99,11 +93,34 @@ extension GatewayInstance {
         }
     }
 
-    /// Whether a `send` can start without waiting. If so, it counts as in progress.
-    private mutating func canStart(bytes: Int, on connection: ConnectionID) -> Bool {
-        guard isOpen(connection) else { return false }
-        let settings = settings
-        return sockets.update(connection) { $0.requests.admit(bytes: bytes, settings) } == true
+    /// Lets the most frequent frames skip an empty queue. Returns false if the frame cannot.
+    private mutating func startAtOnce(
+        _ frame: ClientFrame, bytes: Int, from connection: ConnectionID
+    ) -> Bool {
+        let (maximum, now) = (settings.outstandingMaximum, now.monotonic)
+        let weight = RequestWeight(bytes: bytes, isQuery: false)
+        switch frame {
+        case .send(let send):
+            let fits = sockets.update(connection) {
+                $0.requests.admit(bytes: bytes, maximum: maximum)
+            }
+            guard fits == true else { return false }
+            let context = RequestContext(connection: connection, form: .frame(send.id, weight))
+            let user = connections.update(connection) { state in
+                state.lastSignAt = now
+                return state.identity.user
+            }
+            if let user { post(Post(send.draft, to: send.chat, by: user), for: context) }
+        case .mark, .typing:
+            let fits = sockets.update(connection) {
+                $0.requests.hasRoom(bytes: bytes, maximum: maximum)
+            }
+            guard fits == true else { return false }
+            noteSign(in: frame, on: connection)
+            start(frame, weight, on: connection)
+        case .hello, .get, .sync, .call, .watch, .signal, .ping, .unknown: return false
+        }
+        return true
     }
 
     /// Mutating, so that the value is not copied.
@@ -114,30 +131,33 @@ extension GatewayInstance {
     /// Starts waiting requests in order, as far as the limits allow.
     mutating func pumpFrames(_ connection: ConnectionID) {
         guard sockets.update(connection, { $0.requests.checkWaiting() }) == true else { return }
-        while let backlog = connections[connection]?.backlog.bytes(at: now.monotonic),
-            connections[connection]?.isOpen == true,
-            let next = sockets[connection]?.requests.next(settings, backlog: backlog)
-        {
-            start(next, on: connection)
+        while let next = takeWaiting(of: connection) {
+            start(next.frame, next.weight, on: connection)
         }
-        guard sockets[connection]?.requests.checkHeldBack() == true else { return }
+        guard sockets.update(connection, { $0.requests.checkHeldBack() }) == true else { return }
         // No answer will call this function, so a timer does, when the socket may have room.
         wakeSoon(connection)
     }
 
+    private mutating func takeWaiting(of connection: ConnectionID) -> RequestQueue.Waiting? {
+        guard isOpen(connection) else { return nil }
+        let (settings, backlog) = (settings, unsent(connection))
+        return sockets.update(connection) { $0.requests.next(settings, backlog: backlog) } ?? nil
+    }
+
     private mutating func start(
-        _ waiting: RequestQueue.Waiting, on connection: ConnectionID
+        _ frame: ClientFrame, _ weight: RequestWeight, on connection: ConnectionID
     ) {
-        guard let identity = connections[connection]?.identity else { return }
+        guard let identity = connections.update(connection, { $0.identity }) else { return }
         let user = identity.user
-        switch waiting.frame {
+        switch frame {
         case .send(let frame):
             let context = RequestContext(
-                connection: connection, form: .frame(frame.id, waiting.weight))
+                connection: connection, form: .frame(frame.id, weight))
             post(Post(frame.draft, to: frame.chat, by: user), for: context)
         case .get(let frame):
             let context = RequestContext(
-                connection: connection, form: .frame(frame.id, waiting.weight))
+                connection: connection, form: .frame(frame.id, weight))
             let read = ReadPage(
                 frame.chat, frame.position, limit: frame.limit,
                 PageFilter(isOnlyMessages: frame.isOnlyMessages, threads: frame.threads), of: user,
@@ -145,7 +165,7 @@ extension GatewayInstance {
             if let result = start(read, for: context) { answerFrame(context, result) }
         case .sync(let frame):
             let context = RequestContext(
-                connection: connection, form: .frame(frame.id, waiting.weight))
+                connection: connection, form: .frame(frame.id, weight))
             let list = ListChats(of: user, ChatList(cursor: frame.cursor, limit: frame.limit))
             if let result = start(list, for: context) { answerFrame(context, result) }
         case .mark(let frame):
@@ -155,12 +175,12 @@ extension GatewayInstance {
             ask(.mark(mark.fitting(format)), .unanswered)
         case .call(let frame):
             let context = RequestContext(
-                connection: connection, form: .call(frame.id, waiting.weight))
+                connection: connection, form: .call(frame.id, weight))
             if let result = call(frame, by: identity, for: context) { answerFrame(context, result) }
         case .watch(let watch):
             presence.watch(watch.users, on: connection, at: now.monotonic)
             send(.ok(id: watch.id, .nothing), to: connection)
-        case .typing(let chat, let isOn): passOnTyping(isOn, in: chat, from: connection)
+        case .typing(let chat, let isOn): passOnTyping(isOn, in: chat, by: user, from: connection)
         case .signal(let signal, let users): passOn(signal, to: users, from: connection)
         case .hello, .ping, .unknown: break
         }
@@ -190,7 +210,7 @@ extension GatewayInstance {
                 result.writeFrame(id: id, isCall: false, into: &$0)
             }
         case .call(let id, let weight):
-            sockets[context.connection]?.requests.answered(id, weight)
+            sockets.update(context.connection) { $0.requests.answered(id, weight) }
             writeText(to: context.connection) { result.writeFrame(id: id, isCall: true, into: &$0) }
         case .exchange: break
         }

@@ -60,7 +60,7 @@ extension GatewayInstance {
     }
 
     /// The answer to a load balancer's or a monitor's check; nil for other requests.
-    private func probe(_ request: HTTPRequest) -> OperationResult? {
+    private mutating func probe(_ request: HTTPRequest) -> OperationResult? {
         guard request.method == .get || request.method == .head else { return nil }
         return switch request.path {
         case "/healthz": .body(status: 200, #"{"status":"alive"}"#)
@@ -148,7 +148,7 @@ extension GatewayInstance {
             return start(found.type, operationRequest, for: context)
         }
         do throws(ErrorReport) {
-            let call = try authenticatedCall(found, request)
+            let call = try authenticatedCall(found, request, on: context.connection)
             exchanges.update(context.connection) { $0.remember(call) }
             return start(call, request.body, for: context)
         } catch {
@@ -156,10 +156,10 @@ extension GatewayInstance {
         }
     }
 
-    private func authenticatedCall(
-        _ found: OperationTable.Match, _ request: HTTPRequest
+    private mutating func authenticatedCall(
+        _ found: OperationTable.Match, _ request: HTTPRequest, on connection: ConnectionID
     ) throws(ErrorReport) -> HTTPSession.Call {
-        let token = try logIns.verify(request, at: now.wall).get()
+        let token = try verifyToken(of: request, on: connection).get()
         guard request.headers[Self.onBehalfOf] == nil else {
             throw ErrorReport(.notAllowed, "\(Self.onBehalfOf): needs a server key")
         }

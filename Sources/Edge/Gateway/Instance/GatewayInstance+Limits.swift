@@ -34,7 +34,7 @@ extension GatewayInstance {
             return countRequest(of: connection)
         }
         let client: ProxiedRates.Client =
-            switch logIns.verify(request, at: now.wall) {
+            switch verifyToken(of: request, on: connection) {
             case .success(let token): .user(token.user)
             case .failure: .network(clients[connection]?.network ?? "")
             }

@@ -17,7 +17,7 @@ extension GatewayInstance {
         (request.format, request.push) = (format, pushOffer)
         (request.reach, request.hasDirectory) = (settings.reach, settings.hasDirectory)
         (request.isStrict, request.serviceName) = (settings.isStrict, serviceName)
-        request.messageGroupsCount = gaps.messageGroupsCount
+        (request.limits, request.messageGroupsCount) = (limits, gaps.messageGroupsCount)
         request.sendsResetCodes = notices.sendsResetCodes
         if type is OpenSession.Type || type is RefreshSession.Type {
             request.logInTerms = LogInTerms(

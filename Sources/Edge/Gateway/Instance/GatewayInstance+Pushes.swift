@@ -9,9 +9,7 @@ extension GatewayInstance {
     private mutating func takeNumberIfWritable(
         _ connection: ConnectionID, for push: ClientSession.Push
     ) -> UInt64? {
-        let (limit, now) = (settings.sessionQueueBytesMaximum / 2, now.monotonic)
-        let keepsUp = connections.update(connection) { $0.keepsUp(below: limit, at: now) }
-        return keepsUp == true ? sessions.takeNumber(connection, for: push) : nil
+        canSendNow(connection) ? sessions.takeNumber(connection, for: push) : nil
     }
 
     /// Sends a push at once if the socket keeps up. Otherwise the push waits, and may collapse.
@@ -64,13 +62,14 @@ extension GatewayInstance {
 
     /// Whether the socket has less than half of what may wait for a session. The other half stays
     /// in the session, where it can collapse.
-    func canSendNow(_ connection: ConnectionID) -> Bool {
-        connections[connection]?.isOpen == true
-            && unsent(connection) < settings.sessionQueueBytesMaximum / 2
+    @inline(__always) mutating func canSendNow(_ connection: ConnectionID) -> Bool {
+        let (limit, now) = (settings.sessionQueueBytesMaximum / 2, now.monotonic)
+        return connections.update(connection) { $0.keepsUp(below: limit, at: now) } == true
     }
 
-    private func unsent(_ connection: ConnectionID) -> Int {
-        connections[connection]?.backlog.bytes(at: now.monotonic) ?? 0
+    mutating func unsent(_ connection: ConnectionID) -> Int {
+        let now = now.monotonic
+        return connections.update(connection) { $0.backlog.bytes(at: now) } ?? 0
     }
 
     mutating func sendNow(
@@ -84,26 +83,10 @@ extension GatewayInstance {
             }
             counters.delivered += 1
             sendEntry(push: number, tail: tail, to: connection)
-        case .gap:
-            traffic.gaps += 1
-            sendText(push.text(number), to: connection)
-        case .change: sendText(push.text(number), to: connection)
-        }
-    }
-}
-
-extension ClientSession.Push {
-    /// The frame with its number.
-    func text(_ number: UInt64) -> Bytes {
-        var writer = ByteWriter(reserving: 64 + ClientSession.size(of: self))
-        switch self {
-        case .entry(_, _, let tail), .described(_, _, let tail, _):
-            EntryFrame.write(push: number, tail: tail, into: &writer)
         case .gap(let chat, let head):
-            ServerFrame.gap(push: number, chat: chat, head: head).encode(into: &writer)
-        case .change(let change):
-            ServerFrame.change(push: number, change).encode(into: &writer)
+            traffic.gaps += 1
+            send(.gap(push: number, chat: chat, head: head), to: connection)
+        case .change(let change): send(.change(push: number, change), to: connection)
         }
-        return writer.take()
     }
 }

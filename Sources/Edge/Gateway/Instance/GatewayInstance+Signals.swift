@@ -18,13 +18,14 @@ struct PendingSignal: Sendable {
 
 // Typing and signals. Nothing stores them, and nothing waits for their delivery.
 extension GatewayInstance {
-    mutating func passOnTyping(_ isOn: Bool, in chat: ChatID, from connection: ConnectionID) {
+    mutating func passOnTyping(
+        _ isOn: Bool, in chat: ChatID, by user: UserID, from connection: ConnectionID
+    ) {
         // Clients hide an indicator after some seconds, so its end can be dropped too.
         if traffic.isOverloaded {
             traffic.typingShed += 1
             return
         }
-        guard let user = connections[connection]?.identity.user else { return }
         let text = ServerFrame.typing(chat: chat, user: user, isOn: isOn).encoded()
         ask(
             .query(.recipients(chat: chat, user: user, among: nil, at: now.wall), chat: chat),
@@ -97,7 +98,7 @@ extension GatewayInstance {
             return conclude(signal, with: .refused(ErrorReport(answer)))
         }
         let isExcluded = Set(excluded)
-        send(signal, to: users.filter { !isExcluded.contains($0) })
+        send(signal, to: excluded.isEmpty ? users : users.filter { !isExcluded.contains($0) })
         conclude(signal, with: .noContent)
     }
 

@@ -92,7 +92,8 @@ extension GatewayInstance {
         }
     }
 
-    private func isEcho(_ connection: ConnectionID) -> Bool {
+    /// Mutating, so that the gateway is not copied.
+    private mutating func isEcho(_ connection: ConnectionID) -> Bool {
         settings.servesEcho && sockets[connection]?.isEcho == true
     }
 
@@ -107,10 +108,12 @@ extension GatewayInstance {
     }
 
     mutating func sendText(_ text: Bytes, to connection: ConnectionID) {
-        write(to: connection) {
-            WebSocketEncoder.writeHeader(opcode: .text, payloadCount: text.count, into: &$0)
+        let isCopied = text.count <= Self.copiedBytesMaximum
+        write(to: connection) { output in
+            WebSocketEncoder.writeHeader(opcode: .text, payloadCount: text.count, into: &output)
+            if isCopied { output.writeRaw(text) }
         }
-        send(text, to: connection)
+        if !isCopied { send(text, to: connection) }
     }
 
     /// Sends an entry. A small one is copied into the output; the bytes of a large one are shared

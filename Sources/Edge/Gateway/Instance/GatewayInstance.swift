@@ -319,11 +319,13 @@ public struct GatewayInstance: Sendable {
         swap(&self.directives, &directives)
     }
 
-    mutating func ask(_ request: ClusterRequest, _ operation: PendingOperation) {
-        directives.append(.ask(remember(operation), request))
+    mutating func ask(_ request: consuming ClusterRequest, _ operation: consuming PendingOperation)
+    {
+        let id = remember(operation)
+        directives.append(.ask(id, request))
     }
 
-    mutating func remember(_ operation: PendingOperation) -> RequestID {
+    mutating func remember(_ operation: consuming PendingOperation) -> RequestID {
         lastRequest += 1
         let request = RequestID(lastRequest)
         pending[request] = operation

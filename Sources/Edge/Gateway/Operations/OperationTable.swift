@@ -45,10 +45,9 @@ public enum OperationTable {
     static func find(method: Bytes, target: Bytes) -> Match? {
         guard target.count <= targetBytesMaximum else { return nil }
         let parts = target.cut(at: UInt8(ascii: "?"))
-        let segments = parts.before.split(at: UInt8(ascii: "/"), maximum: 8)
-        guard segments.count >= 3, segments[0].isEmpty, segments[1].equals("v1") else { return nil }
-        let query = Query(parts.after ?? Bytes())
-        let (path, rows) = (Array(segments.dropFirst(2)), rows)
+        guard parts.before.count >= 4, parts.before.slice(0..<4).equals("/v1/") else { return nil }
+        let path = parts.before.suffix(from: 4).split(at: UInt8(ascii: "/"), maximum: 6)
+        let (query, rows) = (Query(parts.after ?? Bytes()), rows)
         for route in rows.indices where rows[route].segments.count == path.count {
             guard rows[route].method == method, let ids = rows[route].match(path) else { continue }
             if let name = rows[route].requiredParameter, !query.has(name) { continue }

@@ -117,7 +117,8 @@ struct PollSession: Sendable {
             else {
                 return frame
             }
-            return note.entry.gap.text(note.push)
+            return ServerFrame.gap(push: note.push, chat: note.entry.chat, head: note.entry.seq)
+                .encoded()
         }
     }
 

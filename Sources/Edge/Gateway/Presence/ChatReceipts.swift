@@ -32,7 +32,9 @@ struct ChatReceipts: Sendable {
     var hasWaiting: Bool { !waiting.isEmpty }
     var isInRound: Bool { !round.isEmpty }
 
-    mutating func add(_ marks: [Mark], for readers: [UserID], membersCount: Int) {
+    /// Returns the change of `size`.
+    mutating func add(_ marks: [Mark], for readers: [UserID], membersCount: Int) -> Int {
+        let earlierSize = size
         (self.readers, self.membersCount) = (readers, membersCount)
         for mark in marks {
             if isSummary {
@@ -41,6 +43,7 @@ struct ChatReceipts: Sendable {
                 merge(mark)
             }
         }
+        return size - earlierSize
     }
 
     /// Keeps one mark for each member and thread.

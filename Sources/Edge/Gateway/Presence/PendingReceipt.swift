@@ -18,31 +18,32 @@ struct PendingReceipt: Sendable {
 
     var sign: SignOfLife { SignOfLife(.receipt, of: mark.user, in: mark.chat, to: recipients) }
 
-    /// The whole mark if the reader and the recipient both share reads, otherwise only `delivered`.
+    /// Adds the whole mark if the reader and the recipient both share reads, else only `delivered`.
     ///
     /// - Parameter allowed: the recipients from whom no block or request withholds it.
-    func frames(
+    func addFrames(
         for allowed: [UserID], under rights: ReceiptRights, _ sessions: inout ReceiptSessions,
-        in table: SessionTable
-    ) -> [ReceiptFrame] {
-        var (frames, rest) = ([ReceiptFrame](), allowed)
+        in table: SessionTable, to frames: inout [ReceiptFrame]
+    ) {
+        var rest = allowed
         if rights.sharesReads(mark.user) {
-            let users = allowed.filter(rights.sharesReads)
-            rest.removeAll(where: rights.sharesReads)
+            rest = allowed.filter { !rights.sharesReads($0) }
+            let users = rest.isEmpty ? allowed : allowed.filter { rights.sharesReads($0) }
             var receipt = Receipt(
                 chat: mark.chat, user: mark.user, delivered: mark.delivered, read: mark.read)
             (receipt.thread, receipt.threadRead) = (mark.thread, mark.threadRead)
-            frames.append((receipt, sessions.select(audience, of: users, for: mark, in: table)))
+            let connections = sessions.select(audience, of: users, for: mark, in: table)
+            if !connections.isEmpty { frames.append((receipt, connections)) }
         } else if mark.delivered == nil {
             // Sessions with summaries must not count as told, so that they get the next holder.
-            return []
+            return
         }
+        guard !rest.isEmpty else { return }
         // Recipients who hide their own reads get none from any holder, so they do count as told.
         let others = sessions.select(audience, of: rest, for: mark, in: table)
-        if let delivered = mark.delivered {
+        if let delivered = mark.delivered, !others.isEmpty {
             frames.append((Receipt(chat: mark.chat, user: mark.user, delivered: delivered), others))
         }
-        return frames.filter { !$0.connections.isEmpty }
     }
 }
 

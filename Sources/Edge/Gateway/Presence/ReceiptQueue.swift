@@ -52,11 +52,11 @@ struct ReceiptQueue: Sendable {
         }
         func add(isSummary: Bool) {
             let key = Key(chat: chat, isSummary: isSummary)
-            let earlierSize = chats[key]?.size
-            chats[key, default: ChatReceipts(isSummary: isSummary)]
+            let chatsCount = chats.count
+            let growth = chats[key, default: ChatReceipts(isSummary: isSummary)]
                 .add(marks, for: readers, membersCount: membersCount)
-            size += (chats[key]?.size ?? 0) - (earlierSize ?? 0)
-            if earlierSize == nil { schedule(key, at: now) }
+            size += growth
+            if chats.count > chatsCount { schedule(key, at: now) }
         }
         if !isSmall { add(isSummary: true) }
         if membersCount <= ReceiptLimits.audienceMaximum { add(isSummary: false) }
@@ -77,7 +77,7 @@ struct ReceiptQueue: Sendable {
             chats[key] = chat
             // Looking for recipients takes time too, even if there are none.
             count += max(chat.readers.count, receipts.reduce(0) { $0 + $1.recipients.count })
-            signs += receipts.map(\.sign)
+            for receipt in receipts { signs.append(receipt.sign) }
             if receipts.isEmpty { schedule(key, at: now) } else { batch.append((key, receipts)) }
         }
         isBehind = count >= ChatReceipts.turnRecipientsMaximum
@@ -94,7 +94,7 @@ struct ReceiptQueue: Sendable {
             guard let rights else { continue }
             for receipt in receipts {
                 let allowed = rights.recipients(of: number, among: receipt.recipients)
-                frames += receipt.frames(for: allowed, under: rights, &sessions, in: table)
+                receipt.addFrames(for: allowed, under: rights, &sessions, in: table, to: &frames)
                 number += 1
             }
         }

@@ -46,7 +46,7 @@ struct MissedUpdates: Sendable {
 
     var isEmpty: Bool { groups.isEmpty }
 
-    var nextDeadline: Instant? { groups.values.compactMap(\.retryAt).min() }
+    var nextDeadline: Instant? { groups.isEmpty ? nil : groups.values.compactMap(\.retryAt).min() }
 
     /// Adds what `user` may have missed after `since`.
     mutating func add(_ user: UserID, of group: ReplicaGroupID, since: LogIndex) {

@@ -1,7 +1,9 @@
 import Base
 import ChatWire
 import ClusterRequests
+import Gateway
 import HTTPWire
+import MembershipWire
 import MessageWire
 import Testing
 
@@ -24,6 +26,30 @@ struct RepeatedRequestTests {
         rig.pass(.seconds(3))
         try rig.request(.post, Self.target, body: Self.body, token: token, on: client)
         #expect(rig.asked.isEmpty)
+        #expect(try rig.response(on: client)?.status == 401)
+    }
+
+    @Test(
+        "or only its token fail when the token has expired or is revoked", arguments: [false, true])
+    func cachedToken(isRevoked: Bool) throws {
+        var rig = Rig()
+        let client = rig.connect()
+        let token = Rig.token(Rig.user(0), expires: Rig.wallStart + 2_000)
+        for limit in 1...2 {
+            try rig.request(.get, Self.target + "?limit=\(limit)", token: token, on: client)
+            #expect(rig.asked.count == 1)
+            rig.answer(.failed(.overloaded))
+            #expect(try rig.response(on: client)?.status == 503)
+        }
+        if isRevoked {
+            let revocation = Revocation(
+                user: Rig.user(0), index: LogIndex(9), newestDevice: DeviceID(9), valid: [],
+                isDisabled: false, lastIssued: WallTime(milliseconds: Rig.wallStart))
+            rig.act { $0.revoke([revocation], at: $1, into: &$2) }
+        } else {
+            rig.pass(.seconds(3))
+        }
+        try rig.request(.get, Self.target, token: token, on: client)
         #expect(try rig.response(on: client)?.status == 401)
     }
 
