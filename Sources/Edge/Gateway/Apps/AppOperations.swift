@@ -18,8 +18,6 @@ extension GatewayInstance {
     func operation(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> any RunningOperation {
-        var request = request
-        request.limits = limits
         var plain: any RunningOperation =
             if let other = try appOperation(type, for: request) { other } else {
                 try type.init(request)

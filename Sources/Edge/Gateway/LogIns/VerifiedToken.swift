@@ -8,7 +8,7 @@ struct VerifiedToken: Sendable {
     /// The value of `Authorization`.
     let field: Bytes
     let claims: AccessToken
-    /// How many revocations the node knew when it checked the token.
+    /// `LogIns.revocationsCount` at the check. New epochs and unread lists raise it too.
     let revocations: UInt64
 }
 

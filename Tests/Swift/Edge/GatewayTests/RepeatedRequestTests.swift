@@ -29,9 +29,10 @@ struct RepeatedRequestTests {
         #expect(try rig.response(on: client)?.status == 401)
     }
 
-    @Test(
-        "or only its token fail when the token has expired or is revoked", arguments: [false, true])
-    func cachedToken(isRevoked: Bool) throws {
+    enum Invalidation: CaseIterable { case expiry, revocation, newEpoch, unreadList }
+
+    @Test("or only its token fail once the token is invalid", arguments: Invalidation.allCases)
+    func cachedToken(after invalidation: Invalidation) throws {
         var rig = Rig()
         let client = rig.connect()
         let token = Rig.token(Rig.user(0), expires: Rig.wallStart + 2_000)
@@ -41,16 +42,19 @@ struct RepeatedRequestTests {
             rig.answer(.failed(.overloaded))
             #expect(try rig.response(on: client)?.status == 503)
         }
-        if isRevoked {
+        switch invalidation {
+        case .revocation:
             let revocation = Revocation(
                 user: Rig.user(0), index: LogIndex(9), newestDevice: DeviceID(9), valid: [],
                 isDisabled: false, lastIssued: WallTime(milliseconds: Rig.wallStart))
             rig.act { $0.revoke([revocation], at: $1, into: &$2) }
-        } else {
-            rig.pass(.seconds(3))
+        case .expiry: rig.pass(.seconds(3))
+        case .newEpoch:
+            rig.act { $0.revocationsRead(of: .allPartitions, in: TokenEpoch(7), at: $1, into: &$2) }
+        case .unreadList: rig.act { $0.awaitRevocations(of: [.allPartitions], at: $1, into: &$2) }
         }
         try rig.request(.get, Self.target, token: token, on: client)
-        #expect(try rig.response(on: client)?.status == 401)
+        #expect(try rig.response(on: client)?.status == (invalidation == .unreadList ? 503 : 401))
     }
 
     @Test("belong to the user of their own token")
