@@ -31,12 +31,13 @@ extension MessageMachine {
     }
 
     private mutating func serve(search: Result<MessageQuery, DecodeFailure>) -> MachineResponse {
-        let response = respond(to: search)
-        // Before format 3, a seal would give the entries no index.
-        if rules.isThirdFormat, case .reading(let reading as SearchReading) = response {
-            openScans.add(bytes: reading.openBytes)
+        switch response(to: search) {
+        case .now(let answer): return .now(answer.encoded())
+        case .reading(let reading):
+            // Before format 3, a seal would give the entries no index.
+            if rules.isThirdFormat { openScans.add(bytes: reading.openBytes) }
+            return .reading(reading)
         }
-        return response
     }
 
     /// Only notifications ask for these totals, so they become badges.

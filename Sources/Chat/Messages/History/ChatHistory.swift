@@ -149,11 +149,14 @@ struct EntryCursor {
 protocol EntryReading: HistoryReading {
     /// Whether it is short enough for the node's thread, if its entries are in memory.
     var isQuick: Bool { get }
+    /// The size of the open entries that it scans, because they have no search index yet.
+    var openBytes: Int { get }
 
     func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer
 }
 
 extension EntryReading {
+    var openBytes: Int { 0 }
     var refusal: Bytes { MessageAnswer.refused(.unreadable).encoded() }
 
     func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes { try answer(load).encoded() }

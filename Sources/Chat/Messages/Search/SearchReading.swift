@@ -51,17 +51,30 @@ struct SearchReading: EntryReading {
         indexed = (seal, ask(IndexQuestion(words: words, chats: chats, lastSeal: seal)))
     }
 
+    /// Rules out most chats cheaply: the indexes list nothing for them, and cover all entries.
+    private func placesWithCandidates() -> [Int] {
+        guard let (seal, answer) = indexed else { return Array(chats.indices) }
+        let (opened, hasLaterSeals) = (open.keys, seal < sealed.lastSeal.number)
+        var (places, nextOpen) = ([Int](), 0)
+        for (place, chat) in chats.enumerated() {
+            if nextOpen < opened.count, opened[nextOpen] == chat {
+                nextOpen += 1
+            } else if answer[place].isEmpty {
+                guard hasLaterSeals, sealed.heldHead(of: chat, in: (seal + 1)...(.max)) != nil
+                else { continue }
+            }
+            places.append(place)
+        }
+        return places
+    }
+
     /// Nil if the chat at this place of `chats` has no candidates.
     private func beginWalk(
         throughChatAt place: Int, _ probe: WordProbe, _ load: ChunkLoader
     ) throws(SealedPlace) -> (walk: SearchWalk, start: EntryPlace)? {
         let (chat, seal, ranges) = (chats[place], indexed?.seal ?? 0, indexed?.answer[place])
         var source = open[chat]
-        if source == nil,
-            ranges?.isEmpty != true || sealed.heldHead(of: chat, in: (seal + 1)...(.max)) != nil
-        {
-            source = sealed.readable(chat, by: search.user, isByKey: isByKey)
-        }
+        if source == nil { source = sealed.readable(chat, by: search.user, isByKey: isByKey) }
         guard let source else { return nil }
         let head = sealed.heldHead(of: chat, in: 0...seal) ?? source.history.sealedEnd.head
         let candidates = SearchCandidates(in: source, indexed: ranges, through: head)
@@ -84,7 +97,7 @@ struct SearchReading: EntryReading {
         }
         // A binary heap with the newest entry on top. A sorted array is one.
         var (heap, walks) = ([Next](), [SearchWalk]())
-        for index in chats.indices {
+        for index in placesWithCandidates() {
             guard let (walk, start) = try beginWalk(throughChatAt: index, matcher.probe, load)
             else { continue }
             heap.append((start, walks.count, isFirst: true))

@@ -58,7 +58,7 @@ struct WordMatcher {
             if folded.bytes.count > 1 { parts.append(Array(folded.bytes)) }
         }
         guard (1...Search.wordsMaximum).contains(parts.count) else { return nil }
-        let all = ArraySlice(parts.flatMap { $0 })
+        let all = (parts.count == 1 ? parts[0] : parts.flatMap { $0 })[...]
         // Without its closing space, the last word also matches longer ones.
         parts[parts.count - 1].removeLast()
         var keys: [ClosedRange<IndexKey>] = []

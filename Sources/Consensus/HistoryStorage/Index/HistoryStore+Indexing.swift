@@ -25,9 +25,10 @@ extension HistoryStore {
 
     /// This replica serves a search.
     mutating func noteSearch(of group: ReplicaGroupID, at now: Instant) {
-        guard let state = groups[group], state.isOpen else { return }
-        let missesIndex = unindexedRun(of: state) != nil
-        guard state.searches?.missesIndex != missesIndex else { return }
+        let state = groups.update(group) { ($0.isOpen, $0.runs.intact, $0.searches?.missesIndex) }
+        guard let (isOpen, runs, missedIndex) = state, isOpen else { return }
+        let missesIndex = runs.contains { indexBytes[$0.name] == nil }
+        guard missedIndex != missesIndex else { return }
         groups.update(group) {
             $0.searches = $0.searches ?? Searches()
             $0.searches?.missesIndex = missesIndex

@@ -30,6 +30,11 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         self.partitions = partitions
     }
 
+    /// One word tells almost all runs apart. Each search looks up all runs of its group.
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(last.stamp ^ (first &<< 32) ^ UInt64(group.rawValue))
+    }
+
     /// Nil for all other files, unfinished runs included.
     public init?(_ file: FileName) {
         guard file.text.hasPrefix(Self.prefix) else { return nil }

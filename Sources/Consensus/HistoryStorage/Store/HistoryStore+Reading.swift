@@ -37,11 +37,12 @@ extension HistoryStore {
         _ reading: any HistoryReading, of group: ReplicaGroupID, for reader: Reading.Reader,
         at now: Instant
     ) {
+        let attempt = groups.update(group) { $0.attempt } ?? 0
         run(
             nextJob(),
             Reading(
                 sealed: SealedReading(reading: reading), group: group, reader: reader,
-                deadline: now + Self.readingTimeout, attempt: groups[group]?.attempt ?? 0))
+                deadline: now + Self.readingTimeout, attempt: attempt))
     }
 
     private func readableRuns(for reading: Reading) -> [Run] {

@@ -44,7 +44,8 @@ public struct HistoryStore: Sendable {
         case observe(HistoryObservation)
     }
 
-    enum Job: Sendable {
+    /// Indirect, because the end of one job moves all later ones in `jobs`.
+    indirect enum Job: Sendable {
         case sealing(Sealing)
         case merging(Merging)
         case indexing(Indexing)
