@@ -15,11 +15,31 @@ const FAILURE_PAUSE_MILLISECONDS = 2000;
 /** A rate limit that asks for a longer wait is worth showing. */
 const HOLD_MILLISECONDS_MINIMUM = 1000;
 
+/** The message of each snapshot. */
+const snapshotOriginals = new WeakMap();
+
+/**
+ * Lets a list find a message in place of its snapshot, since released programs call
+ * `list().includes(sent)`. The methods are not enumerable, so the list still equals a plain array.
+ *
+ * @type {(list: object[]) => object[]}
+ */
+function findingOriginals(list) {
+  for (const name of ["includes", "indexOf", "lastIndexOf"]) {
+    const value = (wanted, ...range) => {
+      const snapshot = wanted && list.find((item) => snapshotOriginals.get(item) === wanted);
+      return Array.prototype[name].call(list, snapshot ?? wanted, ...range);
+    };
+    Object.defineProperty(list, name, { value, configurable: true, writable: true });
+  }
+  return list;
+}
+
 /** The unsent messages that are not among these entries yet. */
 export function withoutArrived(messages, entries, user) {
   const own = entries.filter((entry) => entry.from === user);
   const arrived = new Set(own.map((entry) => entry.client_id).filter(Boolean));
-  return messages.filter((message) => !arrived.has(message.client_id));
+  return findingOriginals(messages.filter((message) => !arrived.has(message.client_id)));
 }
 
 /**
@@ -40,8 +60,6 @@ export class Outbox {
   #messages = new Map();
   /** By message, until it changes. */
   #snapshots = new WeakMap();
-  /** The message of each snapshot. */
-  #originals = new WeakMap();
   #lists = new StableLists();
   #busyChats = new Set();
   /** Those in which the app encrypts a message again. Only its commits and proposals pass. */
@@ -69,12 +87,13 @@ export class Outbox {
 
   /** The unsent messages of one chat or of all, the oldest first. */
   list(chat) {
-    return this.#lists.of(chat, this.#queue(chat).map((message) => this.#snapshot(message)));
+    const snapshots = this.#queue(chat).map((message) => this.#snapshot(message));
+    return this.#lists.of(chat, findingOriginals(snapshots));
   }
 
   /** For an item of `list`, the object that `send` has returned. It follows all later changes. */
   live(message) {
-    return this.#originals.get(message) ?? message;
+    return snapshotOriginals.get(message) ?? message;
   }
 
   /** See `client.send`. Throws if the store cannot keep the message. */
@@ -127,7 +146,7 @@ export class Outbox {
   #snapshot(message) {
     const snapshot = this.#snapshots.get(message) ?? { ...message };
     this.#snapshots.set(message, snapshot);
-    this.#originals.set(snapshot, message);
+    snapshotOriginals.set(snapshot, message);
     return snapshot;
   }
 
