@@ -71,6 +71,25 @@ class Pages(unittest.TestCase):
 
 
 class Recipes(unittest.TestCase):
+    @needs("curl", "node")
+    def test_a_guest_reads_a_channel_and_keeps_the_account(self):
+        cluster = self.enterContext(Cluster(accounts={"appKeys": ["site"]}))
+        cluster.start()
+        export = f"```sh\nexport SECRETS='{cluster.secrets}'\n```\n"
+        recipes = page("recipes", cluster)
+        shown = re.search("```text\n(.*?)```", recipes, re.DOTALL)[1]
+        self.assertEqual(follow(export + recipes, cluster), shown)
+        (cluster.folder / "visits.mjs").write_text("""import { guestAssertion } from "./guests.mjs";
+            const session = {};
+            console.log(...[session, session, {}].map(guestAssertion));""")
+        anna = User(cluster, "anna")
+        first, again, other = (
+            anna.call("POST", "/v1/sessions", {"assertion": assertion})["user"]
+            for assertion in follow(export + "```sh\nnode visits.mjs\n```", cluster).split()
+        )
+        self.assertEqual(first, again)
+        self.assertNotEqual(first, other)
+
     @needs("curl", "jq")
     def test_the_guides_for_a_back_end_and_a_page_print_what_they_show(self):
         def blocks(language):
