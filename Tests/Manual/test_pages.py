@@ -72,16 +72,17 @@ class Pages(unittest.TestCase):
 
 class Recipes(unittest.TestCase):
     @needs("curl", "node")
-    def test_a_guest_reads_a_channel_and_keeps_the_account(self):
+    def test_a_visitor_reads_a_channel_and_keeps_the_account(self):
         cluster = self.enterContext(Cluster(accounts={"appKeys": ["site"]}))
         cluster.start()
         export = f"```sh\nexport SECRETS='{cluster.secrets}'\n```\n"
         recipes = page("recipes", cluster)
         shown = re.search("```text\n(.*?)```", recipes, re.DOTALL)[1]
         self.assertEqual(follow(export + recipes, cluster), shown)
-        (cluster.folder / "visits.mjs").write_text("""import { guestAssertion } from "./guests.mjs";
+        (cluster.folder / "visits.mjs").write_text("""
+            import { visitorAssertion } from "./visitors.mjs";
             const session = {};
-            console.log(...[session, session, {}].map(guestAssertion));""")
+            console.log(...[session, session, {}].map(visitorAssertion));""")
         anna = User(cluster, "anna")
         first, again, other = (
             anna.call("POST", "/v1/sessions", {"assertion": assertion})["user"]
