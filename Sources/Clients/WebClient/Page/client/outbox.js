@@ -22,7 +22,7 @@ const snapshotOriginals = new WeakMap();
  * Lets a list find a message in place of its snapshot, since released programs call
  * `list().includes(sent)`. The methods are not enumerable, so the list still equals a plain array.
  *
- * @type {(list: object[]) => object[]}
+ * @type {(list: any[]) => any[]}
  */
 function findingOriginals(list) {
   for (const name of ["includes", "indexOf", "lastIndexOf"]) {
