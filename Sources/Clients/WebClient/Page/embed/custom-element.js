@@ -13,6 +13,8 @@ import { endLogIn, identify, storageName } from "./shared-log-ins.js";
  */
 
 const START_RETRY_MILLISECONDS = 10_000;
+/** The pauses before the further calls of an assertion function that fails. */
+const ASSERTION_RETRY_MILLISECONDS = [1000, 3000, 10_000];
 
 /** @type {Set<RookeryElement>} */
 const connectedElements = new Set();
@@ -26,6 +28,7 @@ export class RookeryElement extends HTMLElement {
   /** @type {AssertionSource | undefined} */
   #assertion;
   #assertionSerial = 0;
+  #failedCalls = 0;
   /** @type {Client | undefined} */
   #givenClient;
   /** @type {{surface: ElementSurface, client: Client, subject?: string} | undefined} */
@@ -60,6 +63,7 @@ export class RookeryElement extends HTMLElement {
   set assertion(source) {
     if (source === this.#assertion) return;
     this.#assertion = source;
+    this.#failedCalls = 0;
     this.#assertionSerial = this.#logIns.nextSerial();
     if (!this.#givenClient) this.#start();
   }
@@ -78,8 +82,9 @@ export class RookeryElement extends HTMLElement {
   async logOut() {
     const [client, urls, owner] = [this.#givenClient, this.#urls, this.#owner];
     const sharing = [...connectedElements].filter((other) => other.#owner === owner);
+    const sources = [this, ...sharing].map((other) => other.#assertion);
     for (const other of new Set([this, ...sharing])) other.#forgetUser();
-    await (client ? endLogIn(client) : this.#logIns.logOut(urls));
+    await (client ? endLogIn(client) : this.#logIns.logOut(urls, sources));
   }
 
   connectedCallback() {
@@ -151,7 +156,7 @@ export class RookeryElement extends HTMLElement {
     try {
       await Promise.all([loadResources(this.#shadow), this.#logIn(isCurrent)]);
     } catch (error) {
-      if (isCurrent()) this.#fail(error instanceof Error ? error : new Error(`${error}`));
+      if (isCurrent()) this.#fail(error);
     }
   }
 
@@ -159,15 +164,25 @@ export class RookeryElement extends HTMLElement {
   async #logIn(isCurrent) {
     if (this.#givenClient) return this.#show(this.#givenClient, isCurrent);
     if (!this.#assertion) return;
+    const isFunction = typeof this.#assertion === "function";
     // A function answers for the user at the time of its call.
-    if (typeof this.#assertion === "function") this.#assertionSerial = this.#logIns.nextSerial();
-    const identity = await identify(this.#assertion);
-    if (!isCurrent()) return;
-    if (!this.#logIns.admit(this.#urls, identity.subject, this.#assertionSerial)) {
+    if (isFunction) this.#assertionSerial = this.#logIns.nextSerial();
+    const identity = await identify(this.#assertion).catch((error) => {
+      if (!isFunction || !isCurrent()) throw error;
+      this.#fail(error, ASSERTION_RETRY_MILLISECONDS[this.#failedCalls++]);
+    });
+    if (!identity || !isCurrent()) return;
+    const admission = this.#logIns.admit(this.#urls, identity, this.#assertionSerial);
+    if (admission !== "admitted") {
       this.#clear();
-      return this.#loseUser("erased");
+      // Within one second, a server may sign the same assertion twice.
+      const asksAgain = admission === "used" && isFunction && this.#failedCalls++ === 0;
+      return asksAgain ? this.#startAfter(1000) : this.#loseUser("erased");
     }
-    if (identity.subject === this.#shown?.subject) return this.#shown.surface.reveal();
+    this.#failedCalls = 0;
+    if (identity.subject === this.#shown?.subject && !this.#shown.client.isClosed) {
+      return this.#shown.surface.reveal();
+    }
     this.#clear();
     this.#shadow.append(surfaceRoot(skeleton(t("One moment …"))));
     const holder = { signal: this.#lifetime.signal, onReplaced: () => this.#loseUser("erased") };
@@ -203,13 +218,20 @@ export class RookeryElement extends HTMLElement {
     this.#report(Object.assign(new Error(`The log-in has ended: ${reason}`), { code: reason }));
   }
 
-  /** @param {Error & {code?: string, isTemporary?: boolean}} error */
-  #fail(error) {
+  /** @param {number} milliseconds */
+  #startAfter(milliseconds) {
+    const timer = setTimeout(() => this.#start(), milliseconds);
+    this.#lifetime.signal.addEventListener("abort", () => clearTimeout(timer));
+  }
+
+  /** @type {(thrown: unknown, retryMilliseconds?: number) => void} */
+  #fail(thrown, retryMilliseconds) {
+    /** @type {Error & {code?: string, isTemporary?: boolean}} */
+    const error = thrown instanceof Error ? thrown : new Error(`${thrown}`);
     this.#startCount += 1;
     this.#clear();
-    if (error.isTemporary || error.code === "offline") {
-      const timer = setTimeout(() => this.#start(), START_RETRY_MILLISECONDS);
-      this.#lifetime.signal.addEventListener("abort", () => clearTimeout(timer));
+    if (retryMilliseconds || error.isTemporary || error.code === "offline") {
+      this.#startAfter(retryMilliseconds ?? START_RETRY_MILLISECONDS);
     }
     this.#report(error, button(t("Try again"), () => this.#start()));
   }

@@ -1,12 +1,14 @@
 // The clients of elements that log in with an assertion.
+import { UsedAssertions } from "./used-assertions.js";
 
 /**
  * @typedef {import("../client.js").RookeryClient} Client
  * @typedef {string | (() => string | Promise<string>)} AssertionSource
- * @typedef {{subject: string, text: string, source: AssertionSource}} Identity
+ * @typedef {{subject: string, text: string, expires: number, source: AssertionSource}} Identity
+ * @typedef {"admitted" | "outdated" | "used"} Admission
  * @typedef {object} SharedLogIn
  * @property {string} subject
- * @property {Promise<Client>} client
+ * @property {Promise<Client>} [client] Is absent after the page has closed it.
  * @property {Set<() => void>} holders Each clears one element.
  * @property {number} [closingTimer]
  */
@@ -29,8 +31,9 @@ export async function identify(source) {
   const text = await assertionText(source);
   try {
     const claims = atob(text.split(".")[1].replaceAll("-", "+").replaceAll("_", "/"));
-    const { iss, sub } = JSON.parse(claims);
-    return { subject: JSON.stringify([iss, sub]), text, source };
+    const { iss, sub, exp } = JSON.parse(claims);
+    const expires = Number.isFinite(exp) ? exp * 1000 : 0;
+    return { subject: JSON.stringify([iss, sub]), text, expires, source };
   } catch (cause) {
     throw new TypeError('"assertion" must be a JSON Web Token, or a function for one', { cause });
   }
@@ -65,6 +68,8 @@ export class SharedLogIns {
    */
   #newest = new Map();
   #lastSerial = 0;
+  /** @type {Record<string, UsedAssertions>} By the name of the database. */
+  #used = {};
 
   /** @param {typeof import("../client.js").connect} connect */
   constructor(connect) {
@@ -77,16 +82,20 @@ export class SharedLogIns {
   }
 
   /**
-   * Refuses an assertion from before a log-out or a change of user. An element still has one if it
-   * was outside the page at that time, or was waiting for its function or for its next attempt.
+   * Refuses an assertion from before a log-out or a change of user. It is "outdated" if its element
+   * was outside the page at that time, or was waiting for its function or for its next attempt. It
+   * is "used" if the page has given it again since then, as when it restores earlier markup.
    *
-   * @type {(urls: string[], subject: string, serial: number) => boolean}
+   * @type {(urls: string[], identity: Identity, serial: number) => Admission}
    */
-  admit(urls, subject, serial) {
+  admit(urls, identity, serial) {
     const newest = this.#newest.get(storageName(urls));
-    if (newest && serial <= newest.serial) return subject === newest.subject;
-    this.#newest.set(storageName(urls), { subject, serial });
-    return true;
+    const isNewest = !newest || serial > newest.serial;
+    if (!isNewest && identity.subject !== newest.subject) return "outdated";
+    if (this.#usedAt(urls).isRefused(identity.text)) return "used";
+    this.#usedAt(urls).add(identity);
+    if (isNewest) this.#newest.set(storageName(urls), { subject: identity.subject, serial });
+    return "admitted";
   }
 
   /**
@@ -100,7 +109,9 @@ export class SharedLogIns {
     const name = storageName(urls);
     const earlier = this.#logIns.get(name);
     if (earlier && earlier.subject !== identity.subject) this.#end(urls).catch(reportError);
-    const logIn = this.#logIns.get(name) ?? this.#begin(urls, identity);
+    /** @type {SharedLogIn} */
+    const logIn = this.#logIns.get(name) ?? { subject: identity.subject, holders: new Set() };
+    this.#logIns.set(name, logIn);
     clearTimeout(logIn.closingTimer);
     logIn.holders.add(onReplaced);
     signal.addEventListener("abort", () => {
@@ -108,51 +119,72 @@ export class SharedLogIns {
       if (logIn.holders.size > 0) return;
       logIn.closingTimer = setTimeout(() => this.#close(name, logIn), CLOSING_DELAY_MILLISECONDS);
     });
-    return logIn.client;
+    return (logIn.client ??= this.#open(urls, identity, logIn));
   }
 
-  /** @param {string[]} urls Also ends a log-in that an earlier page has stored. */
-  logOut(urls) {
+  /**
+   * Also ends a log-in that an earlier page has stored.
+   *
+   * @param {string[]} urls
+   * @param {unknown[]} sources The elements' assertions, which they may not have used yet.
+   */
+  logOut(urls, sources) {
+    for (const text of sources) if (typeof text === "string") this.#usedAt(urls).add({ text });
+    this.#usedAt(urls).refuseAll();
     this.#newest.set(storageName(urls), { serial: this.nextSerial() });
     return this.#end(urls);
+  }
+
+  /** @param {string[]} urls */
+  #usedAt(urls) {
+    return (this.#used[storageName(urls)] ??= new UsedAssertions(storageName(urls)));
   }
 
   /** @param {string[]} urls */
   #end(urls) {
     const storage = storageName(urls);
     const logIn = this.#logIns.get(storage);
+    const opened = logIn?.client;
     this.#logIns.delete(storage);
     for (const clear of [...(logIn?.holders ?? [])]) clear();
     const stored = () => this.#connect({ url: urls, storage });
     return this.#inTurn(async () => {
-      const client = await (logIn?.client.catch(stored) ?? stored());
+      const client = await (opened?.catch(stored) ?? stored());
       if (client) await endLogIn(client);
     });
   }
 
-  /** @type {(urls: string[], identity: Identity) => SharedLogIn} */
-  #begin(urls, { subject, text, source }) {
+  /** @type {(urls: string[], identity: Identity, logIn: SharedLogIn) => Promise<Client>} */
+  #open(urls, { subject, text, source }, logIn) {
     const storage = storageName(urls);
     const unused = [text];
     const assertion = () => unused.pop() ?? assertionText(source);
     const open = () => this.#connect({ url: urls, storage, assertion, receipts: "summary" });
     const client = /** @type {Promise<Client>} */ (this.#inTurn(open));
-    const logIn = { subject, client, holders: new Set() };
     const forget = () => this.#forget(storage, logIn);
-    const onClosed = () => {
-      // If it is still the current log-in, then another tab or the cluster has ended it.
-      if (forget()) delete this.#newest.get(storage)?.subject;
+    /** @param {string} reason */
+    const onEnded = (reason) => {
+      // If it is still the current log-in, then no element of this page has ended it.
+      if (!forget()) return;
+      delete this.#newest.get(storage)?.subject;
+      if (reason === "logout") this.#usedAt(urls).refuseOwn();
+    };
+    /** @param {Client} opened */
+    const follow = (opened) => {
+      if (this.#logIns.get(storage) === logIn) this.#usedAt(urls).refuseAll(subject);
+      opened.on("closing", () => logIn.client === client && delete logIn.client);
+      // The event `logout` would come only after the database is cleared.
+      opened.on("ended", onEnded);
     };
     // The holders report a failure.
-    client.then((opened) => opened.on("closed", onClosed), forget);
-    this.#logIns.set(storage, logIn);
-    return logIn;
+    client.then(follow, forget);
+    return client;
   }
 
   /** @type {(name: string, logIn: SharedLogIn) => void} */
   #close(name, logIn) {
     if (!this.#forget(name, logIn)) return;
-    this.#inTurn(async () => (await logIn.client).close()).catch(console.warn);
+    this.#inTurn(async () => (await logIn.client)?.close()).catch(console.warn);
   }
 
   /** @type {(name: string, logIn: SharedLogIn) => boolean} Whether it was the current one. */
