@@ -91,7 +91,12 @@ export class Account {
     if (this.user || !this.#usesCookie || (this.#store.name && !resume)) return;
     // A refresh token works once, so tabs take turns.
     const work = () => this.#resume();
-    await (globalThis.navigator?.locks?.request(`resume ${this.url}`, work) ?? work());
+    const turn = globalThis.navigator?.locks?.request(`resume ${this.url}`, work).catch((error) => {
+      // A browser that blocks a site's data also refuses its locks.
+      if (error.name !== "SecurityError") throw error;
+      return work();
+    });
+    await (turn ?? work());
   }
 
   async #resume() {

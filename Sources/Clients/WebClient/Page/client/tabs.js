@@ -107,12 +107,20 @@ export class SharedConnection {
       });
     } catch (error) {
       if (signal.aborted) return;
+      if (error.name === "SecurityError") return this.#holdAlone();
       if (error.name !== "AbortError") throw error;
       // Another tab took over.
       this.#release();
       this.broadcast("check");
       await this.#requestLock({ steal: false });
     }
+  }
+
+  /** The browser refuses Web Locks, so this tab works as if it had none. */
+  #holdAlone() {
+    this.#channel.close();
+    this.#channel = null;
+    this.#hold();
   }
 
   #hold() {

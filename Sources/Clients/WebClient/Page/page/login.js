@@ -17,7 +17,9 @@ const USUAL_WAYS = { registration: true, password_reset: false, providers: [] };
 export function showLogIn(logIn, logIns, error, arrival) {
   // A link for a new password also opens while somebody is logged in.
   if (!currentRoute().reset) {
-    removeNotifications();
+    removeNotifications().catch((error) => {
+      console.info("This browser gives no access to earlier notifications.", error);
+    });
     navigator.clearAppBadge?.().catch(console.info);
   }
   // A browser holds one log-in, so this tab follows when another one logs in.

@@ -39,7 +39,9 @@ export async function chime() {
   try {
     if (!navigator.locks) return await playChime();
     const options = { ifAvailable: true };
-    await navigator.locks.request("rookery sound", options, (lock) => lock && playChime());
+    await navigator.locks
+      .request("rookery sound", options, (lock) => lock && playChime())
+      .catch((error) => (error.name === "SecurityError" ? playChime() : Promise.reject(error)));
   } catch (error) {
     console.warn("This browser plays no sound.", error);
   } finally {
