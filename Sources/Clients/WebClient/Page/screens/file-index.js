@@ -1,5 +1,6 @@
 // Collects the messages of a chat that have files. The cluster has no such list, so this reads
 // pages of all messages, from the newest backwards.
+import { listen } from "../page/elements.js";
 import { filesOf } from "../page/names.js";
 
 /** @typedef {import("./downloads.js").Album} Album */
@@ -32,7 +33,10 @@ export class FileIndex {
     this.#changed = changed;
     this.#signal = signal;
     const follow = (/** @type {any} */ entry) => entry.chat === chat && this.#follow(entry);
-    const stops = [client.on("message", follow), client.on("change", follow)];
+    const reload = () => client.isOnline && this.#inTurn(() => this.#readAgain()).catch((error) => {
+      console.info("The list may be outdated until the next session.", error);
+    });
+    const stops = [listen(client, ["message", "change"], follow), client.on("status", reload)];
     signal.addEventListener("abort", () => {
       for (const stop of stops) stop();
       for (const { cancelExpiry } of this.#found.values()) cancelExpiry();
@@ -57,6 +61,20 @@ export class FileIndex {
       this.isComplete = !first || first.ord === 1 || first.seq <= this.#hiddenThrough;
       this.oldest = first ?? this.oldest;
     });
+  }
+
+  /** No event tells what has changed between two sessions. */
+  async #readAgain() {
+    const oldestSeq = this.oldest?.seq ?? (this.isComplete ? 0 : Infinity);
+    let end = Infinity;
+    while (end > oldestSeq && !this.#signal.aborted) {
+      const position = { before: end < Infinity ? end : undefined, limit: FILE_PAGE_MESSAGES };
+      const messages = await this.#client.messages.list(this.#chat, position);
+      const start = messages[0]?.seq ?? 0;
+      for (const seq of this.#found.keys()) if (seq >= start && seq < end) this.#forget(seq);
+      for (const message of messages) this.#keep(message);
+      end = start;
+    }
   }
 
   /** Pages still have the messages that the user has cleared. */
