@@ -1,9 +1,11 @@
 /** `client.data`: a small key-value store that the user's devices share. */
 export class OwnData {
   #server;
+  #store;
 
   /** @param {import("./waiting.js").Context} context */
-  constructor({ server }) {
+  constructor({ server, store }) {
+    this.#store = store;
     this.#server = server;
   }
 
@@ -28,6 +30,20 @@ export class OwnData {
   /** @param {string} key */
   async delete(key) {
     await this.#call("DELETE", key);
+  }
+
+  /** @type {(key: string) => Promise<any>} */
+  getLocal(key) {
+    return this.#store.get(`local/${key}`);
+  }
+
+  /**
+   * Keeps a value only on this device, until the user logs out.
+   *
+   * @type {(key: string, value: unknown) => Promise<void>}
+   */
+  async setLocal(key, value) {
+    await this.#store.put(`local/${key}`, value);
   }
 
   /** @type {(method: string, key: string, body?: object) => Promise<any>} */

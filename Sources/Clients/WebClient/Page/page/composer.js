@@ -105,7 +105,10 @@ export class Composer {
       onmousedown: (event) => event.preventDefault(),
     });
     const emoji = iconButton("emoji", t("Emoji"), {
-      onclick: () => withScreens((screens) => screens.openEmoji((text) => this.insert(text))),
+      class: "icon add-emoji",
+      onclick: () => withScreens(({ openEmoji }) => {
+        return openEmoji(client, emoji.getBoundingClientRect(), (text) => this.insert(text));
+      }),
     });
     const sendNote = (note) => this.#send([note]);
     const voice = iconButton("microphone", t("Record a voice note"), {

@@ -1,12 +1,14 @@
 // The dialog with all emoji.
 import { element, fill, isTouchScreen } from "../page/elements.js";
 import { loading } from "../page/forms.js";
-import { preference, setPreference } from "../page/preferences.js";
+import { preference } from "../page/preferences.js";
 import { fullAddress } from "../page/routes.js";
 import { pageDirection, t } from "../page/texts.js";
 import { openDialog } from "./modals.js";
+import { placeAbove } from "./popup.js";
 
 /** @typedef {{symbol: string, name?: string, topic?: string, toned?: string}} Emoji */
+/** @typedef {{used: string[], tone: string}} EmojiHabits They are kept in the user's store. */
 
 export const COMMON_EMOJI =
   "😀 😂 😊 😉 😍 😎 🤔 😅 😮 😢 😴 🙈 👍 👎 👋 👏 🙏 💪 ❤️ 🎉 🔥 ✅ 👀 ☕".split(" ");
@@ -36,9 +38,8 @@ async function loadEmoji() {
   );
 }
 
-/** @returns {string[]} Filled up with common ones. */
-function recentEmoji() {
-  const used = preference("emoji")?.split(" ") ?? [];
+/** @param {string[]} used Is filled up with common ones. */
+function recentEmoji(used) {
   return [...new Set([...used, ...COMMON_EMOJI])].slice(0, 3 * EMOJI_COLUMNS);
 }
 
@@ -53,9 +54,8 @@ function findEmoji(query) {
     .sort((left, right) => rank(left) - rank(right));
 }
 
-/** @param {Emoji[]} emoji Only the first is a tab stop. */
-function emojiGrid(emoji) {
-  const tone = preference("skin tone");
+/** @type {(emoji: Emoji[], tone: string) => HTMLElement} Only the first is a tab stop. */
+function emojiGrid(emoji, tone) {
   const choices = emoji.map(({ symbol, name, toned }, index) => {
     const shown = tone && toned ? toned.replaceAll(SKIN_TONES[1], tone) : symbol;
     return element("button", { type: "button", title: name, tabindex: index ? -1 : 0 }, shown);
@@ -65,27 +65,21 @@ function emojiGrid(emoji) {
   return grid;
 }
 
-/** @param {string} query */
-function emojiSections(query) {
+/** @type {(query: string, habits: EmojiHabits) => unknown} */
+function emojiSections(query, { used, tone }) {
   if (query) {
     const found = findEmoji(query);
-    return found.length > 0 ? emojiGrid(found) : element("p.quiet", t("Nothing found"));
+    return found.length > 0 ? emojiGrid(found, tone) : element("p.quiet", t("Nothing found"));
   }
   const titles = [t("Recent"), ...emojiGroupTitles()];
-  const groups = [recentEmoji().map((symbol) => ({ symbol })), ...emojiOfGroups];
-  return groups.map((emoji, index) => [element("h3", titles[index]), emojiGrid(emoji)]);
+  const groups = [recentEmoji(used).map((symbol) => ({ symbol })), ...emojiOfGroups];
+  return groups.map((emoji, index) => [element("h3", titles[index]), emojiGrid(emoji, tone)]);
 }
 
-/** @param {() => void} changed */
-function skinToneChoice(changed) {
+/** @param {() => void} onchange */
+function skinToneChoice(onchange) {
   const options = SKIN_TONES.map((value) => element("option", { value }, `✋${value}`));
-  const choice = element("select", { "aria-label": t("Skin tone") }, options);
-  choice.value = preference("skin tone") ?? "";
-  choice.onchange = () => {
-    setPreference("skin tone", choice.value);
-    changed();
-  };
-  return choice;
+  return element("select", { "aria-label": t("Skin tone"), onchange }, options);
 }
 
 /** @type {(event: KeyboardEvent, search: HTMLElement, choices: HTMLElement[]) => void} */
@@ -100,23 +94,42 @@ function walkEmoji(event, search, choices) {
   event.preventDefault();
 }
 
-/** @param {(emoji: string) => void} choose */
-export function openEmoji(choose) {
+/**
+ * @param {import("../client.js").RookeryClient} client An element may be given an older one, which
+ *     cannot keep local values.
+ * @param {import("../page/presses.js").Point} point
+ * @param {(emoji: string) => void} choose
+ */
+export async function openEmoji({ data }, point, choose) {
+  /** @type {EmojiHabits} Earlier releases kept the skin tone for the whole browser. */
+  const habits = { used: [], tone: preference("skin tone") ?? "" };
+  /** @param {Partial<EmojiHabits>} changes */
+  function remember(changes) {
+    Object.assign(habits, changes);
+    data.setLocal?.("rookery/emoji", habits).catch(console.warn);
+  }
   const list = element("div.palette");
-  const draw = () => fill(list, emojiSections(search.value.trim().toLowerCase())).scrollTo(0, 0);
+  const query = () => search.value.trim().toLowerCase();
+  const draw = () => fill(list, emojiSections(query(), habits)).scrollTo(0, 0);
+  const tones = skinToneChoice(() => {
+    remember({ tone: tones.value });
+    draw();
+  });
   const search = element("input", { oninput: draw, autofocus: !isTouchScreen() });
   search.ariaLabel = search.placeholder = t("Search by English name");
   const state = emojiOfGroups.length === 0 && loading(() => loadEmoji().then(draw).then(() => []));
   /** @type {HTMLDialogElement} */
-  const dialog = openDialog(
-    t("Emoji"), element("div.field", search, skinToneChoice(draw)), list, state);
+  const dialog = openDialog(t("Emoji"), element("div.field", search, tones), list, state);
   dialog.classList.add("emoji");
+  placeAbove(dialog, point);
   dialog.onkeydown = (event) => walkEmoji(event, search, [...list.querySelectorAll("button")]);
   dialog.onclick = ({ target }) => {
     if (!(target instanceof HTMLButtonElement) || !list.contains(target)) return;
     dialog.close();
-    setPreference("emoji", [target.textContent, ...recentEmoji()].join(" "));
+    remember({ used: recentEmoji([target.textContent, ...habits.used]) });
     choose(target.textContent);
   };
+  Object.assign(habits, await data.getLocal?.("rookery/emoji").catch(console.warn));
+  tones.value = habits.tone;
   draw();
 }

@@ -1,5 +1,6 @@
 // The dialogs that offer the actions of a message, and the reactions to it.
 import { messageActions, wholeText } from "../page/actions.js";
+import { quotation } from "../page/bubble.js";
 import { element, isTouchScreen, setAttributes } from "../page/elements.js";
 import { button } from "../page/forms.js";
 import { hasReacted, toggleReaction } from "../page/reactions.js";
@@ -33,8 +34,10 @@ export function openMessageMenu(context, message, point) {
   }
   const mayReact = items.some(({ key }) => key === "+");
   const quick = mayReact && reactionGrid(client, message, FIRST_REACTIONS, () => dialog.close());
+  // On a phone, the menu is far from its message and may cover it.
+  const quote = isTouchScreen() && element("div.quote", quotation(client, message));
   /** @type {HTMLDialogElement} */
-  const dialog = openMenu(t("Message"), point, items, quick);
+  const dialog = openMenu(t("Message"), point, items, [quote, quick]);
   closeWithMessage(client, message, dialog);
 }
 
@@ -83,7 +86,7 @@ export function openReactionChoice(client, message, point) {
   grid.firstChild.autofocus = true;
   const all = button(t("All emoji"), () => {
     dialog.close();
-    openEmoji((emoji) => toggleReaction(client, message, emoji));
+    openEmoji(client, point, (emoji) => toggleReaction(client, message, emoji));
   });
   const dialog = openPopup(t("React"), point, grid, all);
   closeWithMessage(client, message, dialog);

@@ -27,19 +27,35 @@ export function openPopup(title, point, ...children) {
       if (wasPressed && event.target === dialog) dialog.close();
     },
   });
-  const place = () => placePopup(dialog, point);
-  addEventListener("resize", place);
-  dialog.addEventListener("close", () => removeEventListener("resize", place));
-  place();
+  keepPlaced(dialog, (width) => {
+    const opensLeftwards = pageDirection === "rtl" || point.x + width > innerWidth;
+    return { x: opensLeftwards ? point.x - width : point.x, y: point.y };
+  });
   return dialog;
 }
 
-/** @type {(dialog: HTMLElement, point: MenuPoint) => void} */
-function placePopup(dialog, { x, y }) {
-  const { offsetWidth: width, offsetHeight: height } = dialog;
-  const left = pageDirection === "rtl" || x + width > innerWidth ? x - width : x;
-  dialog.style.setProperty("--left", offsetWithin(innerWidth, left, width));
-  dialog.style.setProperty("--top", offsetWithin(innerHeight, y, height));
+/**
+ * Puts a dialog above a button or the pointer, so that it leaves the message's field free.
+ *
+ * @type {(dialog: HTMLElement, anchor: MenuPoint & {right?: number}) => void}
+ */
+export function placeAbove(dialog, { x, y, right = x }) {
+  keepPlaced(dialog, (width, height) => {
+    return { x: pageDirection === "rtl" ? x : right - width, y: y - height - POPUP_MARGIN_PIXELS };
+  });
+}
+
+/** @type {(dialog: HTMLElement, corner: (width: number, height: number) => MenuPoint) => void} */
+function keepPlaced(dialog, corner) {
+  function place() {
+    const { offsetWidth: width, offsetHeight: height } = dialog;
+    const { x, y } = corner(width, height);
+    dialog.style.setProperty("--left", offsetWithin(innerWidth, x, width));
+    dialog.style.setProperty("--top", offsetWithin(innerHeight, y, height));
+  }
+  addEventListener("resize", place);
+  dialog.addEventListener("close", () => removeEventListener("resize", place));
+  place();
 }
 
 /** @type {(room: number, wanted: number, size: number) => string} */
