@@ -14,6 +14,8 @@ import { pageDirection, pageLanguage } from "../page/texts.js";
 
 /** No event tells that the embedding page has changed `visibility` or `opacity`. */
 const VISIBILITY_POLL_MILLISECONDS = 1000;
+/** A closed drawer still touches the edge of the view, which counts as an intersection. */
+const SIGHT_RATIO = 0.01;
 
 /** The surfaces that show a client, and what runs once for all of them. */
 const audienceOf = perClient(() => ({
@@ -69,7 +71,8 @@ export class ElementSurface {
 
   get isInView() {
     const options = { visibilityProperty: true, opacityProperty: true };
-    return this.#isInViewport && this.root.checkVisibility(options);
+    const hasArea = this.root.clientWidth > 0 && this.root.clientHeight > 0;
+    return this.#isInViewport && hasArea && this.root.checkVisibility(options);
   }
 
   get isConcealed() {
@@ -152,9 +155,9 @@ export class ElementSurface {
       report();
     };
     const observer = new IntersectionObserver((changes) => {
-      for (const change of changes) this.#isInViewport = change.isIntersecting;
+      for (const change of changes) this.#isInViewport = change.intersectionRatio >= SIGHT_RATIO;
       compare();
-    });
+    }, { threshold: SIGHT_RATIO });
     observer.observe(this.root.appendChild(element("div.sight")));
     const timer = setInterval(compare, VISIBILITY_POLL_MILLISECONDS);
     this.onClose(() => {

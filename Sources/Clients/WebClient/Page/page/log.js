@@ -64,7 +64,7 @@ export class MessageLog {
   #wantedPlace;
   /** Whether messages arrive before the user's eyes. Only they push unread ones out of view. */
   #isWatched = false;
-  /** On a narrow screen, a thread or the details cover the log. */
+  /** On a narrow screen, a thread or the details cover the log. A page can also hide it. */
   #isCovered = false;
   #drawnHead;
   /** Whether the rows reach the end. The timeline has a page one frame before they show it. */
@@ -173,7 +173,7 @@ export class MessageLog {
     };
     this.#scroller.keepingPlace(change, { mayFollow: this.#timeline.isFollowing });
     if (this.#wantedSeq) this.#showWanted();
-    if (this.#wantedPlace && !this.#isCovered) this.#takePlace();
+    if (this.#wantedPlace && this.#scroller.hasArea) this.#takePlace();
     this.#viewMoved();
   }
 
@@ -298,7 +298,7 @@ export class MessageLog {
     if (timeline.error) this.#newest.toggleAttribute("hidden", timeline.isFollowing);
     if (!timeline.isLoaded || !this.node.isConnected) return;
     const wasCovered = this.#isCovered;
-    this.#isCovered = this.node.clientHeight === 0;
+    this.#isCovered = !this.#scroller.hasArea;
     if (wasCovered && !this.#isCovered) this.#redraw();
     const wantedSeq = this.#wantedSeq ?? this.#wantedPlace?.seq;
     const isJumping = wantedSeq < timeline.entries[0]?.seq && timeline.hasOlder;

@@ -26,12 +26,17 @@ export class Scroller {
     this.#observer.observe(content);
   }
 
+  /** A hidden or collapsed area has no position. */
+  get hasArea() {
+    return this.node.clientHeight > 0 && this.node.clientWidth > 0;
+  }
+
   get isNearStart() {
-    return this.node.clientHeight > 0 && this.node.scrollTop < PRELOAD_PIXELS;
+    return this.hasArea && this.node.scrollTop < PRELOAD_PIXELS;
   }
 
   get isNearEnd() {
-    return this.node.clientHeight > 0 && this.#distanceToEnd < PRELOAD_PIXELS;
+    return this.hasArea && this.#distanceToEnd < PRELOAD_PIXELS;
   }
 
   get visibleRows() {
@@ -91,8 +96,7 @@ export class Scroller {
   }
 
   #settle() {
-    // A hidden area has no position.
-    if (this.node.clientHeight === 0) return;
+    if (!this.hasArea) return;
     this.#lastTop = this.node.scrollTop;
     this.isAtEnd = this.#distanceToEnd < END_TOLERANCE_PIXELS;
   }
