@@ -37,7 +37,9 @@ class Customer(User):
         return assertion(secret, **self.claims, **claims)
 
 
-class Elements(Check):
+class ElementCheck(Check):
+    picture_sources = ""
+
     def setUp(self):
         super().setUp()
         self.cleo = Customer(self.cluster, "Cleo")
@@ -55,6 +57,7 @@ class Elements(Check):
         # Only the page's own scripts may need 'self'. The elements must work without it.
         policy = POLICY.replace(" 'self'", "").replace("https://chat.example", nodes)
         policy = policy.replace("wss://chat.example", nodes.replace("http", "ws"))
+        policy = policy.replace("img-src", f"img-src {self.picture_sources}")
         if script is None:
             script = f'<script type="module" src="{self.cluster.url}/embed.js"></script>'
         self.cluster.site.pages["/"] = f"""<!doctype html><html lang="{language}">
@@ -67,6 +70,8 @@ class Elements(Check):
     def expect_value(self, expression, value):
         wait_for(lambda: self.run_script(expression), value)
 
+
+class Elements(ElementCheck):
     def test_the_manuals_lines_give_a_chat_in_which_texts_stay_text(self):
         self.assertLessEqual(len(EXAMPLE.splitlines()), 5)
         self.mara.call("PATCH", f"/v1/chats/{self.chat}", title=MARKUP)

@@ -114,6 +114,7 @@ class Menus(Check):
         device.clock.run_for(1000)
         expect(tab.dialog).to_have_count(0)
         hold(tab.messages.last.locator(".text"))
+        expect(tab.dialog.get_by_text("Who has the map?")).to_be_visible()
         tab.button("Select text").tap()
         expect(tab.dialog).to_contain_text("Who has the map?")
 

@@ -1,8 +1,9 @@
 import { ChatView } from "../page/chat.js";
-import { element, fill, listen, skeleton } from "../page/elements.js";
+import { element, fill, focusedElement, listen, skeleton } from "../page/elements.js";
 import { button, problem } from "../page/forms.js";
 import { explain } from "../page/refusals.js";
 import { connectionLine } from "../page/status.js";
+import { isFromCard } from "../page/surface.js";
 import { t } from "../page/texts.js";
 import { fire } from "./element-surface.js";
 
@@ -12,6 +13,7 @@ export class ChatPane {
   node = element("div.pane", { onkeydown: this.#handleKey.bind(this) });
   #client;
   #surface;
+  #signal;
   #line;
   /** @type {string | undefined} The chat that the element's attribute names. */
   #ownChat;
@@ -23,21 +25,27 @@ export class ChatPane {
   /**
    * @param {import("../client.js").RookeryClient} client
    * @param {import("./element-surface.js").ElementSurface} surface
+   * @param {AbortSignal} signal Closes the pane.
    */
-  constructor(client, surface) {
+  constructor(client, surface, signal) {
     this.#client = client;
     this.#surface = surface;
-    this.#line = connectionLine(client, surface.signal);
-    surface.onClose(listen(client, ["chats", "removed"], () => this.#update()));
+    this.#signal = signal;
+    this.#line = connectionLine(client, signal);
+    signal.addEventListener("abort", listen(client, ["chats", "removed"], () => this.#update()));
     const retry = () => client.isOnline && !this.#view && this.#open(this.#shownChat);
-    surface.onClose(client.on("status", retry));
-    surface.onClose(() => this.#view?.close());
+    signal.addEventListener("abort", client.on("status", retry));
+    signal.addEventListener("abort", () => this.#view?.close());
   }
 
   /** @param {string} [chat] */
   show(chat) {
     this.#ownChat = chat;
     this.#open(chat);
+  }
+
+  focus() {
+    this.#view?.focus();
   }
 
   /** @type {(chat?: string, seq?: number) => void} Without a chat, it ends a visit to another. */
@@ -51,7 +59,7 @@ export class ChatPane {
 
   /** @type {(chat?: string, seq?: number) => void} */
   #open(chat, seq) {
-    if (this.#surface.signal.aborted) return;
+    if (this.#signal.aborted) return;
     for (const dialog of this.#surface.root.querySelectorAll("dialog")) {
       // A menu acts on the view that closes. A recording or a report can still be sent.
       if (dialog.matches(".popup")) dialog.close();
@@ -102,9 +110,11 @@ export class ChatPane {
 
   /** @param {KeyboardEvent} event */
   #handleKey(event) {
-    if (event.key !== "Escape" || event.defaultPrevented) return;
+    if (event.key !== "Escape" || event.defaultPrevented || isFromCard(event)) return;
     // The key that closes the details or a thread must not also close a dialog around the element.
     if (this.node.querySelector(".details:not([hidden])")) event.preventDefault();
-    this.#view?.escape();
+    const [view, focused] = [this.#view, focusedElement()];
+    view?.escape();
+    if (view !== this.#view || focused !== focusedElement()) event.stopPropagation();
   }
 }

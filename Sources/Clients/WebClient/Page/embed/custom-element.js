@@ -3,6 +3,8 @@ import { button, problem } from "../page/forms.js";
 import { explain } from "../page/refusals.js";
 import { fullAddress } from "../page/routes.js";
 import { t } from "../page/texts.js";
+import { removeCards } from "./app-cards.js";
+import { warnOnce } from "./attributes.js";
 import { ElementSurface, fire, surfaceRoot } from "./element-surface.js";
 import { loadResources } from "./resources.js";
 import { endLogIn, identify, storageName } from "./shared-log-ins.js";
@@ -21,7 +23,7 @@ const connectedElements = new Set();
 
 /** What both elements share: their properties, and the decision whose chats they may show. */
 export class RookeryElement extends HTMLElement {
-  static observedAttributes = ["assertion", "chat", "url"];
+  static observedAttributes = ["assertion", "chat", "hide", "pictures", "url"];
   #shadow = this.attachShadow({ mode: "open" });
   #Pane;
   #logIns;
@@ -33,6 +35,10 @@ export class RookeryElement extends HTMLElement {
   #givenClient;
   /** @type {{surface: ElementSurface, client: Client, subject?: string} | undefined} */
   #shown;
+  /** @type {import("./app-cards.js").CardRenderer | undefined} */
+  #render;
+  /** @type {(() => void) | undefined} Draws the reason that stands in place of the chat. */
+  #drawProblem;
   /** Aborts when the element is cleared. */
   #lifetime = new AbortController();
   /** A start gives up when this has changed while it waited. */
@@ -46,6 +52,13 @@ export class RookeryElement extends HTMLElement {
     super();
     this.#Pane = Pane;
     this.#logIns = logIns;
+  }
+
+  static redrawAll() {
+    for (const one of [...connectedElements]) {
+      one.#shown?.surface.drawPane(one.chat);
+      one.#drawProblem?.();
+    }
   }
 
   get chat() {
@@ -78,6 +91,17 @@ export class RookeryElement extends HTMLElement {
     this.#restart();
   }
 
+  get render() {
+    return this.#render;
+  }
+
+  set render(render) {
+    if (render === this.#render) return;
+    this.#render = typeof render === "function" ? render : undefined;
+    if (render && !this.#render) warnOnce('"render" must be a function');
+    this.#shown?.surface.cards.redraw();
+  }
+
   /** Clears all elements of this user at once. Resolves when the local data is deleted. */
   async logOut() {
     const [client, urls, owner] = [this.#givenClient, this.#urls, this.#owner];
@@ -89,7 +113,7 @@ export class RookeryElement extends HTMLElement {
 
   connectedCallback() {
     // A property that the page set before this script had loaded hides the setter.
-    for (const name of ["assertion", "chat", "client"]) {
+    for (const name of ["assertion", "chat", "client", "render"]) {
       if (!Object.hasOwn(this, name)) continue;
       const value = Reflect.get(this, name);
       Reflect.deleteProperty(this, name);
@@ -110,7 +134,8 @@ export class RookeryElement extends HTMLElement {
       if (!Object.hasOwn(this, name)) this.assertion = value ?? undefined;
     } else if (old !== value) {
       if (name === "url") this.#restart();
-      else this.#shown?.surface.pane.show(this.chat);
+      else if (name === "chat") this.#shown?.surface.pane?.show(this.chat);
+      else this.#shown?.surface.drawPane(this.chat);
     }
   }
 
@@ -128,8 +153,9 @@ export class RookeryElement extends HTMLElement {
     const surface = this.#shown?.surface;
     this.#lifetime.abort();
     this.#lifetime = new AbortController();
-    this.#shown = undefined;
+    this.#shown = this.#drawProblem = undefined;
     this.#shadow.replaceChildren();
+    removeCards(this);
     if (connectedElements.has(this)) surface?.resetUnread();
   }
 
@@ -206,7 +232,7 @@ export class RookeryElement extends HTMLElement {
     if (client.isClosed) return this.#loseUser("erased");
     const surface = new ElementSurface(this.#shadow, client, this.#Pane, signal);
     this.#shown = { surface, client, subject };
-    surface.pane.show(this.chat);
+    surface.drawPane(this.chat);
   }
 
   /** @param {string} reason As in the client's event `logout`. */
@@ -233,14 +259,18 @@ export class RookeryElement extends HTMLElement {
     if (retryMilliseconds || error.isTemporary || error.code === "offline") {
       this.#startAfter(retryMilliseconds ?? START_RETRY_MILLISECONDS);
     }
-    this.#report(error, button(t("Try again"), () => this.#start()));
+    this.#report(error, () => this.#start());
   }
 
-  /** @type {(error: Error, remedy?: HTMLElement) => void} */
-  #report(error, remedy) {
-    const refused = t("The chat could not log you in. Reload the page.");
-    const words = { wrong_credentials: refused, invalid_field: refused, erased: refused };
-    this.#shadow.append(surfaceRoot(element("div.empty", problem(explain(error, words)), remedy)));
+  /** @type {(error: Error, retry?: () => void) => void} */
+  #report(error, retry) {
+    this.#drawProblem = () => {
+      const refused = t("The chat could not log you in. Reload the page.");
+      const words = { wrong_credentials: refused, invalid_field: refused, erased: refused };
+      const parts = [problem(explain(error, words)), retry && button(t("Try again"), retry)];
+      this.#shadow.replaceChildren(surfaceRoot(element("div.empty", parts)));
+    };
+    this.#drawProblem();
     if (fire(this, "error", error)) console.warn(`<${this.localName}>: ${error.message}`);
   }
 }

@@ -1,10 +1,12 @@
 import { watchAttention } from "../page/attention.js";
 import { guardComposition } from "../page/composition.js";
-import { element, focusedElement } from "../page/elements.js";
+import { element, focusedElement, setAttributes } from "../page/elements.js";
 import { withScreens } from "../page/loader.js";
 import { watchReminders } from "../page/reminders.js";
-import { addSurface, perClient } from "../page/surface.js";
+import { addSurface, isFromCard, perClient } from "../page/surface.js";
 import { pageDirection, pageLanguage } from "../page/texts.js";
+import { AppCards } from "./app-cards.js";
+import { hiddenFeaturesOf, pictureOriginsOf } from "./attributes.js";
 
 /**
  * @typedef {import("../client.js").RookeryClient} Client
@@ -37,6 +39,15 @@ export function fire(host, name, detail) {
 /** All that an element shows for one user. The next user gets a new one. */
 export class ElementSurface {
   root = surfaceRoot();
+  /** @type {InstanceType<PaneClass> | undefined} */
+  pane;
+  /** @type {Set<string>} */
+  hiddenFeatures = new Set();
+  /** @type {string[]} */
+  #pictureOrigins = [];
+  #client;
+  #Pane;
+  #paneLifetime = new AbortController();
   #isInViewport = false;
   /** @type {{count: number, chat?: string} | undefined} */
   #reportedUnread;
@@ -55,15 +66,13 @@ export class ElementSurface {
     shadow.replaceChildren(this.root);
     addSurface(this);
     guardComposition(this.root);
-    // Outside, the target is the element and no field, so the page would run its shortcuts.
-    for (const name of ["keydown", "keypress", "keyup", "paste"]) {
-      this.root.addEventListener(name, (event) => event.stopPropagation());
-    }
-    /** @type {InstanceType<PaneClass>} */
-    this.pane = new Pane(client, this);
-    this.root.append(this.pane.node);
+    this.#client = client;
+    this.#Pane = Pane;
+    this.cards = new AppCards(this.host, this.root, signal);
+    this.#containKeys();
     this.#watchSight(this.#joinAudience(client));
     this.onClose(() => {
+      this.#paneLifetime.abort();
       this.#closeDialogs();
       this.root.remove();
     });
@@ -77,6 +86,32 @@ export class ElementSurface {
 
   get isConcealed() {
     return this.root.classList.contains("concealed");
+  }
+
+  /**
+   * Draws a new pane in the present language and with the present attributes. Drafts, chosen files
+   * and the place in a chat belong to the client, so they stay.
+   *
+   * @param {string} [chat]
+   */
+  drawPane(chat) {
+    const hadFocus = this.pane?.node.matches(":focus-within");
+    this.#paneLifetime.abort();
+    this.#paneLifetime = new AbortController();
+    this.pane?.node.remove();
+    this.hiddenFeatures = hiddenFeaturesOf(this.host);
+    this.#pictureOrigins = pictureOriginsOf(this.host);
+    const hidden = [...this.hiddenFeatures].join(" ");
+    setAttributes(this.root, { lang: pageLanguage, dir: pageDirection, "data-hide": hidden });
+    this.pane = new this.#Pane(this.#client, this, this.#paneLifetime.signal);
+    this.root.prepend(this.pane.node);
+    this.pane.show(chat);
+    if (hadFocus) this.pane.focus();
+  }
+
+  /** @param {string} address */
+  allowsPicture(address) {
+    return URL.canParse(address) && this.#pictureOrigins.includes(new URL(address).origin);
   }
 
   /** Hides everything until it is known whether a new assertion names the same user. */
@@ -96,7 +131,7 @@ export class ElementSurface {
   goTo(chat, seq) {
     if (this.signal.aborted) return;
     this.#closeDialogs();
-    this.pane.goTo(chat, seq);
+    this.pane?.goTo(chat, seq);
   }
 
   /** @param {() => void} stop */
@@ -138,6 +173,25 @@ export class ElementSurface {
       if (surfaces.size === 0) stop();
     });
     return report;
+  }
+
+  /** Outside, a key's target is the element and no field, so the page would run its shortcuts. */
+  #containKeys() {
+    let passesEscape = false;
+    /** @param {any} event */
+    const contain = (event) => {
+      const isEscape = event.key === "Escape";
+      if (isEscape && event.type === "keydown") {
+        const isUsed = event.defaultPrevented || event.target.closest("dialog");
+        passesEscape = !isUsed && this.host.hasAttribute("pass-escape");
+      }
+      if (!isFromCard(event) && !(isEscape && passesEscape)) event.stopPropagation();
+    };
+    for (const name of ["keydown", "keypress", "keyup", "paste"]) {
+      this.root.addEventListener(name, contain);
+    }
+    // A view may stop a key before it reaches the root. Its `keyup` must then stay inside too.
+    this.root.addEventListener("keydown", () => (passesEscape = false), { capture: true });
   }
 
   #closeDialogs() {

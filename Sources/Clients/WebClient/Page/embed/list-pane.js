@@ -22,23 +22,28 @@ export class ListPane {
   /**
    * @param {import("../client.js").RookeryClient} client
    * @param {import("./element-surface.js").ElementSurface} surface
+   * @param {AbortSignal} signal Closes the pane.
    */
-  constructor(client, surface) {
+  constructor(client, surface, signal) {
     this.#client = client;
     this.#surface = surface;
     this.#list = new ChatList(client, surface.root);
-    const line = connectionLine(client, surface.signal);
+    const line = connectionLine(client, signal);
     const parts = [line, this.#filters, this.#notice, this.#list.node];
     /** @type {HTMLElement} */
     this.node = element("nav.pane.sidebar", { "aria-label": t("Chats") }, parts);
-    surface.onClose(client.on("chats", () => this.#draw()));
-    surface.onClose(() => this.#list.close());
+    signal.addEventListener("abort", client.on("chats", () => this.#draw()));
+    signal.addEventListener("abort", () => this.#list.close());
   }
 
   /** @param {string} [chat] Is marked as the open one. */
   show(chat) {
     this.#list.select(chat);
     this.#draw();
+  }
+
+  focus() {
+    this.#list.node.querySelector("a:not([tabindex='-1'])")?.focus({ preventScroll: true });
   }
 
   /** @type {(chat?: string, seq?: number) => void} */

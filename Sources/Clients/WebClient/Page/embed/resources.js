@@ -37,5 +37,13 @@ async function fetchSheet(file) {
   const rules = (await response.text()).replace(/(-?[\d.]+)rem\b/g, (_, factor) => {
     return `calc(${factor} * var(--root-font-size))`;
   });
-  return new CSSStyleSheet().replace(rules);
+  return new CSSStyleSheet().replace(rules + restoredProperties(rules));
+}
+
+/** @param {string} rules Their custom properties, such as `--accent`, must not reach a card. */
+function restoredProperties(rules) {
+  /** @param {string} name */
+  const restore = (name) =>
+    `:host { --page${name}: var(${name}); } .app-card { ${name}: var(--page${name}); }`;
+  return [...new Set(rules.match(/--[\w-]+(?=:)/g))].map(restore).join("");
 }

@@ -7,12 +7,13 @@ import { t } from "./texts.js";
 
 /** The actions that the user has the right to, as `{key, icon, label, run(point), isTool}`. */
 export function messageActions(context, message) {
-  const { client, timeline } = context;
+  const { client, timeline, hides } = context;
   const { chat, seq, isOwn, deleted } = message;
   const action = (key, name, label, work, isTool = false) => {
     return { key, icon: name, label, isTool, run: (point) => showFailure(() => work(point)) };
   };
   const thread = context.openThread && !message.thread && (!deleted || message.replies) &&
+    !hides("threads") &&
     action("T", "thread", t("Reply in thread"), () => context.openThread(seq), true);
   if (message.unsent) return [];
   if (deleted) return thread ? [thread] : [];
@@ -31,18 +32,20 @@ export function messageActions(context, message) {
   const erase = () => withScreens((screens) => screens.openMessageDeletion(client, message));
   const readers = () => withScreens((screens) => screens.openReaders(client, message));
   return [
-    client.supports("react") && action("+", "emoji", t("React"), react, true),
+    client.supports("react") && !hides("reactions") &&
+      action("+", "emoji", t("React"), react, true),
     action("R", "reply", t("Reply"), () => context.reply(message), true),
     thread,
     mayEdit && action("E", "pen", t("Edit"), () => context.edit(message)),
     (isAdmin || isDirect) && client.supports("pin") &&
       action("P", "pinned", isPinned ? t("Unpin") : t("Pin"), pin),
-    action("F", "forward", t("Forward"), forward),
+    !hides("forward") && action("F", "forward", t("Forward"), forward),
     action("C", "copy", t("Copy text"), copy),
-    action("L", "link", t("Copy link"), () => copyText(fullAddress(addressOf(chat, seq)))),
+    !hides("links") &&
+      action("L", "link", t("Copy link"), () => copyText(fullAddress(addressOf(chat, seq)))),
     isOwn && !isDirect && action("I", "delivered", t("Read by"), readers),
     !isOwn && action("U", "person", t("Show profile"), () => showProfile(context, message.from)),
-    isAdmin && message.reactions?.length > 0 &&
+    isAdmin && message.reactions?.length > 0 && !hides("reactions") &&
       action("-", "emoji", t("Remove reactions"), moderate),
     (isOwn || isAdmin) && client.supports("delete") && action("Delete", "bin", t("Delete"), erase),
     !isOwn && client.supports("reports") && action("!", "flag", t("Report"), report),

@@ -1,7 +1,7 @@
 import { element, setClasses } from "./elements.js";
 import { PICTURE_BYTES_MAXIMUM, modestPictureAddress } from "./files.js";
 import { chatTitle, fullName, handleOf, partnerOf } from "./names.js";
-import { perClient } from "./surface.js";
+import { perClient, surfaceOf } from "./surface.js";
 import { t } from "./texts.js";
 
 const AVATARS_MAXIMUM = 300;
@@ -52,14 +52,19 @@ export function chatLook(client, row) {
   return { name: chatTitle(client, row), tone: toneOf(row.chat), ...picture };
 }
 
-export function avatar({ name, tone, isOnline, load }) {
+export function avatar({ name, tone, isOnline, picture, load }) {
   const initials = name.split(" ", 2).map((word) => word.match(/[\p{L}\p{N}\p{So}]/u)?.[0]);
   const text = initials.join("").toUpperCase();
   const node = element(`span.avatar.${tone}`, { "aria-hidden": true }, text);
   setClasses(node, { online: isOnline });
   const onload = ({ target }) => node.replaceChildren(target);
   const onerror = ({ target }) => target.remove();
-  if (load) load().then((src) => src && node.append(element("img", { src, onload, onerror })));
+  const attributes = { referrerpolicy: "no-referrer", onload, onerror };
+  const show = (src) => src && node.append(element("img", { ...attributes, src }));
+  // Only an element loads from other sites, and the node is not yet in one.
+  const showForeign = () => surfaceOf(node)?.allowsPicture?.(picture) && show(picture);
+  if (load) load().then(show);
+  else if (picture) requestAnimationFrame(showForeign);
   return node;
 }
 

@@ -12,6 +12,7 @@ import { menuListeners } from "./presses.js";
 import { Reactions } from "./reactions.js";
 import { explain } from "./refusals.js";
 import { linkTo } from "./routes.js";
+import { isFromCard } from "./surface.js";
 import { t } from "./texts.js";
 import { clockTime, dateAndTime, exactTime } from "./times.js";
 import { uploadRefusals } from "./uploads.js";
@@ -89,6 +90,7 @@ export class Bubble {
     if (item.attachments || this.#files) this.#drawFiles(item);
     if (item.data?.forwarded || this.#forwarded) this.#drawForwarded();
     this.#drawStamp(isBot ? t("{name} (bot)", { name }) : name);
+    this.#context.drawCard(this.#text, item);
     if (this.#quote) this.#drawQuote(quoted);
     if (this.#tools) this.#drawTools();
     if (this.#context.openThread && item.seq) this.#drawReplies();
@@ -128,7 +130,7 @@ export class Bubble {
   }
 
   #handleKey(event) {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || isFromCard(event)) return;
     // The key that is labelled "delete" on a Mac is Backspace.
     if (this.#run(event.key === "Backspace" ? "Delete" : event.key)) event.preventDefault();
   }
@@ -229,11 +231,11 @@ export class Bubble {
       this.#reactions = new Reactions(this.#context.client);
       this.#refusal.before(this.#reactions.node);
     }
-    this.#reactions.draw(this.#item);
+    this.#reactions.draw(this.#item, { isReadOnly: this.#context.hides("reactions") });
     this.#isTabStop = null;
   }
 
-  /** A message of any `type` is shown by its text. */
+  /** A message of any `type` is shown by its text, unless the app draws a card. */
   #textNodes() {
     const { text, more } = this.#item;
     const missing = describeMissingText(this.#item);

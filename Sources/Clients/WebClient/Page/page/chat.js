@@ -13,6 +13,7 @@ import { Roster } from "./roster.js";
 import { goTo } from "./routes.js";
 import { writingLimit } from "./rules.js";
 import { backToList } from "./steps.js";
+import { isFeatureHidden } from "./surface.js";
 import { t } from "./texts.js";
 import { ThreadsButton } from "./threads-button.js";
 import { duration } from "./times.js";
@@ -58,8 +59,9 @@ export class ChatView {
       this.#details ??= new ChatDetails(client, chat, this.#members, { node: aside, opener });
       this.#details.toggle();
     };
-    const onclick = () => withScreens(toggleDetails);
+    const onclick = () => isFeatureHidden(aside, "details") || withScreens(toggleDetails);
     const opener = iconButton("more", label, { "aria-expanded": "false", onclick });
+    opener.classList.add("open-details");
     this.#heading.onclick = onclick;
     this.#threads = new ThreadsButton(client, chat);
     const header = element(

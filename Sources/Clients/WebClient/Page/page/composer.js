@@ -7,7 +7,7 @@ import { iconButton } from "./icons.js";
 import { withScreens } from "./loader.js";
 import { changedMentions, mentionFields } from "./mentions.js";
 import { explain } from "./refusals.js";
-import { perClient } from "./surface.js";
+import { isFeatureHidden, isFromCard, perClient } from "./surface.js";
 import { t } from "./texts.js";
 import { fileInput } from "./uploads.js";
 import { RIGHT_TO_LEFT_AFTER_MENTIONS, messageExcerpt } from "./words.js";
@@ -19,8 +19,8 @@ const traysOfChats = perClient(() => new Map());
 /** So does a reply or an edit that the user has begun: `{replied, edited, text, stop}`. */
 const begunInChats = perClient(() => new Map());
 
-function hasFiles({ dataTransfer }) {
-  return dataTransfer.types.includes("Files");
+function hasFiles(event) {
+  return event.dataTransfer.types.includes("Files") && !isFromCard(event);
 }
 
 /**
@@ -49,7 +49,12 @@ export function composerActions(composer) {
 export class Composer {
   /** For the element on which the user can drop files. */
   dropListeners = {
-    ondragover: (event) => hasFiles(event) && event.preventDefault(),
+    ondragover: (event) => {
+      if (!hasFiles(event)) return;
+      // Otherwise the browser would open the file in place of the page.
+      event.preventDefault();
+      if (isFeatureHidden(this.node, "files")) event.dataTransfer.dropEffect = "none";
+    },
     ondrop: (event) => {
       if (!hasFiles(event)) return;
       event.preventDefault();
@@ -107,7 +112,7 @@ export class Composer {
     const emoji = iconButton("emoji", t("Emoji"), {
       class: "icon add-emoji",
       onclick: () => withScreens(({ openEmoji }) => {
-        return openEmoji(client, emoji.getBoundingClientRect(), (text) => this.insert(text));
+        return openEmoji(client, controls.getBoundingClientRect(), (text) => this.insert(text));
       }),
     });
     const sendNote = (note) => this.#send([note]);
@@ -117,8 +122,13 @@ export class Composer {
       onclick: () => withScreens((screens) => screens.openRecorder(client, sendNote)),
     });
     const chooser = fileInput({ multiple: true }, (files) => this.attach(files));
-    const attach = iconButton("clip", t("Attach files"), { onclick: () => chooser.click() });
-    fill(this.#files, traysOfChats(this.#client).get(this.#place)?.node);
+    const attach = iconButton("clip", t("Attach files"), {
+      class: "icon attach",
+      onclick: () => chooser.click(),
+    });
+    const tray = traysOfChats(this.#client).get(this.#place);
+    tray?.redraw();
+    fill(this.#files, tray?.node);
     const controls = element("div.controls", this.#input, attach, chooser, emoji, voice, send);
     const notes = [this.#limit, this.#refusedEdit, this.#problem, this.#reply, this.#files];
     this.#buttons = [attach, emoji, voice, send];
@@ -160,6 +170,7 @@ export class Composer {
   }
 
   attach(files) {
+    if (isFeatureHidden(this.node, "files")) return;
     this.focus();
     if (!this.#input.readOnly) this.#addFiles(files);
   }

@@ -5,6 +5,7 @@ import { focusedElement } from "./elements.js";
 import { describeReply, foldEntries, replyLine, shownKind } from "./folding.js";
 import { withScreens } from "./loader.js";
 import { describeChange } from "./names.js";
+import { isFromCard } from "./surface.js";
 import { t } from "./texts.js";
 import { dayName, isSameDay } from "./times.js";
 
@@ -17,7 +18,9 @@ export class EntryRows {
   node = element("div", {
     role: "log",
     "aria-label": t("Messages"),
-    onkeydown: (event) => walkByKey(event, [...this.node.querySelectorAll(WALKED_ROWS)]),
+    onkeydown: (event) => {
+      if (!isFromCard(event)) walkByKey(event, [...this.node.querySelectorAll(WALKED_ROWS)]);
+    },
     onfocusin: () => this.#placeTabStop(),
   });
   #context;

@@ -14,7 +14,7 @@ import { watchReading } from "./reading.js";
 import { explain } from "./refusals.js";
 import { forgetLinkedMessage } from "./routes.js";
 import { Scroller } from "./scroller.js";
-import { perClient } from "./surface.js";
+import { isFeatureHidden, isFromCard, perClient, surfaceOf } from "./surface.js";
 import { t } from "./texts.js";
 import { calendarDate } from "./times.js";
 import { unlessConfined } from "./ways.js";
@@ -86,14 +86,16 @@ export class MessageLog {
     if (!seq && !thread) this.#wantedPlace = keptPlaces(client).get(chat) ?? unreadPlace(row);
     if (!seq && thread) this.#wantedPlace = unreadPlace(positionIn(client, thread));
     this.#timeline = thread ?? client.open(chat, seq ?? anchorOf(this.#wantedPlace, row));
-    this.#rows = new EntryRows({ client, timeline: this.#timeline, ...actions });
+    const hides = (feature) => isFeatureHidden(this.node, feature);
+    const drawCard = (text, item) => surfaceOf(this.node)?.cards?.draw(text, item, this.#timeline);
+    this.#rows = new EntryRows({ client, timeline: this.#timeline, hides, drawCard, ...actions });
     if (!thread) this.pinned = new PinnedLine(client, this.#timeline);
     const content = element("div.content", this.#start, this.#rows.node, this.#end);
     this.#scroller = new Scroller(content, this.#rows.node, () => this.#viewMoved());
     const seenSeq = () => (this.#wantedPlace || !isWatched(this.node) ? 0 : this.lastVisibleSeq);
     this.#reading = watchReading(client, this.#timeline, seenSeq);
     this.node = element("div.log", this.#scroller.node, this.#mention, this.#newest);
-    this.node.oncopy = (event) => this.#rows.copySelection(event);
+    this.node.oncopy = (event) => isFromCard(event) || this.#rows.copySelection(event);
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
     const names = ["chats", "people", "receipts", "status", "properties", "features", "threads"];
@@ -281,7 +283,7 @@ export class MessageLog {
 
   #invitation() {
     const share = (screens) => screens.shareInvite(this.#client, this.#timeline.chat);
-    const invite = button(t("Invite people"), () => withScreens(share));
+    const invite = button(t("Invite people"), () => withScreens(share), "plain.invite");
     const words = element("p", t("Nobody else is in this chat."));
     return element("div.empty", words, unlessConfined(this.#client, invite));
   }

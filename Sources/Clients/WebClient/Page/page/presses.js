@@ -1,4 +1,5 @@
 // The gestures that open a context menu. iOS fires no `contextmenu`, so this times a long press.
+import { isFromCard } from "./surface.js";
 
 /** @typedef {{x: number, y: number}} Point In the viewport. */
 
@@ -24,8 +25,10 @@ export function menuListeners(open) {
   let wasSelected = true;
 
   /** @param {any} event */
-  function onpointerdown({ currentTarget, target, pointerType, isPrimary, x, y }) {
+  function onpointerdown(event) {
+    const { currentTarget, target, pointerType, isPrimary, x, y } = event;
     press?.abort();
+    if (isFromCard(event)) return;
     // The last long press may have ended without `touchend`.
     target.removeEventListener("touchend", suppressClick);
     // On macOS, a right click itself selects the word under the pointer.
@@ -50,7 +53,7 @@ export function menuListeners(open) {
   /** @param {any} event */
   function oncontextmenu(event) {
     press?.abort();
-    if (wasSelected && hasSelection(event.currentTarget)) return;
+    if (isFromCard(event) || (wasSelected && hasSelection(event.currentTarget))) return;
     if (!event.target.closest(KEEPS_BROWSER_MENU) && open(event)) event.preventDefault();
   }
 

@@ -22,7 +22,7 @@ export class Reactions {
     this.#client = client;
   }
 
-  draw(message) {
+  draw(message, { isReadOnly }) {
     const client = this.#client;
     const hadFocus = this.node.contains(focusedElement());
     const buttons = new Map();
@@ -37,7 +37,7 @@ export class Reactions {
         "aria-pressed": `${hasReacted(client, message, emoji)}`,
         "aria-label": `${name} ${count}: ${names}`,
         title: names,
-        disabled: !client.supports("react"),
+        disabled: isReadOnly || !client.supports("react"),
       });
       fillIfChanged(node, count, () => [element("bdi.line", name), `${count}`]);
       buttons.set(emoji, node);

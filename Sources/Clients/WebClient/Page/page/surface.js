@@ -7,6 +7,9 @@
  * @property {AbortSignal} signal Aborts when the surface stops showing its user's chats.
  * @property {boolean} isInView
  * @property {(chat?: string, seq?: number) => void} goTo Without a chat, it leads to the list.
+ * @property {Set<string>} [hiddenFeatures] The words of an element's attribute `hide`.
+ * @property {(address: string) => boolean} [allowsPicture]
+ * @property {import("../embed/app-cards.js").AppCards} [cards]
  */
 
 /** Whether this script runs in somebody else's page, which keeps its title and its history. */
@@ -40,6 +43,18 @@ export function activeSurface() {
 /** @param {Node} node Has no surface before it is inserted. */
 export function surfaceOf(node) {
   return surfaces.get(node.getRootNode());
+}
+
+/** @type {(node: Node, feature: string) => boolean} `embed.css` hides the fixed buttons. */
+export function isFeatureHidden(node, feature) {
+  return Boolean(surfaceOf(node)?.hiddenFeatures?.has(feature));
+}
+
+/** @param {Event} event The events of an app's card pass through the views, which ignore them. */
+export function isFromCard(event) {
+  return event.composedPath().some((node) => {
+    return node instanceof HTMLSlotElement && node.className === "app-card";
+  });
 }
 
 /**

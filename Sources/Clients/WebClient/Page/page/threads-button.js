@@ -12,7 +12,7 @@ export class ThreadsButton {
    */
   constructor(client, chat) {
     const onclick = () => withScreens((screens) => screens.openThreads(client, chat));
-    this.node = iconButton("thread", t("Threads"), { onclick });
+    this.node = iconButton("thread", t("Threads"), { class: "icon open-threads", onclick });
   }
 
   /** @param {Record<string, any>[]} rows The chats whose replies count. None hides the button. */

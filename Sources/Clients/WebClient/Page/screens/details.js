@@ -5,6 +5,7 @@ import { describeExpiry, describePresence, partnerOf } from "../page/names.js";
 import { goTo } from "../page/routes.js";
 import { describeRules, isAdminOf } from "../page/rules.js";
 import { addLayer, backToList } from "../page/steps.js";
+import { isFeatureHidden } from "../page/surface.js";
 import { t } from "../page/texts.js";
 import { unlessConfined } from "../page/ways.js";
 import { openChatFiles } from "./chat-files.js";
@@ -118,7 +119,8 @@ export class ChatDetails {
     fillIfChanged(this.#dialogRows, ["groups", "invites", "bans"].map(may), () => [
       !this.#row.sealed && entry("clip", t("Pictures and files"), openChatFiles),
       may("groups") && entry("pen", t("Edit group"), openGroupEditor),
-      may("invites") && unlessConfined(client, entry("link", t("Invite links"), openInvites)),
+      may("invites") && !isFeatureHidden(this.node, "links") &&
+        unlessConfined(client, entry("link", t("Invite links"), openInvites)),
       may("bans") && entry("lock", t("Bans"), openBans),
       (may("groups") || partnerOf(this.#row)) &&
         entry("timer", t("Disappearing messages"), openLifetime),
@@ -165,7 +167,8 @@ export class ChatDetails {
       optionGroup(
         dangerRow("eraser", t("Clear history"), hide, hiding),
         partner && blockAndReportRows(this.#client, partner),
-        !partner && dangerRow("leave", t("Leave group"), leave, leaving),
+        !partner && !isFeatureHidden(this.node, "leave") &&
+          dangerRow("leave", t("Leave group"), leave, leaving),
         deletable && dangerRow("bin", t("Delete group"), erase, erasing),
       ),
     ];

@@ -35,7 +35,7 @@ export function openPopup(title, point, ...children) {
 }
 
 /**
- * Puts a dialog above a button or the pointer, so that it leaves the message's field free.
+ * Puts a dialog above the composer or the pointer, so that it leaves the message's field free.
  *
  * @type {(dialog: HTMLElement, anchor: MenuPoint & {right?: number}) => void}
  */

@@ -30,12 +30,12 @@ export class FileTray {
   #client;
   #list = element("div.uploads");
   #asFiles = element("input", { type: "checkbox", onchange: () => this.#show(this.items) });
-  #choice = element("label.row", { hidden: true }, this.#asFiles);
+  #choiceText = element("small");
+  #choice = element("label.row", { hidden: true }, this.#asFiles, this.#choiceText);
 
   /** @param {import("../client.js").RookeryClient} client */
   constructor(client) {
     this.#client = client;
-    this.#choice.append(element("small", t("Send as files: full size, with place and time")));
     fill(this.node, this.#list, this.#choice);
   }
 
@@ -49,6 +49,11 @@ export class FileTray {
     this.#show([...this.items, ...fitting.map((file) => this.#item(file))]);
     const limit = FILES_MAXIMUM;
     return fitting.length < files.length && t("A message has {limit} files at most.", { limit });
+  }
+
+  /** A tray outlives its composer, and so also a change of the language. */
+  redraw() {
+    this.#show(this.items);
   }
 
   /** Removes all files, and returns them for `client.sendFiles`. */
@@ -68,6 +73,7 @@ export class FileTray {
   /** @param {ChosenFile[]} items */
   #show(items) {
     this.items = items;
+    fill(this.#choiceText, t("Send as files: full size, with place and time"));
     this.#choice.hidden = !items.some(isChosenPicture);
     this.#asFiles.checked &&= !this.#choice.hidden;
     for (const item of items) fill(item.detail, this.#describe(item));
