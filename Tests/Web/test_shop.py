@@ -11,9 +11,10 @@ import unittest
 
 from playwright.sync_api import expect
 
-from browser.check import Check
+from browser.check import PHONE, Check
 from browser.cluster import Cluster
-from browser.settings import ROOT
+from browser.photos import with_palette
+from browser.settings import ROOT, RUNS_AXE
 
 sys.path.append(str(ROOT / "Tests/Manual"))
 
@@ -47,6 +48,13 @@ REACT_APP = """
     ReactDOM.createRoot(document.body.firstChild).render(h(StrictMode, null, h(Orders)));
     window.client = client;
 """
+FORGE_CARD = """({ client, chat }) =>
+    client.sendConfirmed(chat, "Forged", { type: "shop/shipped", data: { item: "Gold" } })"""
+
+
+def open_order(order, *tabs):
+    for tab in tabs:
+        tab.button(f"Chat {order}").click()
 
 
 def first_example(text):
@@ -94,34 +102,94 @@ class Shop(Check):
     def test_the_shop_works_from_the_key_to_the_log_out(self):
         anna, annas = self.visit("anna")
         sam, sams = self.visit("sam")
-        write(annas.nth(0), "Where is <b>it</b>?")
-        write(annas.nth(1), "Call 0170 1234567")
-        expect(annas.nth(1).get_by_role("alert")).to_contain_text("do not share phone numbers")
-        expect(texts(sams.nth(0))).to_have_text(["Where is <b>it</b>?"])
+        open_order("A-2", anna)
+        write(annas, "Call 0170 1234567")
+        expect(annas.get_by_role("alert")).to_contain_text("do not share phone numbers")
+        open_order("A-1", anna, sam)
+        history = ["Is <b>it</b> here by 2027-01-04?", "Order A-1 has shipped", "It has arrived"]
+        write(annas, history[0])
+        expect(texts(sams)).to_have_text(history[:1])
         sam.page.goto(f"{self.origin}/ship/A-1")
-        history = ["Where is <b>it</b>?", "Order A-1 has shipped"]
-        for chats in (annas, sams):
-            expect(texts(chats.nth(0))).to_have_text(history)
+        open_order("A-1", sam)
+        anna.button("It has arrived").click()
+        for chat in (annas, sams):
+            expect(texts(chat)).to_have_text(history)
+        annas.evaluate(FORGE_CARD)
+        history.append("Forged")
+        expect(texts(sams).nth(3)).to_be_visible()
+        expect(sams.locator(".card")).to_have_count(1)
         self.expect_accessible(anna, "shop")
 
+        # No button leaves the group, but another client could.
+        expect(anna.button("About this chat")).to_have_count(0)
+        annas.evaluate("({ client, chat }) => client.chats.removeMember(chat, client.user)")
+        anna.expect_text("You are not in this chat")
+        anna.page.reload()
+        open_order("A-1", anna)
+        expect(texts(annas)).to_have_text(history)
+
+        anna.field.fill("Thanks")
+        anna.page.locator("select").select_option("fr")
+        expect(anna.button("Bien reçu")).to_be_visible()
         self.cluster.nodes[0].kill()
-        write(annas.nth(0), "Thanks")
-        write(sams.nth(1), "Tomorrow")
-        expect(texts(sams.nth(0))).to_have_text([*history, "Thanks"])
-        expect(texts(annas.nth(1))).to_have_text(["Tomorrow", "Call 0170 1234567"])
-        expect(texts(sams.nth(1))).to_have_text(["Tomorrow"])
+        anna.button("Envoyer").click()
+        expect(texts(sams)).to_have_text([*history, "Thanks"])
+        open_order("A-2", anna, sam)
+        write(sams, "Tomorrow")
+        expect(texts(annas)).to_have_text(["Tomorrow", "Call 0170 1234567"])
+        expect(texts(sams)).to_have_text(["Tomorrow"])
+        sam.press("Escape")
+        expect(sams).to_be_hidden()
 
         self.cluster.repair()
-        anna.button("Log out").click()
+        open_order("A-1", anna)
+        expect(annas.locator(".card")).to_be_visible()
+        log_out = "(button) => (button.click(), document.querySelectorAll('.card').length)"
+        self.assertEqual(anna.button("Log out").evaluate(log_out), 0)
         anna.expect_text("Log in at")
         self.assertEqual(anna.stored("Object.keys(store)"), [])
         anna.page.goto(f"{self.origin}/login/ben")
-        expect(annas.get_by_role("heading", name="Order")).to_have_text(["Order A-3"])
+        expect(anna.page.locator("[data-chat]")).to_have_count(1)
+        open_order("A-3", anna)
+        expect(anna.field).to_have_attribute("aria-label", "Message Order A-3")
 
         anna.page.route("**/embed.js", lambda route: route.abort())
         anna.page.reload()
         anna.button("Log out").click()
         anna.expect_text("Log in at")
+
+    @unittest.skipUnless(RUNS_AXE, "runs with --axe")
+    def test_the_shop_in_pictures(self):
+        """`REWRITE=1 scripts/test-web --axe shop_in_pictures` renews the tutorial's picture."""
+        anna, annas = self.visit("anna", self.new_device(viewport={"width": 980, "height": 680}))
+        sam, sams = self.visit("sam", self.new_device(**PHONE))
+        sam.picture("screens/shop-phone-orders")
+        open_order("A-1", anna, sam)
+        write(annas, "Will it be here by Friday?")
+        expect(texts(sams)).to_have_count(1)
+        sam.field.fill("Yes, I am packing it now.")
+        sam.button("Send").click()
+        expect(texts(annas)).to_have_count(2)
+        sam.page.evaluate("fetch('/ship/A-1').then(Boolean)")
+        anna.button("It has arrived").click()
+        expect(texts(sams)).to_have_count(4)
+        anna.page.locator("h1").click()
+        if "REWRITE" in os.environ:
+            picture = with_palette(anna.page.screenshot(animations="disabled"))
+            (PAGES / "shop.png").write_bytes(picture)
+        for name, tab in {"desktop": anna, "phone": sam}.items():
+            for scheme in ("dark", "light"):
+                tab.page.emulate_media(color_scheme=scheme)
+                tab.picture(f"screens/shop-{name}-{scheme}")
+                self.expect_accessible(tab, f"{name}, {scheme}")
+        sam.messages.first.press("m")
+        sam.picture("screens/shop-phone-menu")
+        anna.page.locator("select").select_option("fr")
+        expect(anna.button("Envoyer")).to_be_visible()
+        anna.picture("screens/shop-french")
+        anna.button("Emoji").click()
+        anna.expect_text("Smileys")
+        anna.picture("screens/shop-emoji")
 
     @unittest.skipUnless(all(map(os.path.exists, REACT_FILES)), "needs Debian's node-react-dom")
     def test_the_examples_for_react_work_in_strict_mode(self):

@@ -4,15 +4,14 @@ Each step leaves a light and a dark picture in .build/web/pictures/screens/tour.
 """
 
 import base64
-import io
 import itertools
 import os
 
-from PIL import Image
 from playwright.sync_api import expect
 
 from browser.check import PHONE, Check
 from browser.cluster import Cluster
+from browser.photos import with_palette
 from browser.samples import create_chats
 from browser.settings import ROOT
 from browser.users import PASSWORD
@@ -53,13 +52,6 @@ def choose_photos(tab):
     tab.page.locator(".composer [type=file]").set_input_files(photos)
     tab.field.fill("From last year")
     expect(tab.page.locator(".composer img")).to_have_count(2)
-
-
-def with_palette(screenshot):
-    picture, content = Image.open(io.BytesIO(screenshot)).convert("RGB"), io.BytesIO()
-    reduced = picture.quantize(method=Image.Quantize.MAXCOVERAGE, kmeans=3)
-    reduced.save(content, "png", optimize=True)
-    return content.getvalue()
 
 
 class Readme(Check):

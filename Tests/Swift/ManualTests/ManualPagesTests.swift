@@ -61,7 +61,7 @@ import Testing
         #expect((listed + ["index"]).sorted() == pages.sorted())
     }
 
-    @Test(arguments: ["cluster.svg", "message.svg", "failover.svg", "web-client.png"])
+    @Test(arguments: ["cluster.svg", "message.svg", "failover.svg", "web-client.png", "shop.png"])
     func `a picture is served as it is in the repository`(name: String) throws {
         let data = try Data(contentsOf: URL(filePath: Repository.path("Sources/Manual/\(name)")))
         #expect(Self.files["/docs/\(name)"] == Bytes(Array(data)))

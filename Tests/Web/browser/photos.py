@@ -42,3 +42,10 @@ def download(user, attachment):
     address = next(node.address for node in user.cluster.nodes if node.process)
     with contextlib.closing(http.client.HTTPConnection(*address)) as connection:
         return user.exchange(connection, "GET", f"/v1/attachments/{attachment}", None).read()
+
+
+def with_palette(screenshot):
+    picture, content = Image.open(io.BytesIO(screenshot)).convert("RGB"), io.BytesIO()
+    reduced = picture.quantize(method=Image.Quantize.MAXCOVERAGE, kmeans=3)
+    reduced.save(content, "png", optimize=True)
+    return content.getvalue()
