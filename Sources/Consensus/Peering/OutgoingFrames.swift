@@ -22,15 +22,19 @@ public struct OutgoingFrames: Sendable {
         var isUrgent = false
         var deferralEnd = Instant(nanoseconds: .min)
 
-        mutating func add(_ section: PeerSection) {
+        /// Returns whether the section is the first.
+        mutating func add(_ section: PeerSection) -> Bool {
             isUrgent = isUrgent || !section.isDeferrable
             sections.append(section)
+            return sections.count == 1
         }
     }
 
     private let frameBytesMaximum: Int
-    private let deferralMaximum: Duration
+    public var deferralMaximum: Duration
     private var routes: SortedMap<Route, Waiting> = SortedMap()
+    /// The routes with sections, ascending, so that `flush` does not visit idle peers.
+    private var occupied: [Route] = []
     /// Whether a section was added since the last `flush`.
     private var hasNewSections = false
     /// When `flush` must be called for the deferred sections.
@@ -42,17 +46,25 @@ public struct OutgoingFrames: Sendable {
     }
 
     public mutating func add(_ section: PeerSection, to node: NodeID, over channel: PeerChannel) {
-        routes[Route(node: node, channel: channel), default: Waiting()].add(section)
+        let route = Route(node: node, channel: channel)
+        if routes[route, default: Waiting()].add(section) {
+            let place = occupied.indices.lowerBound { occupied[$0] < route }
+            occupied.insert(route, at: place)
+        }
         hasNewSections = true
     }
 
     public mutating func discard(to node: NodeID, over channel: PeerChannel) {
-        routes.removeValue(forKey: Route(node: node, channel: channel))
+        let route = Route(node: node, channel: channel)
+        routes.removeValue(forKey: route)
+        occupied.removeAll { $0 == route }
     }
 
     /// Discards the sections for all other nodes.
     public mutating func keepOnly(_ nodes: [NodeID]) {
-        for route in routes.keys where !nodes.contains(route.node) { routes[route] = nil }
+        for route in routes.keys where !nodes.contains(route.node) {
+            discard(to: route.node, over: route.channel)
+        }
     }
 
     /// Sends the frames that are due.
@@ -62,30 +74,44 @@ public struct OutgoingFrames: Sendable {
     ) {
         let now = moment.monotonic
         guard hasNewSections || nextDeadline.map({ $0 <= now }) == true else { return }
+        sendDue(through: &links, at: moment, into: &directives)
+    }
+
+    /// Not inlined, so that a `flush` without work needs no large stack frame.
+    @inline(never) private mutating func sendDue(
+        through links: inout PeeringInstance, at moment: Moment,
+        into directives: inout [PeeringDirective]
+    ) {
+        let now = moment.monotonic
         let deferralEnd = now + deferralMaximum
         var earliest: Instant?
-        for route in routes.keys {
-            var sections: [PeerSection] = []
-            routes.update(route) { waiting in
-                guard !waiting.sections.isEmpty else { return }
-                if waiting.isUrgent || waiting.deferralEnd <= now {
-                    swap(&sections, &waiting.sections)
-                    (waiting.isUrgent, waiting.deferralEnd) = (false, deferralEnd)
-                } else {
+        var keptCount = 0
+        for place in occupied.indices {
+            let route = occupied[place]
+            let isDeferred = routes.update(route) { [frameBytesMaximum] waiting in
+                guard waiting.isUrgent || waiting.deferralEnd <= now else {
                     earliest = Instant.earliest(earliest, waiting.deferralEnd)
+                    return true
                 }
+                Self.send(
+                    waiting.sections, over: route, frameBytesMaximum: frameBytesMaximum,
+                    through: &links, at: moment, into: &directives)
+                waiting.sections.removeAll(keepingCapacity: true)
+                (waiting.isUrgent, waiting.deferralEnd) = (false, deferralEnd)
+                return false
             }
-            guard !sections.isEmpty else { continue }
-            send(sections, over: route, through: &links, at: moment, into: &directives)
-            sections.removeAll(keepingCapacity: true)
-            routes.update(route) { swap(&sections, &$0.sections) }
+            guard isDeferred == true else { continue }
+            occupied[keptCount] = route
+            keptCount += 1
         }
+        occupied.removeLast(occupied.count - keptCount)
         (hasNewSections, nextDeadline) = (false, earliest)
     }
 
-    private func send(
-        _ sections: [PeerSection], over route: Route, through links: inout PeeringInstance,
-        at moment: Moment, into directives: inout [PeeringDirective]
+    private static func send(
+        _ sections: [PeerSection], over route: Route, frameBytesMaximum: Int,
+        through links: inout PeeringInstance, at moment: Moment,
+        into directives: inout [PeeringDirective]
     ) {
         var start = 0
         while start < sections.count {
