@@ -6,7 +6,7 @@
  * @property {import("./requests.js").Requests} server
  * @property {import("./expiry.js").Expiry} expiry
  * @property {import("./features.js").Features} features
- * @property {{name: ?string}} store
+ * @property {Awaited<ReturnType<typeof import("./store.js").openStore>>} store
  */
 
 /**

@@ -139,7 +139,8 @@ export class EntryRows {
     };
     const showsEnd = timeline.isFollowing || !timeline.hasNewer;
     const unsent = showsEnd ? timeline.unsent : [];
-    const growing = timeline.partial
+    // An element may be given the client of an older library, which has no such list.
+    const growing = (timeline.partial ?? [])
       .filter(({ thread }) => showsEnd && thread === timeline.thread)
       .map((answer) => ({ ...answer, kind: "message", isPartial: true }));
     const items = this.#itemsOfEntries;
