@@ -3,6 +3,8 @@ import { button, problem } from "../page/forms.js";
 import { explain } from "../page/refusals.js";
 import { fullAddress } from "../page/routes.js";
 import { t } from "../page/texts.js";
+import { removeCards } from "./app-cards.js";
+import { warnOnce } from "./attributes.js";
 import { ElementSurface, fire, surfaceRoot } from "./element-surface.js";
 import { loadResources } from "./resources.js";
 import { endLogIn, identify, storageName } from "./shared-log-ins.js";
@@ -13,23 +15,30 @@ import { endLogIn, identify, storageName } from "./shared-log-ins.js";
  */
 
 const START_RETRY_MILLISECONDS = 10_000;
+/** The pauses before the further calls of an assertion function that fails. */
+const ASSERTION_RETRY_MILLISECONDS = [1000, 3000, 10_000];
 
 /** @type {Set<RookeryElement>} */
 const connectedElements = new Set();
 
 /** What both elements share: their properties, and the decision whose chats they may show. */
 export class RookeryElement extends HTMLElement {
-  static observedAttributes = ["assertion", "chat", "url"];
+  static observedAttributes = ["assertion", "chat", "hide", "pictures", "url"];
   #shadow = this.attachShadow({ mode: "open" });
   #Pane;
   #logIns;
   /** @type {AssertionSource | undefined} */
   #assertion;
   #assertionSerial = 0;
+  #failedCalls = 0;
   /** @type {Client | undefined} */
   #givenClient;
   /** @type {{surface: ElementSurface, client: Client, subject?: string} | undefined} */
   #shown;
+  /** @type {import("./app-cards.js").CardRenderer | undefined} */
+  #render;
+  /** @type {(() => void) | undefined} Draws the reason that stands in place of the chat. */
+  #drawProblem;
   /** Aborts when the element is cleared. */
   #lifetime = new AbortController();
   /** A start gives up when this has changed while it waited. */
@@ -43,6 +52,13 @@ export class RookeryElement extends HTMLElement {
     super();
     this.#Pane = Pane;
     this.#logIns = logIns;
+  }
+
+  static redrawAll() {
+    for (const one of [...connectedElements]) {
+      one.#shown?.surface.drawPane(one.chat);
+      one.#drawProblem?.();
+    }
   }
 
   get chat() {
@@ -60,6 +76,7 @@ export class RookeryElement extends HTMLElement {
   set assertion(source) {
     if (source === this.#assertion) return;
     this.#assertion = source;
+    this.#failedCalls = 0;
     this.#assertionSerial = this.#logIns.nextSerial();
     if (!this.#givenClient) this.#start();
   }
@@ -74,17 +91,29 @@ export class RookeryElement extends HTMLElement {
     this.#restart();
   }
 
+  get render() {
+    return this.#render;
+  }
+
+  set render(render) {
+    if (render === this.#render) return;
+    this.#render = typeof render === "function" ? render : undefined;
+    if (render && !this.#render) warnOnce('"render" must be a function');
+    this.#shown?.surface.cards.redraw();
+  }
+
   /** Clears all elements of this user at once. Resolves when the local data is deleted. */
   async logOut() {
     const [client, urls, owner] = [this.#givenClient, this.#urls, this.#owner];
     const sharing = [...connectedElements].filter((other) => other.#owner === owner);
+    const sources = [this, ...sharing].map((other) => other.#assertion);
     for (const other of new Set([this, ...sharing])) other.#forgetUser();
-    await (client ? endLogIn(client) : this.#logIns.logOut(urls));
+    await (client ? endLogIn(client) : this.#logIns.logOut(urls, sources));
   }
 
   connectedCallback() {
     // A property that the page set before this script had loaded hides the setter.
-    for (const name of ["assertion", "chat", "client"]) {
+    for (const name of ["assertion", "chat", "client", "render"]) {
       if (!Object.hasOwn(this, name)) continue;
       const value = Reflect.get(this, name);
       Reflect.deleteProperty(this, name);
@@ -105,7 +134,8 @@ export class RookeryElement extends HTMLElement {
       if (!Object.hasOwn(this, name)) this.assertion = value ?? undefined;
     } else if (old !== value) {
       if (name === "url") this.#restart();
-      else this.#shown?.surface.pane.show(this.chat);
+      else if (name === "chat") this.#shown?.surface.pane?.show(this.chat);
+      else this.#shown?.surface.drawPane(this.chat);
     }
   }
 
@@ -123,8 +153,9 @@ export class RookeryElement extends HTMLElement {
     const surface = this.#shown?.surface;
     this.#lifetime.abort();
     this.#lifetime = new AbortController();
-    this.#shown = undefined;
+    this.#shown = this.#drawProblem = undefined;
     this.#shadow.replaceChildren();
+    removeCards(this);
     if (connectedElements.has(this)) surface?.resetUnread();
   }
 
@@ -151,7 +182,7 @@ export class RookeryElement extends HTMLElement {
     try {
       await Promise.all([loadResources(this.#shadow), this.#logIn(isCurrent)]);
     } catch (error) {
-      if (isCurrent()) this.#fail(error instanceof Error ? error : new Error(`${error}`));
+      if (isCurrent()) this.#fail(error);
     }
   }
 
@@ -159,15 +190,25 @@ export class RookeryElement extends HTMLElement {
   async #logIn(isCurrent) {
     if (this.#givenClient) return this.#show(this.#givenClient, isCurrent);
     if (!this.#assertion) return;
+    const isFunction = typeof this.#assertion === "function";
     // A function answers for the user at the time of its call.
-    if (typeof this.#assertion === "function") this.#assertionSerial = this.#logIns.nextSerial();
-    const identity = await identify(this.#assertion);
-    if (!isCurrent()) return;
-    if (!this.#logIns.admit(this.#urls, identity.subject, this.#assertionSerial)) {
+    if (isFunction) this.#assertionSerial = this.#logIns.nextSerial();
+    const identity = await identify(this.#assertion).catch((error) => {
+      if (!isFunction || !isCurrent()) throw error;
+      this.#fail(error, ASSERTION_RETRY_MILLISECONDS[this.#failedCalls++]);
+    });
+    if (!identity || !isCurrent()) return;
+    const admission = this.#logIns.admit(this.#urls, identity, this.#assertionSerial);
+    if (admission !== "admitted") {
       this.#clear();
-      return this.#loseUser("erased");
+      // Within one second, a server may sign the same assertion twice.
+      const asksAgain = admission === "used" && isFunction && this.#failedCalls++ === 0;
+      return asksAgain ? this.#startAfter(1000) : this.#loseUser("erased");
     }
-    if (identity.subject === this.#shown?.subject) return this.#shown.surface.reveal();
+    this.#failedCalls = 0;
+    if (identity.subject === this.#shown?.subject && !this.#shown.client.isClosed) {
+      return this.#shown.surface.reveal();
+    }
     this.#clear();
     this.#shadow.append(surfaceRoot(skeleton(t("One moment …"))));
     const holder = { signal: this.#lifetime.signal, onReplaced: () => this.#loseUser("erased") };
@@ -191,7 +232,7 @@ export class RookeryElement extends HTMLElement {
     if (client.isClosed) return this.#loseUser("erased");
     const surface = new ElementSurface(this.#shadow, client, this.#Pane, signal);
     this.#shown = { surface, client, subject };
-    surface.pane.show(this.chat);
+    surface.drawPane(this.chat);
   }
 
   /** @param {string} reason As in the client's event `logout`. */
@@ -203,22 +244,33 @@ export class RookeryElement extends HTMLElement {
     this.#report(Object.assign(new Error(`The log-in has ended: ${reason}`), { code: reason }));
   }
 
-  /** @param {Error & {code?: string, isTemporary?: boolean}} error */
-  #fail(error) {
-    this.#startCount += 1;
-    this.#clear();
-    if (error.isTemporary || error.code === "offline") {
-      const timer = setTimeout(() => this.#start(), START_RETRY_MILLISECONDS);
-      this.#lifetime.signal.addEventListener("abort", () => clearTimeout(timer));
-    }
-    this.#report(error, button(t("Try again"), () => this.#start()));
+  /** @param {number} milliseconds */
+  #startAfter(milliseconds) {
+    const timer = setTimeout(() => this.#start(), milliseconds);
+    this.#lifetime.signal.addEventListener("abort", () => clearTimeout(timer));
   }
 
-  /** @type {(error: Error, remedy?: HTMLElement) => void} */
-  #report(error, remedy) {
-    const refused = t("The chat could not log you in. Reload the page.");
-    const words = { wrong_credentials: refused, invalid_field: refused, erased: refused };
-    this.#shadow.append(surfaceRoot(element("div.empty", problem(explain(error, words)), remedy)));
+  /** @type {(thrown: unknown, retryMilliseconds?: number) => void} */
+  #fail(thrown, retryMilliseconds) {
+    /** @type {Error & {code?: string, isTemporary?: boolean}} */
+    const error = thrown instanceof Error ? thrown : new Error(`${thrown}`);
+    this.#startCount += 1;
+    this.#clear();
+    if (retryMilliseconds || error.isTemporary || error.code === "offline") {
+      this.#startAfter(retryMilliseconds ?? START_RETRY_MILLISECONDS);
+    }
+    this.#report(error, () => this.#start());
+  }
+
+  /** @type {(error: Error, retry?: () => void) => void} */
+  #report(error, retry) {
+    this.#drawProblem = () => {
+      const refused = t("The chat could not log you in. Reload the page.");
+      const words = { wrong_credentials: refused, invalid_field: refused, erased: refused };
+      const parts = [problem(explain(error, words)), retry && button(t("Try again"), retry)];
+      this.#shadow.replaceChildren(surfaceRoot(element("div.empty", parts)));
+    };
+    this.#drawProblem();
     if (fire(this, "error", error)) console.warn(`<${this.localName}>: ${error.message}`);
   }
 }
