@@ -155,7 +155,7 @@ public struct MessageMachine: ReplicatedMachine {
             sheets: chats.sheets, unwritten: chats.unwritten, open: chats.open)
     }
 
-    private var appendix: Appendix {
+    var appendix: Appendix {
         Appendix(attachments: attachments, uses: uses, erasures: chats.erasures)
     }
 
@@ -172,7 +172,7 @@ public struct MessageMachine: ReplicatedMachine {
 
     public var wantsSeal: Bool {
         // A leader makes no lookups before the first seal.
-        chats.erasures.isPurgeOrdered || !attachments.removed.isEmpty
+        chats.erasures.wantsSeal || isRemovalDue(at: applied.time)
             || lastSeal.number == 0 && needsDates || openScans.justifySeal
     }
 
@@ -222,9 +222,10 @@ public struct MessageMachine: ReplicatedMachine {
 
     private mutating func seal(stamp: UInt64) -> MessageOutcome {
         let seal = lastSeal.next(stamp: stamp)
-        expire(bySeal: seal.number)
-        chats.erasures.seal(seal.number)
+        let expired = expire(bySeal: seal.number)
+        chats.erasures.seal(seal.number, expiringFrom: expired)
         var changes = attachments.seal(seal.number)
+        changes.removedParts = takeRemovedPartsIfDue()
         changes.purge = purge
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
         (totals.openMessages, totals.openBytes, openScans) = (0, 0, OpenScans())
@@ -379,7 +380,7 @@ public struct MessageMachine: ReplicatedMachine {
             var copy = chats.open[partition].chats[slot]
             return copy.add(batch, at: applied, under: rules, knowing: findings)
         }
-        let (start, bytes) = chats.open[partition].withChat(at: slot) {
+        let (start, bytes) = chats.open[partition].chats.read(at: slot) {
             ($0.entries.end, $0.entries.memoryBytes)
         }
         let reply = chats.open[partition].chats[slot].add(
@@ -478,22 +479,9 @@ public struct MessageMachine: ReplicatedMachine {
         _ mark: Mark, knowing findings: Findings, into effects: inout [AppliedChange]
     ) -> Bool {
         let partition = ChatTable.partition(of: mark.chat)
-        guard let slot = chats.openSlot(of: mark.chat, in: partition),
-            let member = chats.open[partition].chats[slot].memberIndex(of: mark.user)
-        else { return false }
-        let hadAnswered = chats.open[partition].chats[slot].hasAnswered(member)
-        let moved = chats.open[partition].chats[slot].raise(
-            member, to: mark, at: applied.index, under: rules, knowing: findings)
-        if let moved {
-            chats.open[partition].chats[slot].announce(
-                moved, of: member, under: rules, into: &effects)
-        }
-        if rules.isThirdFormat, !hadAnswered, chats.open[partition].chats[slot].hasAnswered(member)
-        {
-            let version = chats.open[partition].chats[slot].membersVersion
-            effects.append(.answered(chat: mark.chat, user: mark.user, membersVersion: version))
-        }
-        return true
+        guard let slot = chats.openSlot(of: mark.chat, in: partition) else { return false }
+        return chats.open[partition].chats[slot].apply(
+            mark, at: applied.index, under: rules, knowing: findings, into: &effects)
     }
 
     private mutating func carryOut(

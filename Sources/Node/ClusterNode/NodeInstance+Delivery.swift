@@ -5,6 +5,7 @@ import EntryDelivery
 import Gateway
 import Membership
 import MembershipWire
+import MessageWire
 import NodeReplicas
 import Peering
 import Placement
@@ -21,13 +22,24 @@ extension NodeInstance {
             isLinked: { peers.isOpen($0, .bulk) })
     }
 
+    mutating func streamEntries(at now: Instant) {
+        // If the closure captured the node, the compiler would copy `replicas` and `peers`.
+        let (connected, backlogs) = (gateway.read { $0.connected }, peers.bulkBacklogs)
+        delivery.endTurn(replicas: replicas, connected: connected, at: now) { bytes in
+            backlogs.isEmpty ? [] : backlogs.compactMap { $0.value > bytes ? $0.key : nil }
+        }
+    }
+
     mutating func carryOutDelivery(at moment: Moment) {
         let taken = delivery.takeDirectives()
         for directive in taken {
             switch directive {
             case .send(let section, let node): peers.send(section, to: node, over: .bulk)
-            case .deliver(let delivery):
-                gateway.call { $0.delivered(delivery, at: moment, into: &$1) }
+            case .deliver(let events, let group):
+                for event in events {
+                    let delivery = Delivery(group: group, event: event)
+                    gateway.call { $0.delivered(delivery, at: moment, into: &$1) }
+                }
             case .deliverAccount(.updated(let user, let update), _):
                 gateway.call { $0.delivered(update, to: user, at: moment, into: &$1) }
             case .deliverAccount(.revoked(let revocation), let group):
@@ -57,7 +69,7 @@ extension NodeInstance {
                 gateway.call { $0.groupSucceeded(parent, by: groups, at: moment, into: &$1) }
             case .groups(let groups):
                 gateway.call { $0.streamingGroupsChanged(to: groups, at: moment, into: &$1) }
-            case .findLeader(let group): sendToPeers(LeaderSearch.askForStream(facts(of: group)))
+            case .findLeader(let group): sendToPeers(LeaderSearch.askVoters(facts(of: group)))
             }
         }
         delivery.reuse(taken)

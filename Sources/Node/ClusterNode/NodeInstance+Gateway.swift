@@ -101,9 +101,11 @@ extension NodeInstance {
     }
 
     private mutating func ask(_ wanted: ClusterRequest, for request: RequestID, at moment: Moment) {
-        if case .command(.post(let post), _) = wanted {
-            return submit(wanted, for: .post(request, sender: post.sender), at: moment)
+        if case .command(let command, let chat) = wanted, case .post(let post) = command {
+            let purpose = RequestPurpose.post(request, sender: post.sender)
+            return submit(command, about: chat, for: purpose, at: moment)
         }
+        if case .mark = wanted { return submit(wanted, for: .gateway(request), at: moment) }
         if case .query(let query, let chat) = wanted,
             readOwnPart(query, of: group(of: chat), for: request, at: moment)
         {
@@ -166,5 +168,15 @@ extension NodeInstance {
         for held in answers {
             answer(held.request, with: .message(.posted(held.posted)), at: moment)
         }
+    }
+
+    /// An overloaded node drops typing and delays receipts.
+    public mutating func setOverloaded(_ isOverloaded: Bool) {
+        gateway.call { gateway, _ in gateway.setOverloaded(isOverloaded) }
+    }
+
+    /// The shell turns this on while it passes on the bytes of an overdue client.
+    public mutating func setRefusesMessages(_ refuses: Bool) {
+        gateway.call { gateway, _ in gateway.refusesMessages = refuses }
     }
 }

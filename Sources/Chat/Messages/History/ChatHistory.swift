@@ -98,9 +98,19 @@ struct EntryCursor {
         guard seq <= history.sealedEnd.head, !unpacked.contains(seq) else {
             return try stored(at: seq, load).time
         }
+        return try withChunk(at: seq, load) { (chunk) throws(DecodeFailure) in
+            try chunk.time(at: seq)
+        }
+    }
+
+    /// Lets `body` decode the chunk with a sealed entry.
+    mutating func withChunk<Value>(
+        at seq: SequenceNumber, _ load: ChunkLoader,
+        _ body: (EntryChunk) throws(DecodeFailure) -> Value
+    ) throws(SealedPlace) -> Value {
         let chunk = try chunk(with: seq, load)
         do throws(DecodeFailure) {
-            return try chunk.time(at: seq)
+            return try body(chunk)
         } catch {
             throw place(of: seq)
         }
@@ -139,11 +149,14 @@ struct EntryCursor {
 protocol EntryReading: HistoryReading {
     /// Whether it is short enough for the node's thread, if its entries are in memory.
     var isQuick: Bool { get }
+    /// The size of the open entries that it scans, because they have no search index yet.
+    var openBytes: Int { get }
 
     func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer
 }
 
 extension EntryReading {
+    var openBytes: Int { 0 }
     var refusal: Bytes { MessageAnswer.refused(.unreadable).encoded() }
 
     func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes { try answer(load).encoded() }

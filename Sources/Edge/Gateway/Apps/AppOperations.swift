@@ -18,8 +18,6 @@ extension GatewayInstance {
     func operation(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> any RunningOperation {
-        var request = request
-        request.limits = limits
         var plain: any RunningOperation =
             if let other = try appOperation(type, for: request) { other } else {
                 try type.init(request)
@@ -78,10 +76,7 @@ private struct CreateAppUser: RunningOperation {
         user.profile = ProfileChange(displayName: body.displayName?.asShownName, email: body.email)
         user.data = app.data
         if let avatar = body.avatar, !avatar.isEmpty {
-            guard Assertion.isAddress(avatar) else {
-                throw .invalidField(
-                    "avatar", "must be an https address in ASCII, without a user name")
-            }
+            try request.check(pictureAddress: avatar)
             user.avatar = Bytes(avatar)
         }
         self.user = user
@@ -195,5 +190,18 @@ extension OperationRequest {
         guard !isKey(with: right) else { return try data.checkLimits() }
         throw ErrorReport(
             .notAllowed, in: "data", "needs a server key with the right \(right.jsonName)")
+    }
+}
+
+extension OperationRequest {
+    /// Users may not set an address, because its server would learn who looks at the picture.
+    func check(pictureAddress: String) throws(ErrorReport) {
+        guard isKey(with: .users) else {
+            throw .invalidField(
+                "avatar", "must be an id; an address needs a server key with the right users")
+        }
+        guard Assertion.isAddress(pictureAddress) else {
+            throw .invalidField("avatar", "must be an https address in ASCII, without a user name")
+        }
     }
 }

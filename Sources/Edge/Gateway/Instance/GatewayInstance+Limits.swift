@@ -34,7 +34,7 @@ extension GatewayInstance {
             return countRequest(of: connection)
         }
         let client: ProxiedRates.Client =
-            switch logIns.verify(request, at: now.wall) {
+            switch verifyToken(of: request, on: connection) {
             case .success(let token): .user(token.user)
             case .failure: .network(clients[connection]?.network ?? "")
             }
@@ -95,5 +95,22 @@ extension GatewayInstance {
         counters.limited += 1
         let limit = GatewayLimit.anonymousBytes(maximum: Self.anonymousBytesMaximum)
         sendLast(status: 503, limit.report(settings), to: connection)
+    }
+
+    /// An overloaded gateway drops typing and delays receipts.
+    public mutating func setOverloaded(_ isOverloaded: Bool) {
+        traffic.isOverloaded = isOverloaded
+        receipts.isDelaying = isOverloaded
+    }
+
+    /// Refuses a message before any group or check has worked on it. The pause depends only on the
+    /// connection: clients do not return together, and each repeats its messages in their order.
+    mutating func shedMessage(for context: RequestContext) {
+        traffic.messagesShed += 1
+        let pause = 1_000 + XXH64.hash(context.connection.rawValue) % 1_000
+        let report = ErrorReport(
+            .overloaded, "the node gets more requests than it can process",
+            afterMilliseconds: numericCast(pause))
+        refuseAtOnce(report, for: context)
     }
 }

@@ -59,6 +59,7 @@ public struct GatewayInstance: Sendable {
     var relay = PollRelay()
     /// The leaders of message groups on this node stream by it.
     public internal(set) var connected = ConnectedUsers()
+    var unannounced = SessionChangeBatch()
     var gaps: StreamGaps
     var presence = PresenceTracker()
     var receipts = ReceiptQueue()
@@ -73,6 +74,8 @@ public struct GatewayInstance: Sendable {
     var date = HTTPDate()
     /// What `/readyz` answers. The node sets it.
     public var isNodeReady = false
+    /// Whether new messages get `overloaded`. The node sets it.
+    public var refusesMessages = false
     /// Set by `drain` and never reset.
     var isDraining = false
     /// How long `drain` needs to send all clients to other nodes at the configured rate.
@@ -284,6 +287,7 @@ public struct GatewayInstance: Sendable {
         consider(polls.nextDeadline)
         consider(relay.nextDeadline)
         consider(sessions.suspended.earliestNanoseconds.map(Instant.init(nanoseconds:)))
+        consider(unannounced.deadline)
         consider(presence.nextDeadline)
         consider(receipts.nextDeadline)
         consider(archives.nextDeadline)
@@ -315,11 +319,13 @@ public struct GatewayInstance: Sendable {
         swap(&self.directives, &directives)
     }
 
-    mutating func ask(_ request: ClusterRequest, _ operation: PendingOperation) {
-        directives.append(.ask(remember(operation), request))
+    mutating func ask(_ request: consuming ClusterRequest, _ operation: consuming PendingOperation)
+    {
+        let id = remember(operation)
+        directives.append(.ask(id, request))
     }
 
-    mutating func remember(_ operation: PendingOperation) -> RequestID {
+    mutating func remember(_ operation: consuming PendingOperation) -> RequestID {
         lastRequest += 1
         let request = RequestID(lastRequest)
         pending[request] = operation

@@ -20,11 +20,15 @@ struct ReceiptQueue: Sendable {
     private static let gatheringDelay: Duration = .milliseconds(3)
     /// Limits the questions of a node on which receipts keep arriving.
     private static let questionInterval: Duration = .milliseconds(10)
+    /// Within this time a member's `read` often follows `delivered`, and one frame carries both.
+    private static let overloadDelay: Duration = .seconds(2)
     /// Beyond this number of waiting marks and readers, receipts are dropped. Large chats may take
     /// half of it.
     private static let sizeMaximum = 1 << 19
 
     var sessions = ReceiptSessions()
+    /// Whether new receipts wait for `overloadDelay`.
+    var isDelaying = false
     /// Only used for look-ups. Each of these chats has a deadline, or a part in the batch.
     private var chats: [Key: ChatReceipts] = [:]
     private var size = 0
@@ -48,11 +52,11 @@ struct ReceiptQueue: Sendable {
         }
         func add(isSummary: Bool) {
             let key = Key(chat: chat, isSummary: isSummary)
-            let earlierSize = chats[key]?.size
-            chats[key, default: ChatReceipts(isSummary: isSummary)]
+            let chatsCount = chats.count
+            let growth = chats[key, default: ChatReceipts(isSummary: isSummary)]
                 .add(marks, for: readers, membersCount: membersCount)
-            size += (chats[key]?.size ?? 0) - (earlierSize ?? 0)
-            if earlierSize == nil { schedule(key, at: now) }
+            size += growth
+            if chats.count > chatsCount { schedule(key, at: now) }
         }
         if !isSmall { add(isSummary: true) }
         if membersCount <= ReceiptLimits.audienceMaximum { add(isSummary: false) }
@@ -73,7 +77,7 @@ struct ReceiptQueue: Sendable {
             chats[key] = chat
             // Looking for recipients takes time too, even if there are none.
             count += max(chat.readers.count, receipts.reduce(0) { $0 + $1.recipients.count })
-            signs += receipts.map(\.sign)
+            for receipt in receipts { signs.append(receipt.sign) }
             if receipts.isEmpty { schedule(key, at: now) } else { batch.append((key, receipts)) }
         }
         isBehind = count >= ChatReceipts.turnRecipientsMaximum
@@ -90,7 +94,7 @@ struct ReceiptQueue: Sendable {
             guard let rights else { continue }
             for receipt in receipts {
                 let allowed = rights.recipients(of: number, among: receipt.recipients)
-                frames += receipt.frames(for: allowed, under: rights, &sessions, in: table)
+                receipt.addFrames(for: allowed, under: rights, &sessions, in: table, to: &frames)
                 number += 1
             }
         }
@@ -109,7 +113,8 @@ struct ReceiptQueue: Sendable {
                 sharedDeadline = max(
                     now + Self.gatheringDelay, sharedDeadline + Self.questionInterval)
             }
-            deadlines.set(key, atNanoseconds: sharedDeadline.nanoseconds)
+            let due = isDelaying ? sharedDeadline + Self.overloadDelay : sharedDeadline
+            deadlines.set(key, atNanoseconds: due.nanoseconds)
         } else {
             size -= chat.size
             chats[key] = nil

@@ -36,6 +36,11 @@ export class SharedConnection {
     return this.#connection !== null;
   }
 
+  /** Whether frames wait for a rate limit. Only the holder knows. */
+  get isCongested() {
+    return Boolean(this.#connection?.isCongested);
+  }
+
   get isStopped() {
     return this.#lifetime.signal.aborted;
   }
@@ -107,12 +112,20 @@ export class SharedConnection {
       });
     } catch (error) {
       if (signal.aborted) return;
+      if (error.name === "SecurityError") return this.#holdAlone();
       if (error.name !== "AbortError") throw error;
       // Another tab took over.
       this.#release();
       this.broadcast("check");
       await this.#requestLock({ steal: false });
     }
+  }
+
+  /** The browser refuses Web Locks, so this tab works as if it had none. */
+  #holdAlone() {
+    this.#channel.close();
+    this.#channel = null;
+    this.#hold();
   }
 
   #hold() {

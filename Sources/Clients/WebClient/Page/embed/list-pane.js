@@ -6,7 +6,7 @@ import { t } from "../page/texts.js";
 import { fire } from "./element-surface.js";
 
 /** Each chat is under one of these filters. They appear only if "All" leaves a chat out. */
-const PANE_FILTERS = /** @type {const} */ ([
+const paneFilters = () => /** @type {const} */ ([
   ["All", t("All")], ["Archived", t("Archived")], ["Requests", t("Requests")],
 ]);
 
@@ -16,29 +16,34 @@ export class ListPane {
   #surface;
   #list;
   #notice = element("div");
-  #chips = PANE_FILTERS.map(([name, label]) => button(label, () => this.#choose(name), "chip"));
+  #chips = paneFilters().map(([name, label]) => button(label, () => this.#choose(name), "chip"));
   #filters = element("div.filters", { role: "group", "aria-label": t("Show") }, this.#chips);
 
   /**
    * @param {import("../client.js").RookeryClient} client
    * @param {import("./element-surface.js").ElementSurface} surface
+   * @param {AbortSignal} signal Closes the pane.
    */
-  constructor(client, surface) {
+  constructor(client, surface, signal) {
     this.#client = client;
     this.#surface = surface;
     this.#list = new ChatList(client, surface.root);
-    const line = connectionLine(client, surface.signal);
+    const line = connectionLine(client, signal);
     const parts = [line, this.#filters, this.#notice, this.#list.node];
     /** @type {HTMLElement} */
     this.node = element("nav.pane.sidebar", { "aria-label": t("Chats") }, parts);
-    surface.onClose(client.on("chats", () => this.#draw()));
-    surface.onClose(() => this.#list.close());
+    signal.addEventListener("abort", client.on("chats", () => this.#draw()));
+    signal.addEventListener("abort", () => this.#list.close());
   }
 
   /** @param {string} [chat] Is marked as the open one. */
   show(chat) {
     this.#list.select(chat);
     this.#draw();
+  }
+
+  focus() {
+    this.#list.node.querySelector("a:not([tabindex='-1'])")?.focus({ preventScroll: true });
   }
 
   /** @type {(chat?: string, seq?: number) => void} */
@@ -55,7 +60,7 @@ export class ListPane {
   #drawFilters() {
     /** @type {object[]} */
     const rows = this.#client.chats.list() ?? [];
-    for (const [index, [name]] of PANE_FILTERS.entries()) {
+    for (const [index, [name]] of paneFilters().entries()) {
       const isChosen = this.#list.filter === name;
       const isNeeded = isChosen || name === "All" || rows.some(FILTERS[name]);
       setAttributes(this.#chips[index], { "aria-pressed": `${isChosen}`, hidden: !isNeeded });

@@ -14,7 +14,7 @@ import { watchReading } from "./reading.js";
 import { explain } from "./refusals.js";
 import { forgetLinkedMessage } from "./routes.js";
 import { Scroller } from "./scroller.js";
-import { perClient } from "./surface.js";
+import { isFeatureHidden, isFromCard, perClient, surfaceOf } from "./surface.js";
 import { t } from "./texts.js";
 import { calendarDate } from "./times.js";
 import { unlessConfined } from "./ways.js";
@@ -64,7 +64,7 @@ export class MessageLog {
   #wantedPlace;
   /** Whether messages arrive before the user's eyes. Only they push unread ones out of view. */
   #isWatched = false;
-  /** On a narrow screen, a thread or the details cover the log. */
+  /** On a narrow screen, a thread or the details cover the log. A page can also hide it. */
   #isCovered = false;
   #drawnHead;
   /** Whether the rows reach the end. The timeline has a page one frame before they show it. */
@@ -86,14 +86,16 @@ export class MessageLog {
     if (!seq && !thread) this.#wantedPlace = keptPlaces(client).get(chat) ?? unreadPlace(row);
     if (!seq && thread) this.#wantedPlace = unreadPlace(positionIn(client, thread));
     this.#timeline = thread ?? client.open(chat, seq ?? anchorOf(this.#wantedPlace, row));
-    this.#rows = new EntryRows({ client, timeline: this.#timeline, ...actions });
+    const hides = (feature) => isFeatureHidden(this.node, feature);
+    const drawCard = (text, item) => surfaceOf(this.node)?.cards?.draw(text, item, this.#timeline);
+    this.#rows = new EntryRows({ client, timeline: this.#timeline, hides, drawCard, ...actions });
     if (!thread) this.pinned = new PinnedLine(client, this.#timeline);
     const content = element("div.content", this.#start, this.#rows.node, this.#end);
     this.#scroller = new Scroller(content, this.#rows.node, () => this.#viewMoved());
     const seenSeq = () => (this.#wantedPlace || !isWatched(this.node) ? 0 : this.lastVisibleSeq);
     this.#reading = watchReading(client, this.#timeline, seenSeq);
     this.node = element("div.log", this.#scroller.node, this.#mention, this.#newest);
-    this.node.oncopy = (event) => this.#rows.copySelection(event);
+    this.node.oncopy = (event) => isFromCard(event) || this.#rows.copySelection(event);
     // The first rows do not wait for the next frame to begin.
     this.#timeline.onChange(() => (this.#rows.node.firstChild ? this.#redraw() : this.#draw()));
     const names = ["chats", "people", "receipts", "status", "properties", "features", "threads"];
@@ -173,7 +175,7 @@ export class MessageLog {
     };
     this.#scroller.keepingPlace(change, { mayFollow: this.#timeline.isFollowing });
     if (this.#wantedSeq) this.#showWanted();
-    if (this.#wantedPlace && !this.#isCovered) this.#takePlace();
+    if (this.#wantedPlace && this.#scroller.hasArea) this.#takePlace();
     this.#viewMoved();
   }
 
@@ -250,7 +252,8 @@ export class MessageLog {
 
   #drawEnd() {
     const { chat, entries, unsent, isLoaded, hasOlder, hasNewer, error } = this.#timeline;
-    const hasMessages = unsent.length > 0 || entries.some((entry) => entry.kind === "message");
+    const hasComing = unsent.length + (this.#timeline.partial?.length ?? 0) > 0;
+    const hasMessages = hasComing || entries.some((entry) => entry.kind === "message");
     const isEmpty = !hasMessages && !hasOlder && !hasNewer && !this.#timeline.thread;
     const rests = hasNewer && this.#barePagesLeft.loadNewer <= 0;
     const isStuck = error && (hasNewer || !isLoaded);
@@ -281,7 +284,7 @@ export class MessageLog {
 
   #invitation() {
     const share = (screens) => screens.shareInvite(this.#client, this.#timeline.chat);
-    const invite = button(t("Invite people"), () => withScreens(share));
+    const invite = button(t("Invite people"), () => withScreens(share), "plain.invite");
     const words = element("p", t("Nobody else is in this chat."));
     return element("div.empty", words, unlessConfined(this.#client, invite));
   }
@@ -298,7 +301,7 @@ export class MessageLog {
     if (timeline.error) this.#newest.toggleAttribute("hidden", timeline.isFollowing);
     if (!timeline.isLoaded || !this.node.isConnected) return;
     const wasCovered = this.#isCovered;
-    this.#isCovered = this.node.clientHeight === 0;
+    this.#isCovered = !this.#scroller.hasArea;
     if (wasCovered && !this.#isCovered) this.#redraw();
     const wantedSeq = this.#wantedSeq ?? this.#wantedPlace?.seq;
     const isJumping = wantedSeq < timeline.entries[0]?.seq && timeline.hasOlder;

@@ -6,7 +6,7 @@ import { loadScreens } from "./loader.js";
 import { isolated } from "./names.js";
 import { removeNotifications } from "./notifications.js";
 import { setPreference } from "./preferences.js";
-import { NAME_RULE, PASSWORD_RULE, explain } from "./refusals.js";
+import { nameRule, passwordRule, explain } from "./refusals.js";
 import { currentRoute, takeArrival } from "./routes.js";
 import { t } from "./texts.js";
 
@@ -17,7 +17,9 @@ const USUAL_WAYS = { registration: true, password_reset: false, providers: [] };
 export function showLogIn(logIn, logIns, error, arrival) {
   // A link for a new password also opens while somebody is logged in.
   if (!currentRoute().reset) {
-    removeNotifications();
+    removeNotifications().catch((error) => {
+      console.info("This browser gives no access to earlier notifications.", error);
+    });
     navigator.clearAppBadge?.().catch(console.info);
   }
   // A browser holds one log-in, so this tab follows when another one logs in.
@@ -118,14 +120,14 @@ class Door {
       return this.#enter({ name: name.trim(), password, register: Object.fromEntries(given) });
     };
     const words = { not_allowed: t("For an account, ask the operator of this server.") };
-    const nameHint = `${t("You log in with it.")} ${NAME_RULE}`;
+    const nameHint = `${t("You log in with it.")} ${nameRule()}`;
     const hint = t("Others see it beside your messages.");
     const ways = await this.#ways;
     const content = form(
       { submit, words, fieldOf: { name_taken: "name" } },
       field(t("Display name"), { name: "display_name", autocomplete: "name", dir: "auto", hint }),
       accountNameField({ value: this.#typedName, hint: nameHint }),
-      passwordControls(t("Password"), { autocomplete: "new-password", hint: PASSWORD_RULE }),
+      passwordControls(t("Password"), { autocomplete: "new-password", hint: passwordRule() }),
       (ways.password_reset || ways.email_confirmation) && emailField(ways),
       element("button.primary", t("Create account")),
     );
