@@ -145,8 +145,9 @@ def print_table(options: argparse.Namespace) -> None:
     with prepare(PROGRAM, options.sizes, not options.no_valgrind) as meter:
         for load in options.loads:
             table[load], change = measure(meter, load, options), ""
-            if is_comparable and load in committed and options.sizes == Sizes():
-                change = f"  x {table[load]['instructions'] / committed[load]['instructions']:.3f}"
+            old = committed.get(load, {}).get("instructions")
+            if is_comparable and old and options.sizes == Sizes():
+                change = f"  x {table[load]['instructions'] / old:.3f}"
             print(row(load, table[load]) + change, flush=True)
     if options.write:
         table = (committed if is_comparable else {}) | table
