@@ -48,6 +48,8 @@ public struct FaultPlan: Sendable {
     public var leavesLastCopies = false
     /// Whether the run ends with the death of a node, whose replicas must be replaced.
     public var hasDeadNode = false
+    /// The share of seeds in which simulated nodes behave as in a large cluster.
+    public var largePercent = 0
     /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,
     /// each node has a zone of its own.
     public var zones = 0

@@ -51,6 +51,9 @@ public struct PlanKey: Sendable {
         PlanKey("newMachines", .flag(\.replacesMachines), "all machines are replaced at the end"),
         PlanKey(
             "lastCopies", .flag(\.leavesLastCopies), "one voter alone has some files at the end"),
+        PlanKey(
+            "largePercent", .count(\.largePercent, 0...100),
+            "simulated seeds that act as a large cluster"),
         PlanKey("deadNode", .flag(\.hasDeadNode), "one node dies for good at the end"),
         PlanKey("zones", .count(\.zones, 0...100), "zones, of which one is lost at the end"),
         PlanKey("hosts", .count(\.hosts, 0...100), "hosts, each in one zone"),

@@ -5,67 +5,76 @@ public import Base
 /// The leaders of message groups stream entries by it. A node numbers the changes among its own
 /// users, and the other nodes acknowledge them.
 public struct ConnectedUsers: Sendable {
-    private enum Location: Equatable, Sendable {
-        case only(NodeID)
-        case several
+    /// The users with a session on one node.
+    public struct OnNode: Sendable {
+        @usableFromInline let table: HashTable<UserID, Bool>
+        @usableFromInline let hasTable: Bool
+        let node: NodeID
+        let locations: [SessionLocations]
+
+        /// Always false in a large cluster, where sessions are not counted for each node.
+        @inlinable public var isEmpty: Bool { hasTable && table.isEmpty }
+
+        /// Whether the user has a socket, or only a session that may be resumed.
+        @inlinable public subscript(user: UserID) -> Bool? { hasTable ? table[user] : lookUp(user) }
+
+        @usableFromInline @inline(never)
+        func lookUp(_ user: UserID) -> Bool? { locations[0].hasSocket(user, on: node) }
     }
 
-    /// The index has many tables, because a table of millions would stop the node while it grows.
-    /// The number is a prime, so that it spreads the ids of any range of partitions.
-    private static let indexTablesCount = 251
-
-    /// Where to look for each user, in place of a look-up for each node. Empty until the cluster is
-    /// large. It covers each session of `byNode`, but may name a node that no longer has the user:
-    /// removing the users of a lost zone would take too long. Their next session corrects that.
-    private var index: [HashTable<UserID, Location>] = []
-    /// Whether the user has a socket there, or only a session that may be resumed. Only used for
-    /// look-ups.
+    /// One element, so that the copy for each turn's streams costs one reference.
+    private var locations = [SessionLocations()]
+    /// A small cluster also keeps a table for each node, which is quicker to ask about each reader
+    /// of an entry. Only used for look-ups.
     private var byNode: SortedMap<NodeID, HashTable<UserID, Bool>> = SortedMap()
+    private let smallClusterNodesMaximum: Int
+    /// Whether this node has had as many links at once as only a large cluster has.
+    public private(set) var isLarge = false
     /// The number of the last change among this node's own users.
     public private(set) var lastChange: UInt64 = 0
     /// The last change that each linked node has acknowledged.
     private var acknowledged: SortedMap<NodeID, UInt64> = SortedMap()
+    /// The lowest of these, and how many nodes are there.
+    private var slowest: (change: UInt64?, count: Int) = (nil, 0)
 
-    public init() {}
+    public init(smallClusterNodesMaximum: Int = Limits.smallClusterNodesMaximum) {
+        self.smallClusterNodesMaximum = smallClusterNodesMaximum
+    }
 
-    /// Everybody with a session on `node`.
-    public func users(on node: NodeID) -> HashTable<UserID, Bool> { byNode[node] ?? HashTable() }
-
-    /// Whether this node has had as many links at once as only a large cluster has.
-    public var isLarge: Bool { !index.isEmpty }
+    public func users(on node: NodeID) -> OnNode {
+        OnNode(
+            table: byNode[node] ?? HashTable(), hasTable: !isLarge, node: node, locations: locations
+        )
+    }
 
     /// The memory of all tables.
     public var allocatedBytes: Int {
-        (byNode.values.map(\.allocatedBytes) + index.map(\.allocatedBytes)).reduce(0, +)
+        byNode.values.reduce(locations[0].allocatedBytes) { $0 + $1.allocatedBytes }
     }
 
     public func isConnected(_ user: UserID) -> Bool {
-        switch location(of: user) {
-        case nil: false
-        case .only(let node): isConnected(user, to: node)
-        case .several: byNode.values.contains { $0[user] == true }
-        }
+        locations[0].hasSocket(user, countingLostNodes: false)
+    }
+
+    public func isConnected(_ user: UserID, to node: NodeID) -> Bool {
+        locations[0].hasSocket(user, on: node) == true
     }
 
     /// The nodes on which the user has a session, ascending.
-    public func nodes(of user: UserID) -> [NodeID] {
-        switch location(of: user) {
-        case nil: []
-        case .only(let node): byNode[node]?[user] == nil ? [] : [node]
-        case .several: byNode.compactMap { $0.value[user] == nil ? nil : $0.key }
-        }
-    }
-
-    public func isConnected(_ user: UserID, to node: NodeID) -> Bool { byNode[node]?[user] == true }
+    public func nodes(of user: UserID) -> [NodeID] { locations[0].nodes(of: user) }
 
     public var linkedNodes: [NodeID] { acknowledged.keys }
 
     public func isLinked(_ node: NodeID) -> Bool { acknowledged[node] != nil }
 
-    /// The last change that every linked node has acknowledged.
-    public var knownThrough: UInt64 { acknowledged.values.min() ?? lastChange }
-
     // MARK: - Users of this node
+
+    /// The last change that every linked node has acknowledged.
+    public var knownThrough: UInt64 { slowest.change ?? lastChange }
+
+    public func isKnown(_ change: UInt64, to node: NodeID) -> Bool {
+        change <= acknowledged[node] ?? 0
+    }
 
     /// Returns the number of the change.
     public mutating func changeOwn(_ user: UserID, on node: NodeID, isHere: Bool) -> UInt64 {
@@ -76,63 +85,68 @@ public struct ConnectedUsers: Sendable {
 
     public mutating func linked(_ node: NodeID) {
         acknowledged[node] = 0
-        guard !isLarge, acknowledged.count >= Limits.smallClusterNodesMaximum else { return }
-        index = Array(repeating: HashTable(), count: Self.indexTablesCount)
-        for (node, users) in byNode {
-            for user in users.sortedKeys() { addToIndex(user, on: node) }
+        findSlowest()
+        if acknowledged.count >= smallClusterNodesMaximum {
+            (isLarge, byNode) = (true, SortedMap())
         }
     }
 
     public mutating func acknowledge(_ change: UInt64, by node: NodeID) {
-        let last = lastChange
-        acknowledged.update(node) { $0 = max($0, min(change, last)) }
+        let change = min(change, lastChange)
+        guard let before = acknowledged[node], before < change else { return }
+        acknowledged[node] = change
+        if before == slowest.change { slowest.count -= 1 }
+        if slowest.count == 0 { findSlowest() }
+    }
+
+    private mutating func findSlowest() {
+        let lowest = acknowledged.values.min()
+        slowest = (lowest, acknowledged.values.count { $0 == lowest })
     }
 
     // MARK: - Users of other nodes
 
     public mutating func set(_ user: UserID, on node: NodeID, isHere: Bool) {
-        byNode[node, default: HashTable()][user] = isHere ? true : nil
-        guard isLarge else { return }
-        if isHere { addToIndex(user, on: node) } else { narrowIndex(of: user) }
+        store(isHere ? true : nil, for: user, on: node)
     }
 
     public mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool) {
-        byNode.update(node) { users in _ = users.update(user) { $0 = hasSocket } }
+        guard locations[0].hasSocket(user, on: node) != nil else { return }
+        store(hasSocket, for: user, on: node)
     }
 
     public mutating func replace(_ users: [UserID], suspended: [UserID], on node: NodeID) {
-        var table = HashTable<UserID, Bool>()
-        table.reserve(users.count)
-        for user in users { table[user] = true }
-        for user in suspended { table[user] = false }
-        byNode[node] = table
-        guard isLarge else { return }
-        for user in users + suspended { addToIndex(user, on: node) }
+        locations[0].removeAll(on: node)
+        byNode.removeValue(forKey: node)
+        for user in users { store(true, for: user, on: node) }
+        for user in suspended { store(false, for: user, on: node) }
     }
+
+    private mutating func store(_ hasSocket: Bool?, for user: UserID, on node: NodeID) {
+        locations[0].set(user, on: node, hasSocket: hasSocket)
+        if !isLarge { byNode[node, default: HashTable()][user] = hasSocket }
+    }
+
+    // MARK: - Lost nodes
 
     /// Nobody knows what has become of the node's users.
-    public mutating func lost(_ node: NodeID) {
+    public mutating func lost(_ node: NodeID, at now: Moment) {
         acknowledged.removeValue(forKey: node)
+        findSlowest()
         byNode.removeValue(forKey: node)
+        locations[0].lost(node, at: now)
     }
 
-    // MARK: - The index
-
-    private static func table(of user: UserID) -> Int {
-        Int(user.rawValue % UInt64(indexTablesCount))
+    /// Whether the user has a socket, or had one on a lost node and may still come back.
+    public func mayBeConnected(_ user: UserID) -> Bool {
+        locations[0].hasSocket(user, countingLostNodes: true)
     }
 
-    private func location(of user: UserID) -> Location? {
-        isLarge ? index[Self.table(of: user)][user] : .several
-    }
+    /// When `takeLostUsers` has work.
+    public var nextDeadline: Instant? { locations[0].nextSweep }
 
-    private mutating func addToIndex(_ user: UserID, on node: NodeID) {
-        let isAlone = nodes(of: user).allSatisfy { $0 == node }
-        index[Self.table(of: user)][user] = isAlone ? .only(node) : .several
-    }
-
-    private mutating func narrowIndex(of user: UserID) {
-        let left = nodes(of: user)
-        index[Self.table(of: user)][user] = left.count > 1 ? .several : left.first.map { .only($0) }
+    /// Takes some users of lost nodes whose time to come back is over, with the time of the loss.
+    public mutating func takeLostUsers(at now: Instant) -> HashTable<UserID, WallTime> {
+        locations[0].sweepSegment(at: now)
     }
 }

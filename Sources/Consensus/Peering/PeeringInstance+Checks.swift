@@ -66,7 +66,7 @@ extension PeeringInstance {
     mutating func pingAll(at moment: Moment, into directives: inout [PeeringDirective]) {
         pingAt = nil
         if isPlanted(.otherLinksNotPinged) { return }
-        let isLarge = links.count / PeerChannel.allCases.count >= Limits.smallClusterNodesMaximum
+        let isLarge = links.count / PeerChannel.allCases.count >= settings.smallClusterNodesMaximum
         nextPingsAt = isLarge ? moment.monotonic + Self.pingPause : nil
         for index in links.indices where !isLarge || links[index].channel == .consensus {
             guard case .open(_, let process) = links[index].state else { continue }

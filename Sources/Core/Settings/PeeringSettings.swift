@@ -1,3 +1,5 @@
+import Base
+
 /// Delays of the connections between nodes.
 public struct PeeringSettings: Sendable {
     /// The first delay after a failed connection attempt. It doubles with jitter.
@@ -5,6 +7,8 @@ public struct PeeringSettings: Sendable {
     public var redialMaximum: Duration = .seconds(1)
     /// The time limit from the start of a connection to its first section.
     public var greetingTimeout: Duration = .seconds(1)
+    /// See `Limits.smallClusterNodesMaximum`. Tests lower it, files cannot.
+    public var smallClusterNodesMaximum = Limits.smallClusterNodesMaximum
 
     public init() {}
 }

@@ -35,6 +35,8 @@ enum PendingOperation: Sendable {
     indirect case archive(ArchiveReview)
 
     // What may be lost.
+    /// The groups of a user whose home node is gone.
+    case lostHome
     /// Whose presence a session may see.
     case watch(ConnectionID)
     indirect case signal(PendingSignal)

@@ -34,7 +34,11 @@ extension NodeInstance {
         let taken = delivery.takeDirectives()
         for directive in taken {
             switch directive {
-            case .send(let section, let node): peers.send(section, to: node, over: .bulk)
+            case .send(let section, let node):
+                if section.kind == .subscribe {
+                    gateway.call { gateway, _ in gateway.subscribed(to: section.group, at: node) }
+                }
+                peers.send(section, to: node, over: .bulk)
             case .deliver(let events, let group):
                 for event in events {
                     let delivery = Delivery(group: group, event: event)

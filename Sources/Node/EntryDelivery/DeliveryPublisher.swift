@@ -219,7 +219,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     /// Collects the events for these users, up to the size of a batch. A batch never ends
     /// between two events of one log index.
     private func gather(
-        _ positions: Range<Int>, for users: HashTable<UserID, Bool>, _ applied: LogIndex,
+        _ positions: Range<Int>, for users: ConnectedUsers.OnNode, _ applied: LogIndex,
         _ machine: borrowing Machine, into events: inout some EventCollecting<Machine>
     ) {
         for position in positions {

@@ -56,6 +56,7 @@ struct ClusterBlueprint: Sendable {
         if plan.scenes > 0 { settings.gateway.hasDirectory = true }
         if isPlanted(.termUsedTwice) { settings.replica.raft.termsSkippedMaximum = 0 }
         if !plan.settings.isEmpty { Self.apply(plan.settings, to: &settings) }
+        Self.lowerLargeThreshold(&settings, percent: plan.largePercent, chance)
         let nodes = plan.places(chance).enumerated().map { index, place in
             NodeDescription(
                 id: NodeID(index: index),
@@ -208,6 +209,15 @@ struct ClusterBlueprint: Sendable {
         settings.history.stepBytes = random.choice(of: [256, 64 << 10])
         settings.history.scrubInterval = .seconds(random.choice(of: [3, 10]))
         settings.history.answerTimeout = .milliseconds(500)
+    }
+
+    private static func lowerLargeThreshold(
+        _ settings: inout NodeSettings, percent: Int, _ chance: Chance
+    ) {
+        var random = chance.stream(.settings).stream(3)
+        guard random.below(100) < percent else { return }
+        settings.gateway.smallClusterNodesMaximum = 2
+        settings.peering.smallClusterNodesMaximum = 2
     }
 
     private static func shrink(_ settings: inout NodeSettings, _ random: inout SeededRandom) {

@@ -31,9 +31,7 @@ extension GatewayInstance {
         _ peer: NodeID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        presence.nodeLost(
-            with: connected.users(on: peer), linksCount: connected.linkedNodes.count, at: self.now)
-        connected.lost(peer)
+        connected.lost(peer, at: self.now)
         finish(relay.lost(peer))
         continueKnown()
         end(&directives)
@@ -88,13 +86,18 @@ extension GatewayInstance {
         of users: [UserID], isDeferrable: Bool = false,
         _ message: ([UserID]) -> ConnectedUsersMessage
     ) {
-        let peers =
-            connected.isLarge
-            ? Set(users.flatMap(connected.nodes)).filter(connected.isLinked).sorted()
-            : connected.linkedNodes
-        for peer in peers {
+        var byPeer = SortedMap<NodeID, [UserID]>()
+        if connected.isLarge {
+            for user in users {
+                for peer in connected.nodes(of: user)
+                where connected.isLinked(peer) && connected.isConnected(user, to: peer) {
+                    byPeer[peer, default: []].append(user)
+                }
+            }
+        }
+        for peer in connected.isLarge ? byPeer.keys : connected.linkedNodes {
             let there = connected.users(on: peer)
-            let some = users.filter { there[$0] == true }
+            let some = byPeer[peer] ?? users.filter { there[$0] == true }
             guard !some.isEmpty else { continue }
             let told = message(some)
             directives.append(isDeferrable ? .tellSoon(peer, told) : .tell(peer, told))
@@ -154,7 +157,7 @@ extension GatewayInstance {
 
     private mutating func announce(_ change: SessionChange) {
         if connected.isLarge, format >= .fifth {
-            unannounced.add(change, at: now.monotonic)
+            unannounced.add(change, peersCount: connected.linkedNodes.count, at: now.monotonic)
             if unannounced.isFull { announceBatch() }
         } else {
             let message = change.message(numbered: connected.lastChange)

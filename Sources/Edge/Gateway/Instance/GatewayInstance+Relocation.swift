@@ -46,10 +46,8 @@ extension GatewayInstance {
         if isAway(connection) { traffic.sessionsAway -= 1 }
         sockets[connection]?.home = home
         if isAway(connection) { traffic.sessionsAway += 1 }
-        if socket.home != node, !connected.isLinked(socket.home), sessions.isReceiving(user),
-            urls.count <= Limits.nodesMaximumBeforeFifthFormat
-        {
-            gaps.homeLost(of: user)
+        if socket.home != node, !connected.isLinked(socket.home), sessions.isReceiving(user) {
+            if connected.isLarge { gaps.lostHomes.add(user) } else { gaps.homeLost(of: user) }
         }
         guard settings.goawayPerSecondMaximum > 0 else { return }
         switch socket.relocation {

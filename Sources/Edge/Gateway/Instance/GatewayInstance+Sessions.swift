@@ -96,7 +96,8 @@ extension GatewayInstance {
         if let session = sessions[connection], !session.isReceiving {
             sessions[connection]?.beginReceiving()
             if session.change > connected.knownThrough {
-                gaps.beginUncertain(session.user, until: session.change)
+                announceBatch()
+                gaps.beginUncertain(session.user, until: session.change, connected)
             }
         }
         let isValid = joining.cursor.map { SyncCursor(decoding: $0) != nil } ?? false

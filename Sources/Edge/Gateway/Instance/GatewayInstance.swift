@@ -58,7 +58,7 @@ public struct GatewayInstance: Sendable {
     var polls = PollTable()
     var relay = PollRelay()
     /// The leaders of message groups on this node stream by it.
-    public internal(set) var connected = ConnectedUsers()
+    public internal(set) var connected: ConnectedUsers
     var unannounced = SessionChangeBatch()
     var gaps: StreamGaps
     var presence = PresenceTracker()
@@ -106,6 +106,7 @@ public struct GatewayInstance: Sendable {
         self.settings = settings
         self.random = random
         pushOffer = push
+        connected = ConnectedUsers(smallClusterNodesMaximum: settings.smallClusterNodesMaximum)
         gaps = StreamGaps(groups)
         relocations = RelocationQueue(settings)
         admission = Admission(settings)
@@ -288,6 +289,7 @@ public struct GatewayInstance: Sendable {
         consider(relay.nextDeadline)
         consider(sessions.suspended.earliestNanoseconds.map(Instant.init(nanoseconds:)))
         consider(unannounced.deadline)
+        consider(connected.nextDeadline)
         consider(presence.nextDeadline)
         consider(receipts.nextDeadline)
         consider(archives.nextDeadline)

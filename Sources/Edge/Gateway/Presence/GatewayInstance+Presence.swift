@@ -14,9 +14,8 @@ extension GatewayInstance {
         let now = now.monotonic
         // All nodes notice that a user is offline. The home node records it, so that this also
         // happens for users whose node has died.
-        let own = presence.takeOffline(connected, at: now).filter {
-            ring.owner(of: $0.user) == node
-        }
+        let offline = presence.takeOffline(&connected, at: now)
+        let own = offline.filter { ring.owner(of: $0.user) == node }
         if !own.isEmpty, !isFenced { ask(.decide(.seen(own)), .unanswered) }
         for _ in 0..<Self.turnWatchesMaximum {
             guard let connection = presence.takeDueWatch(at: now) else { break }

@@ -24,13 +24,10 @@ struct PresenceTracker: Sendable {
         }
     }
 
-    mutating func nodeLost(with users: HashTable<UserID, Bool>, linksCount: Int, at now: Moment) {
-        recent.add(ofLostNode: users, linksCount: linksCount, at: now)
-    }
-
     /// Returns some users who have not come back in time, and tells their watchers.
-    mutating func takeOffline(_ connected: ConnectedUsers, at now: Instant) -> [LastSeen] {
-        let gone = recent.takeSettled(at: now).filter { state(of: $0.user, connected) == .offline }
+    mutating func takeOffline(_ connected: inout ConnectedUsers, at now: Instant) -> [LastSeen] {
+        let settled = recent.takeSettled(&connected, at: now)
+        let gone = settled.filter { state(of: $0.user, connected) == .offline }
         for seen in gone { watches.changed(Presence(seen.user, .offline, lastSeen: seen.time)) }
         return gone
     }
@@ -48,7 +45,7 @@ struct PresenceTracker: Sendable {
     }
 
     private func state(of user: UserID, _ connected: ConnectedUsers) -> Presence.State {
-        connected.isConnected(user) || recent.contains(user) ? .online : .offline
+        connected.mayBeConnected(user) || recent.contains(user) ? .online : .offline
     }
 
     // MARK: - Watches

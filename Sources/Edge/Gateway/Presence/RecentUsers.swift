@@ -1,15 +1,10 @@
 import Base
+import ClusterRequests
 import MembershipWire
 
 /// Users who still count as online although their sockets are gone, so that a short disconnection
-/// or a node's death is no event.
+/// is no event. `ConnectedUsers` keeps the users of lost nodes for the same reason.
 struct RecentUsers: Sendable {
-    /// The users of a node to which the link broke.
-    private struct LostNode: Sendable {
-        let users: HashTable<UserID, Bool>
-        let at: Moment
-    }
-
     private struct Closing: Sendable {
         let user: UserID
         let number: UInt64
@@ -18,8 +13,6 @@ struct RecentUsers: Sendable {
     }
 
     private static let settlingDelay: Duration = .seconds(10)
-    /// A dead node's registration ends after 6 s. Its clients have 30 s more to come back.
-    private static let lostNodeDelay: Duration = .seconds(36)
     private static let turnUsersMaximum = 256
 
     /// The number of each user's last closing. Only used for look-ups.
@@ -29,17 +22,10 @@ struct RecentUsers: Sendable {
     /// whole cluster, which would be slow with a heap. The one at `head` is its user's last.
     private var closings = ChunkedArray<Closing>()
     private var head = 0
-    /// If links break more often than this within the delay, the oldest ones end early. It grows
-    /// with the cluster, so that a whole zone fits.
-    private var lostNodesMaximum = 32
-    /// The oldest first.
-    private var lostNodes: [LostNode] = []
     /// Users of a lost node whose time is over, and who are not taken yet.
-    private var ending: (users: [UserID], lostAt: Moment)?
+    private var ending: (users: [LastSeen], since: Instant)?
 
-    func contains(_ user: UserID) -> Bool {
-        lastClosing[user] != nil || lostNodes.contains { $0.users[user] == true }
-    }
+    func contains(_ user: UserID) -> Bool { lastClosing.contains(user) }
 
     /// The user's last socket on some node has closed.
     mutating func add(_ user: UserID, at now: Moment) {
@@ -59,33 +45,21 @@ struct RecentUsers: Sendable {
         head -= closings.removeChunks(before: head)
     }
 
-    mutating func add(ofLostNode users: HashTable<UserID, Bool>, linksCount: Int, at now: Moment) {
-        lostNodesMaximum = max(lostNodesMaximum, linksCount)
-        if !users.isEmpty { lostNodes.append(LostNode(users: users, at: now)) }
-    }
-
-    var nextDeadline: Instant? {
-        if let ending { return ending.lostAt.monotonic }
-        let closed = firstClosing?.due
-        guard let lost = lostNodeDeadline else { return closed }
-        return min(lost, closed ?? lost)
-    }
-
-    private var lostNodeDeadline: Instant? {
-        guard let first = lostNodes.first?.at.monotonic else { return nil }
-        return lostNodes.count > lostNodesMaximum ? first : first + Self.lostNodeDelay
-    }
+    var nextDeadline: Instant? { ending?.since ?? firstClosing?.due }
 
     /// Takes some users whose time is over. They may be connected again by now.
-    mutating func takeSettled(at now: Instant) -> [LastSeen] {
-        if ending == nil, let due = lostNodeDeadline, due <= now {
-            let node = lostNodes.removeFirst()
-            ending = (node.users.sortedKeys().filter { node.users[$0] == true }, node.at)
+    mutating func takeSettled(_ connected: inout ConnectedUsers, at now: Instant) -> [LastSeen] {
+        if ending == nil, let due = connected.nextDeadline, due <= now {
+            let lost = connected.takeLostUsers(at: now)
+            let users = lost.sortedKeys().compactMap { user in
+                lost[user].map { LastSeen(user, at: $0) }
+            }
+            ending = (users, due)
         }
         var settled: [LastSeen] = []
         while settled.count < Self.turnUsersMaximum {
-            if let time = ending?.lostAt.wall, let user = ending?.users.popLast() {
-                settled.append(LastSeen(user, at: time))
+            if let lost = ending?.users.popLast() {
+                settled.append(lost)
             } else if let first = firstClosing, first.due <= now {
                 settled.append(LastSeen(first.user, at: first.time))
                 lastClosing[first.user] = nil

@@ -43,7 +43,9 @@ extension SessionChange: ByteCodable {
 
 /// The changes that a node of a large cluster collects, to send them in one message.
 struct SessionChangeBatch: Sendable {
-    private static let delay: Duration = .milliseconds(25)
+    private static let delayMinimum: Duration = .milliseconds(25)
+    /// With this delay for each peer, a node sends at most 2,000 batches a second that are not full.
+    private static let microsecondsPerPeer = 500
     private static let changesMaximum = 1_024
 
     private(set) var changes: [SessionChange] = []
@@ -51,8 +53,9 @@ struct SessionChangeBatch: Sendable {
 
     var isFull: Bool { changes.count >= Self.changesMaximum }
 
-    mutating func add(_ change: SessionChange, at now: Instant) {
+    mutating func add(_ change: SessionChange, peersCount: Int, at now: Instant) {
         changes.append(change)
-        deadline = deadline ?? now + Self.delay
+        let delay = max(Self.delayMinimum, .microseconds(Self.microsecondsPerPeer * peersCount))
+        deadline = deadline ?? now + delay
     }
 }

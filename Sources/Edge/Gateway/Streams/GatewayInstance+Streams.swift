@@ -5,6 +5,11 @@ public import MembershipWire
 
 // Tells `StreamGaps` what the streams do, asks its questions and pushes the answers.
 extension GatewayInstance {
+    /// This node asks a peer for the stream of a group.
+    public mutating func subscribed(to group: ReplicaGroupID, at peer: NodeID) {
+        gaps.subscribed(to: group, at: peer)
+    }
+
     /// The stream of a group has come to `index`: everything up to there was delivered, or
     /// `deliveryInterrupted` was called.
     public mutating func streamed(
@@ -82,7 +87,19 @@ extension GatewayInstance {
         end(&directives)
     }
 
+    /// A chat list names the user's groups. A failure is not retried, since nothing is missing.
+    mutating func groupsFoundAfterLostHome(_ answer: ClusterResponse) {
+        gaps.lostHomes.answered()
+        if case .list(let found) = answer {
+            gaps.homeLost(of: found.user, in: found.positions.map(\.group))
+        }
+        askForMissed()
+    }
+
     mutating func askForMissed() {
+        while let user = gaps.lostHomes.next() {
+            ask(.list(ListRequest(user: user, since: [], before: nil, limit: 1)), .lostHome)
+        }
         while let question = gaps.nextQuestion(for: sessions, at: now.monotonic) {
             // A block by somebody else is not among the user's own changes.
             if gaps.isMembershipGroup(question.group) {

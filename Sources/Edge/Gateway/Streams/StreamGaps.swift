@@ -28,8 +28,8 @@ struct StreamGaps: Sendable {
     private struct UncertainUser: Sendable {
         let user: UserID
         let change: UInt64
-        /// How far the groups' streams had come.
-        let positions: SortedMap<ReplicaGroupID, LogIndex>
+        /// How far the streams had come that may leave the user out.
+        let positions: [(key: ReplicaGroupID, value: LogIndex)]
     }
 
     /// Of each message group.
@@ -38,12 +38,15 @@ struct StreamGaps: Sendable {
     private var groups: StreamingGroups
     /// How far the stream of each group has come; without those that have not begun.
     private var streams: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
+    /// The peer at which this node has last subscribed to each group. Only used for look-ups.
+    private var publishers = HashTable<ReplicaGroupID, NodeID>()
     /// In order of their changes.
     private var uncertain: [UncertainUser] = []
     /// The last entry of each chat that these users were pushed. Only used for look-ups.
     private var uncertainHeads =
         HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
     private var missed = MissedUpdates()
+    var lostHomes = LostHomes()
 
     /// Whether each message group has begun to stream.
     private(set) var hasMessageStreams = false
@@ -86,6 +89,8 @@ struct StreamGaps: Sendable {
         return true
     }
 
+    mutating func subscribed(to group: ReplicaGroupID, at peer: NodeID) { publishers[group] = peer }
+
     // MARK: - Groups that end
 
     /// The successors continue the parent's log indexes, so its positions and debts hold for them.
@@ -116,6 +121,7 @@ struct StreamGaps: Sendable {
 
     private mutating func replace(_ parent: ReplicaGroupID, by successors: [ReplicaGroupID]) {
         streams[parent] = nil
+        publishers[parent] = nil
         groups.replace(parent, by: successors)
         missed.pass(parent, to: successors, where: groups.concerns)
         countStreams()
@@ -151,8 +157,11 @@ struct StreamGaps: Sendable {
 
     /// The user's home node is gone. Nothing is missing, but programs written for the first release
     /// fetch what is new when a `gap` arrives after that: they get one for each recent chat.
-    mutating func homeLost(of user: UserID) {
-        for (group, index) in streams where groups.concerns(group, user) {
+    ///
+    /// - Parameter own: the groups with the user's chats; nil for all groups.
+    mutating func homeLost(of user: UserID, in own: [ReplicaGroupID]? = nil) {
+        for group in own ?? streams.keys where groups.concerns(group, user) {
+            guard let index = streams[group] else { continue }
             let recent = LogIndex(index.rawValue - min(index.rawValue, Self.recentEntriesCount))
             missed.add(user, of: group, since: recent)
         }
@@ -161,10 +170,17 @@ struct StreamGaps: Sendable {
     /// A node may still stream without the user: once all know of `change`, the user gets a `gap`
     /// for what has changed since now. Until then, an entry that does not follow the last one gets
     /// a `gap`.
-    mutating func beginUncertain(_ user: UserID, until change: UInt64) {
+    ///
+    /// Only streams from the nodes that have not acknowledged `change` can leave the user out. A
+    /// later subscription follows the change on its link, so its publisher knows the user.
+    mutating func beginUncertain(_ user: UserID, until change: UInt64, _ connected: ConnectedUsers)
+    {
+        let doubtful = streams.filter { group, _ in
+            publishers[group].map { !connected.isKnown(change, to: $0) } ?? true
+        }
         uncertainHeads[user] = (change, [:])
         let place = uncertain.firstIndex { change < $0.change } ?? uncertain.count
-        uncertain.insert(UncertainUser(user: user, change: change, positions: streams), at: place)
+        uncertain.insert(UncertainUser(user: user, change: change, positions: doubtful), at: place)
     }
 
     /// All linked nodes have acknowledged the changes up to `known`.

@@ -15,6 +15,7 @@ struct GroupFacts: Sendable {
     struct Node: Sendable {
         let id: NodeID
         let clusterNodes: [NodeDescription]
+        let isClusterLarge: Bool
         /// Empty before format 3.
         let roster: SortedMap<NodeID, NodeRecord>
         /// Whether an operator has drained this node, or removes it.
@@ -39,6 +40,7 @@ struct GroupFacts: Sendable {
         ) {
             id = plan.node
             clusterNodes = tables.nodes
+            isClusterLarge = clusterNodes.count > plan.settings.peering.smallClusterNodesMaximum
             (roster, isDrained) = (tables.roster, tables.isDrained(plan.node))
             filedGroups = plan.groups
             coordinationGroup = plan.coordinationGroup?.id

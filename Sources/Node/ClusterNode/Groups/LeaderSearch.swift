@@ -34,8 +34,7 @@ enum LeaderSearch {
 
     /// Asks only the voters in a large cluster, where all nodes miss the same leaders at once.
     static func askVoters(_ group: GroupFacts) -> [GroupMessage] {
-        guard group.node.clusterNodes.count > Limits.smallClusterNodesMaximum,
-            let assigned = group.plan?.voters
+        guard group.node.isClusterLarge, let assigned = group.plan?.voters
         else { return ask(group) }
         guard group.leader == nil else { return [] }
         return Set(assigned + (group.writtenVoters ?? [])).subtracting([group.node.id]).sorted()

@@ -1,6 +1,7 @@
 import Base
 import LogStorage
 import Peering
+import Settings
 
 /// What a node tells a peer about logs, when they connect and from then on.
 package struct LogReport: Equatable, Sendable {
@@ -39,7 +40,8 @@ extension LogReport {
         // A process in `running` takes part, and no longer reads the list. In a large cluster the
         // lists would be most of an idle node's traffic.
         let process = node.peers.process(of: peer)
-        let isNeeded = running.count < Limits.smallClusterNodesMaximum || running[peer] != process
+        let isSmall = running.count < node.plan.settings.peering.smallClusterNodesMaximum
+        let isNeeded = isSmall || running[peer] != process
         self = node.rollback.report(
             to: peer, durableFrame: node.storage.durableFrame,
             hasRecorded: node.storage.hasRecorded,

@@ -1,6 +1,8 @@
 import Base
 import ClusterRequests
 import Gateway
+import Placement
+import Settings
 import Testing
 
 @Suite("Connected users in a large cluster")
@@ -47,30 +49,81 @@ struct LargeClusterTests {
         #expect(rig.gateway.connected.nodes(of: ada) == (count < 4 ? [NodeID(2)] : []))
     }
 
-    @Test func `the index agrees with the tables of the nodes`() {
-        var (connected, random) = (ConnectedUsers(), SeededRandom(seed: 1))
-        let (nodes, users) = ([NodeID(1), NodeID(2), NodeID(3)], [ada, ben])
-        for step: UInt16 in 10..<1_000 {
-            connected.linked(NodeID(step))
-            let (node, user) = (nodes[random.below(nodes.count)], users[random.below(users.count)])
-            switch random.next() % 8 {
-            case 0: connected.lost(node)
-            case 1: connected.replace([], suspended: [user], on: node)
-            case 2: connected.set(user, on: node, hasSocket: false)
-            case let number: connected.set(user, on: node, isHere: number > 4)
-            }
-            for user in users {
-                let expected = nodes.filter { connected.users(on: $0)[user] != nil }
-                #expect(connected.nodes(of: user) == expected)
-                let hasSocket = nodes.contains { connected.isConnected(user, to: $0) }
-                #expect(connected.isConnected(user) == hasSocket)
+    @Test(arguments: [1, 16])
+    func `connected users agree with a dictionary for each node`(threshold: Int) {
+        var connected = ConnectedUsers(smallClusterNodesMaximum: threshold)
+        connected.linked(NodeID(9))
+        var random = SeededRandom(seed: 1)
+        var model: [NodeID: [UserID: Bool]] = [:]
+        let (nodes, now) = ([NodeID(1), NodeID(2), NodeID(3)], Rig().now)
+        for _ in 0..<5_000 {
+            let (node, user) = (nodes[random.below(3)], UserID(random.next() % 40 * 4_096))
+            #expect(connected.users(on: node)[user] == model[node]?[user])
+            #expect(connected.nodes(of: user) == nodes.filter { model[$0]?[user] != nil })
+            #expect(connected.isConnected(user) == model.values.contains { $0[user] == true })
+            switch random.next() % 80 {
+            case 0:
+                connected.lost(node, at: now)
+                model[node] = nil
+            case 1:
+                connected.replace([], suspended: [user], on: node)
+                model[node] = [user: false]
+            case ..<6: _ = connected.takeLostUsers(at: now.monotonic + .seconds(36))
+            case ..<20:
+                connected.set(user, on: node, hasSocket: false)
+                model[node]?[user]? = false
+            case let number:
+                connected.set(user, on: node, isHere: number > 40)
+                model[node, default: [:]][user] = number > 40 ? true : nil
             }
         }
-        #expect(connected.isLarge)
+        #expect(connected.isLarge == (threshold == 1))
+    }
+
+    @Test func `the users of a lost node are taken after 36 seconds, in parts`() {
+        var connected = ConnectedUsers()
+        let (far, now) = (UserID(1 << 40), Rig().now)
+        connected.replace([ada, far], suspended: [ben], on: NodeID(2))
+        connected.lost(NodeID(2), at: now)
+        let due = now.monotonic + .seconds(36)
+        for user in [ada, far] {
+            #expect(connected.nextDeadline == due)
+            #expect(connected.mayBeConnected(user) && !connected.isConnected(user))
+            let taken = connected.takeLostUsers(at: due)
+            #expect(taken.count == 1 && taken[user] == now.wall)
+            #expect(!connected.mayBeConnected(user))
+        }
+        #expect(connected.nextDeadline == nil)
+    }
+
+    @Test(arguments: [2, 3] as [UInt16])
+    func `only the groups that a silent node streams are asked`(publisher: UInt16) throws {
+        var rig = Rig()
+        rig.link(2, isAttentive: false)
+        rig.link(3)
+        rig.gateway.subscribed(to: Rig.group, at: NodeID(publisher))
+        _ = try rig.session(ada)
+        rig.pass(.milliseconds(1_100))
+        rig.gateway.subscribed(to: Rig.group, at: NodeID(3))
+        rig.acknowledge(1, by: 2)
+        #expect(rig.asked.map(\.question) == (publisher == 2 ? [.updates(ada, since: 1)] : []))
+    }
+
+    @Test(arguments: [true, false])
+    func `after a lost home node only the user's groups are asked`(hasChat: Bool) throws {
+        var rig = Rig { $0.smallClusterNodesMaximum = 1 }
+        let user = Rig.user(0, home: 2)
+        _ = try rig.session(user)
+        rig.link(3)
+        let ring = Ring.balanced(over: [NodeID(1)], epoch: RingEpoch(4))
+        rig.act { $0.ringDidChange(ring, at: $1, into: &$2) }
+        let position = HeadsPosition(group: Rig.group, index: LogIndex(1))
+        rig.answerList([], positions: hasChat ? [position] : [])
+        #expect(rig.asked.map(\.question) == (hasChat ? [.updates(user)] : []))
     }
 
     @Test(arguments: [20, 200] as [UInt16])
-    func `a user of another node takes at most 62 bytes`(nodesCount: UInt16) {
+    func `a user of another node takes at most 11 bytes`(nodesCount: UInt16) {
         var connected = ConnectedUsers()
         for node in 1...nodesCount {
             connected.linked(NodeID(node))
@@ -78,6 +131,6 @@ struct LargeClusterTests {
             connected.replace(
                 (first..<first + 100).map { UserID($0) }, suspended: [], on: NodeID(node))
         }
-        #expect(connected.allocatedBytes <= 62 * 100 * Int(nodesCount))
+        #expect(connected.allocatedBytes <= 11 * 100 * Int(nodesCount))
     }
 }

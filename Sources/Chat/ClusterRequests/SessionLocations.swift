@@ -1,0 +1,128 @@
+import Base
+
+/// The nodes on which each user has a session, and the sessions of recently lost nodes.
+///
+/// A session is a tag of its user: the number of the link that reported it, and a bit for an open
+/// socket. Losing a link only marks its number, so a lost zone takes no time. Its sessions stay
+/// until a sweep removes them, one segment at a time. Only then is the number used again.
+struct SessionLocations: Sendable {
+    private enum Link: Equatable, Sendable {
+        case unused
+        case open(NodeID)
+        case lost
+    }
+
+    /// A dead node's registration ends after 6 s. Its clients have 30 s more to come back.
+    private static let lostLinkDelay: Duration = .seconds(36)
+    /// A tag has room for this many lost links and all open ones.
+    private static let unsweptLinksMaximum = 16_384
+
+    private var tags = UserTags()
+    private var links: [Link] = []
+    private var openLinks = HashTable<NodeID, Int>()
+    /// The oldest first. A link leaves this list when its sweep ends.
+    private var lostLinks: [(link: Int, at: Moment)] = []
+    /// If links break more often than this within the delay, the oldest are swept early. It grows
+    /// with the cluster, so that a whole zone fits.
+    private var lostLinksMaximum = 32
+    /// The running sweep covers the first `linksCount` lost links.
+    private var sweep: (linksCount: Int, nextSegment: Int)?
+
+    var allocatedBytes: Int { tags.allocatedBytes }
+
+    private static func tag(link: Int, hasSocket: Bool) -> UserTags.Tag {
+        UserTags.Tag(link + 1) << 1 | (hasSocket ? 1 : 0)
+    }
+
+    private static func link(in tag: UserTags.Tag) -> Int { Int(tag >> 1) - 1 }
+    private static func hasSocket(_ tag: UserTags.Tag) -> Bool { tag & 1 == 1 }
+
+    private func node(in tag: UserTags.Tag) -> NodeID? {
+        if case .open(let node) = links[Self.link(in: tag)] { node } else { nil }
+    }
+
+    /// Nil if the user has no session on the node.
+    func hasSocket(_ user: UserID, on node: NodeID) -> Bool? {
+        tags.first(of: user) { self.node(in: $0) == node }.map(Self.hasSocket)
+    }
+
+    func hasSocket(_ user: UserID, countingLostNodes: Bool) -> Bool {
+        tags.first(of: user) { Self.hasSocket($0) && (countingLostNodes || node(in: $0) != nil) }
+            != nil
+    }
+
+    /// Ascending.
+    func nodes(of user: UserID) -> [NodeID] {
+        var nodes: [NodeID] = []
+        _ = tags.first(of: user) { tag in
+            if let node = node(in: tag) { nodes.append(node) }
+            return false
+        }
+        nodes.sort()
+        return nodes
+    }
+
+    /// - Parameter hasSocket: nil ends the session.
+    mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool?) {
+        let link = openLinks[node] ?? openLink(to: node)
+        let tag = hasSocket.map { Self.tag(link: link, hasSocket: $0) }
+        tags.set(tag, of: user) { Self.link(in: $0) == link }
+    }
+
+    private mutating func openLink(to node: NodeID) -> Int {
+        let link = links.firstIndex(of: .unused) ?? links.count
+        if link == links.count { links.append(.unused) }
+        links[link] = .open(node)
+        openLinks[node] = link
+        return link
+    }
+
+    /// Reads all segments if the node has reported a session since its link opened.
+    mutating func removeAll(on node: NodeID) {
+        guard let link = openLinks.removeValue(forKey: node) else { return }
+        for segment in 0..<tags.segmentsCount {
+            _ = tags.removeAll(inSegment: segment) { Self.link(in: $0) == link }
+        }
+        links[link] = .unused
+    }
+
+    // MARK: - Lost nodes
+
+    mutating func lost(_ node: NodeID, at now: Moment) {
+        guard lostLinks.count < Self.unsweptLinksMaximum else { return removeAll(on: node) }
+        lostLinksMaximum = max(lostLinksMaximum, openLinks.count)
+        guard let link = openLinks.removeValue(forKey: node) else { return }
+        links[link] = .lost
+        lostLinks.append((link, now))
+    }
+
+    var nextSweep: Instant? { lostLinks.isEmpty ? nil : sweepTime(ofLost: 0) }
+
+    private func sweepTime(ofLost place: Int) -> Instant {
+        let time = lostLinks[place].at.monotonic
+        return lostLinks.count - place > lostLinksMaximum ? time : time + Self.lostLinkDelay
+    }
+
+    /// Sweeps one segment if that is due. Returns its users who had a socket on a swept link, with
+    /// the time of their last such loss.
+    mutating func sweepSegment(at now: Instant) -> HashTable<UserID, WallTime> {
+        var users = HashTable<UserID, WallTime>()
+        guard let due = nextSweep, due <= now else { return users }
+        let (count, segment) =
+            sweep ?? (lostLinks.indices.prefix { sweepTime(ofLost: $0) <= now }.count, 0)
+        var times = [WallTime?](repeating: nil, count: links.count)
+        for (link, lost) in lostLinks.prefix(count) { times[link] = lost.wall }
+        let removed = tags.removeAll(inSegment: segment) { times[Self.link(in: $0)] != nil }
+        for (user, tag) in removed where Self.hasSocket(tag) {
+            guard let time = times[Self.link(in: tag)] else { continue }
+            users[user] = max(users[user] ?? time, time)
+        }
+        sweep = (count, segment + 1)
+        if segment + 1 == tags.segmentsCount {
+            for (link, _) in lostLinks.prefix(count) { links[link] = .unused }
+            lostLinks.removeFirst(count)
+            sweep = nil
+        }
+        return users
+    }
+}

@@ -1,0 +1,116 @@
+import Base
+
+/// A set of pairs of a user and a 16-bit tag, in slots of four bytes.
+///
+/// User ids are mostly dense. So each range of 65,536 ids has a hash table of its own, a segment,
+/// which stores only the low 16 bits of an id. All tags of a user lie side by side, so an access
+/// usually misses the processor's cache once. A segment is small enough to grow within a turn.
+struct UserTags: Sendable {
+    /// Any number but 0, which marks a free slot.
+    typealias Tag = UInt16
+
+    private struct Slot: Equatable, Sendable {
+        var lowBits: UInt16 = 0
+        var tag: Tag = 0
+    }
+
+    /// A table with linear probing, whose size is a power of two. A quarter or more stays free.
+    private struct Segment: Sendable {
+        let first: UserID
+        var slots = [Slot](repeating: Slot(), count: 4)
+        var count = 0
+
+        func home(of lowBits: UInt16) -> Int {
+            (Int(UInt32(lowBits) &* 0x9E37_79B9) &* slots.count) >> 32
+        }
+
+        func wrapped(_ place: Int) -> Int { place & (slots.count &- 1) }
+
+        /// The first matching slot of the user, or else the free slot after all of them.
+        @inline(__always)
+        func place(of lowBits: UInt16, where matches: (Tag) -> Bool) -> Int {
+            var place = home(of: lowBits)
+            while true {
+                let slot = slots[place]
+                if slot.tag == 0 || slot.lowBits == lowBits && matches(slot.tag) { return place }
+                place = wrapped(place &+ 1)
+            }
+        }
+
+        mutating func insert(_ slot: Slot) {
+            if count >= slots.count / 4 * 3 {
+                let old = slots
+                (slots, count) = (Array(repeating: Slot(), count: 2 * old.count), 0)
+                for kept in old where kept.tag != 0 { insert(kept) }
+            }
+            let free = place(of: slot.lowBits) { _ in false }
+            slots[free] = slot
+            count += 1
+        }
+
+        /// Moves later slots back into the hole, so that no search ends there too early.
+        mutating func remove(at place: Int) {
+            var (hole, next) = (place, wrapped(place + 1))
+            while slots[next].tag != 0 {
+                if wrapped(next - home(of: slots[next].lowBits)) >= wrapped(next - hole) {
+                    slots[hole] = slots[next]
+                    hole = next
+                }
+                next = wrapped(next + 1)
+            }
+            slots[hole] = Slot()
+            count -= 1
+        }
+    }
+
+    private var segments: [Segment] = []
+    /// The place in `segments`, by the high bits of an id.
+    private var numbers = HashTable<UserID, Int>()
+
+    var segmentsCount: Int { segments.count }
+
+    var allocatedBytes: Int {
+        segments.reduce(numbers.allocatedBytes) { $0 + $1.slots.count * MemoryLayout<Slot>.stride }
+    }
+
+    private static func split(_ user: UserID) -> (high: UserID, low: UInt16) {
+        (UserID(rawValue: user.rawValue >> 16), UInt16(truncatingIfNeeded: user.rawValue))
+    }
+
+    @inline(__always)
+    func first(of user: UserID, where matches: (Tag) -> Bool) -> Tag? {
+        let (high, low) = Self.split(user)
+        guard let number = numbers[high] else { return nil }
+        let tag = segments[number].slots[segments[number].place(of: low, where: matches)].tag
+        return tag == 0 ? nil : tag
+    }
+
+    /// Replaces the user's matching tag, or adds `tag` if none matches. Nil removes the match.
+    @inline(__always)
+    mutating func set(_ tag: Tag?, of user: UserID, where matches: (Tag) -> Bool) {
+        let (high, low) = Self.split(user)
+        let number = numbers[high] ?? segments.count
+        if number == segments.count {
+            numbers[high] = number
+            segments.append(Segment(first: UserID(rawValue: high.rawValue << 16)))
+        }
+        let place = segments[number].place(of: low, where: matches)
+        switch (tag, segments[number].slots[place].tag != 0) {
+        case (let tag?, true): segments[number].slots[place].tag = tag
+        case (let tag?, false): segments[number].insert(Slot(lowBits: low, tag: tag))
+        case (nil, true): segments[number].remove(at: place)
+        case (nil, false): break
+        }
+    }
+
+    /// Removes the matching pairs of one segment, and returns them.
+    mutating func removeAll(
+        inSegment number: Int, where matches: (Tag) -> Bool
+    ) -> [(user: UserID, tag: Tag)] {
+        let first = segments[number].first.rawValue
+        let pairs = segments[number].slots.filter { $0.tag != 0 && matches($0.tag) }
+            .map { (user: UserID(rawValue: first | UInt64($0.lowBits)), tag: $0.tag) }
+        for (user, tag) in pairs { set(nil, of: user) { $0 == tag } }
+        return pairs
+    }
+}
