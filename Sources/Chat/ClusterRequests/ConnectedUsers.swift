@@ -63,6 +63,9 @@ public struct ConnectedUsers: Sendable {
     /// The nodes on which the user has a session, ascending.
     public func nodes(of user: UserID) -> [NodeID] { locations[0].nodes(of: user) }
 
+    /// Speeds up the next accesses to these users, if the table exceeds the processor's cache.
+    public mutating func prefetch(_ users: [UserID]) { locations[0].prefetch(users) }
+
     public var linkedNodes: [NodeID] { acknowledged.keys }
 
     public func isLinked(_ node: NodeID) -> Bool { acknowledged[node] != nil }

@@ -41,6 +41,8 @@ struct SessionLocations: Sendable {
         if case .open(let node) = links[Self.link(in: tag)] { node } else { nil }
     }
 
+    mutating func prefetch(_ users: [UserID]) { tags.prefetch(users) }
+
     /// Nil if the user has no session on the node.
     func hasSocket(_ user: UserID, on node: NodeID) -> Bool? {
         tags.first(of: user) { self.node(in: $0) == node }.map(Self.hasSocket)

@@ -66,6 +66,8 @@ struct UserTags: Sendable {
     private var segments: [Segment] = []
     /// The place in `segments`, by the high bits of an id.
     private var numbers = HashTable<UserID, Int>()
+    /// What `prefetch` has read, so that the compiler keeps the reads.
+    private var prefetched: Tag = 0
 
     var segmentsCount: Int { segments.count }
 
@@ -75,6 +77,17 @@ struct UserTags: Sendable {
 
     private static func split(_ user: UserID) -> (high: UserID, low: UInt16) {
         (UserID(rawValue: user.rawValue >> 16), UInt16(truncatingIfNeeded: user.rawValue))
+    }
+
+    /// Reads the users' slots in a tight loop, in which the processor overlaps the cache misses.
+    mutating func prefetch(_ users: [UserID]) {
+        var sum: Tag = 0
+        for user in users {
+            let (high, low) = Self.split(user)
+            guard let number = numbers[high] else { continue }
+            sum &+= segments[number].slots[segments[number].home(of: low)].tag
+        }
+        prefetched = sum
     }
 
     @inline(__always)

@@ -51,6 +51,7 @@ extension GatewayInstance {
             apply(SessionChange(isHere ? .began : .ended, of: user), on: peer)
             tell(peer, .acknowledged(change: change))
         case .batch(let number, let changes):
+            connected.prefetch(changes.map(\.user))
             for change in changes { apply(change, on: peer) }
             self.directives.append(.tellSoon(peer, .acknowledged(change: number)))
         case .socket(let user, let isOpen): noteSocket(of: user, on: peer, isOpen: isOpen)

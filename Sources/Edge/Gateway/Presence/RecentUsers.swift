@@ -7,7 +7,6 @@ import MembershipWire
 struct RecentUsers: Sendable {
     private struct Closing: Sendable {
         let user: UserID
-        let number: UInt64
         let time: WallTime
         let due: Instant
     }
@@ -15,35 +14,28 @@ struct RecentUsers: Sendable {
     private static let settlingDelay: Duration = .seconds(10)
     private static let turnUsersMaximum = 256
 
-    /// The number of each user's last closing. Only used for look-ups.
-    private var lastClosing = HashTable<UserID, UInt64>()
-    private var closingsCount: UInt64 = 0
+    /// How many closings of each user wait. Only the last one counts.
+    private var waiting = UserCounts()
     /// All closings wait equally long, so a plain queue orders them. Each node notes those of the
-    /// whole cluster, which would be slow with a heap. The one at `head` is its user's last.
+    /// whole cluster, which would be slow with a heap.
     private var closings = ChunkedArray<Closing>()
     private var head = 0
     /// Users of a lost node whose time is over, and who are not taken yet.
     private var ending: (users: [LastSeen], since: Instant)?
 
-    func contains(_ user: UserID) -> Bool { lastClosing.contains(user) }
+    func contains(_ user: UserID) -> Bool { waiting[user] > 0 }
 
     /// The user's last socket on some node has closed.
     mutating func add(_ user: UserID, at now: Moment) {
-        closingsCount += 1
-        lastClosing[user] = closingsCount
+        guard waiting[user] < .max else { return }
+        waiting[user] += 1
         // At a full second, so that the users of that second are recorded by one command.
         let second = (now.monotonic + Self.settlingDelay).nanoseconds / 1_000_000_000 + 1
         let due = Instant(nanoseconds: second * 1_000_000_000)
-        closings.append(Closing(user: user, number: closingsCount, time: now.wall, due: due))
-        skipOutdated()
+        closings.append(Closing(user: user, time: now.wall, due: due))
     }
 
     private var firstClosing: Closing? { head < closings.count ? closings[head] : nil }
-
-    private mutating func skipOutdated() {
-        while let first = firstClosing, lastClosing[first.user] != first.number { head += 1 }
-        head -= closings.removeChunks(before: head)
-    }
 
     var nextDeadline: Instant? { ending?.since ?? firstClosing?.due }
 
@@ -57,18 +49,20 @@ struct RecentUsers: Sendable {
             ending = (users, due)
         }
         var settled: [LastSeen] = []
-        while settled.count < Self.turnUsersMaximum {
+        for _ in 0..<Self.turnUsersMaximum {
             if let lost = ending?.users.popLast() {
                 settled.append(lost)
             } else if let first = firstClosing, first.due <= now {
-                settled.append(LastSeen(first.user, at: first.time))
-                lastClosing[first.user] = nil
-                skipOutdated()
+                head += 1
+                waiting[first.user] -= 1
+                if !contains(first.user) { settled.append(LastSeen(first.user, at: first.time)) }
             } else {
                 break
             }
         }
         if ending?.users.isEmpty == true { ending = nil }
+        head -= closings.removeChunks(before: head)
+        if connected.isLarge { connected.prefetch(settled.map(\.user)) }
         return settled
     }
 }
