@@ -43,6 +43,7 @@ extension GatewayInstance {
             counters.limited += 1
             return refuse(verdict.report, id: nil, on: connection)
         }
+        if shed(signal) { return }
         findRecipients(of: PendingSignal(signal, from: identity, on: connection), among: users)
     }
 
@@ -56,11 +57,20 @@ extension GatewayInstance {
             counters.limited += 1
             return .refused(verdict.report)
         }
+        if shed(call.signal) { return .noContent }
         var signal = PendingSignal(call.signal, from: call.sender, on: context.connection)
         signal.call = context
         if let recipients { return sendUnlessBlocked(signal, to: recipients) }
         findRecipients(of: signal, among: call.users)
         return nil
+    }
+
+    /// An overloaded gateway drops the growing text of a streamed answer like typing, because the
+    /// message follows anyway. Returns whether it has dropped this signal.
+    private mutating func shed(_ signal: Signal) -> Bool {
+        guard traffic.isOverloaded, signal.name == "rookery/partial" else { return false }
+        traffic.typingShed += 1
+        return true
     }
 
     private mutating func findRecipients(of signal: PendingSignal, among users: [UserID]?) {

@@ -72,6 +72,23 @@ struct OverloadTests {
         #expect(rig.asked.count == 2)
     }
 
+    @Test func `the growing text of an answer is dropped, while other signals pass`() throws {
+        var rig = Rig()
+        let socket = try rig.session(Rig.user(0))
+        _ = try rig.frames(on: socket)
+        let caller = rig.connect()
+        rig.gateway.setOverloaded(true)
+        rig.text(#"{"op":"signal","chat":"4","name":"rookery/partial"}"#, on: socket)
+        #expect(try rig.frames(on: socket).isEmpty)
+        try rig.request(
+            .post, "/v1/chats/4/signals", body: #"{"name":"rookery/partial"}"#,
+            token: Rig.token(Rig.user(0)), on: caller)
+        #expect(try rig.response(on: caller)?.status == 204)
+        #expect(rig.asked.isEmpty && rig.gateway.traffic.typingShed == 2)
+        rig.text(#"{"op":"signal","chat":"4","name":"rookery/stop"}"#, on: socket)
+        #expect(rig.asked.count == 1)
+    }
+
     @Test func `receipts come later, and merged`() throws {
         var group = ReceiptRig()
         let (chat, users) = (ChatID(4), ReceiptRig.users(1...2))
