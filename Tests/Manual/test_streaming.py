@@ -1,4 +1,4 @@
-"""The manual's Python bot."""
+"""The manual's bots that stream their answers."""
 
 import os
 import re
@@ -6,35 +6,54 @@ import subprocess
 import sys
 import unittest
 
-from manual import Cluster, User, page
-from harness.nodes import attempts, message
+from manual import ROOT, Cluster, User, needs, page, shell
+from harness.nodes import message
+from harness.streaming import streamed_answer
 
 
-class PythonBot(unittest.TestCase):
-    def test_it_streams_and_then_stores_one_message(self):
-        cluster = self.enterContext(Cluster())
-        cluster.start()
-        code = re.search(r"```python\n(.*?)```", page("streaming", cluster), re.DOTALL)[1]
-        self.assertLess(len(code.splitlines()), 40)
-        key = cluster.order("key", "create", "model", "--may", "write")["token"]
-        anna = User(cluster, "anna")
-        bot = anna.call("GET", "/v1/users?name=model")["users"][0]["user"]
-        chat = anna.call("POST", "/v1/chats", {"kind": "direct", "user": bot})["chat"]
-        anna.call("POST", f"/v1/chats/{chat}/messages", message("When?"))
-        session = anna.call("POST", "/v1/poll", {"op": "hello"})["session"]
-        process = subprocess.Popen([sys.executable, "-c", code], env=os.environ | {"KEY": key})
-        self.addCleanup(self.enterContext(process).kill)
+class Bots(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(Cluster())
+        self.cluster.start()
+        self.key = self.cluster.order("key", "create", "model", "--may", "write")["token"]
+        self.anna = anna = User(self.cluster, "anna")
+        self.bot = anna.call("GET", "/v1/users?name=model")["users"][0]["user"]
+        self.chat = anna.call("POST", "/v1/chats", {"kind": "direct", "user": self.bot})["chat"]
 
-        frames, ack = [], 0
-        for _ in attempts("the bot's answer"):
-            answer = anna.call("GET", f"/v1/poll/{session}?ack={ack}&wait_ms=1000")
-            ack = answer.get("ack", ack)
-            frames += [frame for frame in answer.get("frames", []) if frame.get("from") == bot]
-            if frames and frames[-1]["op"] == "entry":
-                break
-        *signals, entry = frames
-        self.assertEqual(entry["text"], "You asked: When? ")
-        self.assertEqual(
-            [(signal["data"]["client_id"], signal["data"]["text"]) for signal in signals],
-            [(entry["client_id"], text) for text in ("You ", "You asked: ", entry["text"])],
+    def example(self, language):
+        return re.search(f"```{language}\n(.*?)```", page("streaming", self.cluster), re.DOTALL)[1]
+
+    def start(self, *command, **environment):
+        process = subprocess.Popen(
+            command, cwd=self.cluster.folder, env=os.environ | environment, stdout=subprocess.PIPE
         )
+        self.addCleanup(self.enterContext(process).kill)
+        return process
+
+    def ask(self, question):
+        session = self.anna.call("POST", "/v1/poll", {"op": "hello"})["session"]
+        self.anna.call("POST", f"/v1/chats/{self.chat}/messages", message(question))
+        return streamed_answer(self.anna, session, self.bot)
+
+    def test_the_python_bot_streams_and_then_stores_one_message(self):
+        code = self.example("python")
+        self.assertLess(len(code.splitlines()), 40)
+        self.start(sys.executable, "-c", code, KEY=self.key)
+        growing, entry = self.ask("When?")
+        self.assertEqual(entry["text"], "You asked: When? ")
+        self.assertEqual(growing, ["You ", "You asked: ", entry["text"]])
+
+    @needs("node")
+    def test_the_javascript_bot_streams_and_then_stores_one_message(self):
+        install = f"""tar --extract --file "$('{ROOT}/scripts/package-npm' .)"
+            mkdir node_modules && mv package node_modules/rookery-client"""
+        shell(install, self.cluster, self.cluster.folder)
+        # The bot answers only later messages, so it must say when it has its positions.
+        before, after = self.example("js").split("heads()")
+        code = f"{before}heads().finally(() => console.log('ready')){after}"
+        bot = self.start("node", "--input-type=module", "--eval", code, ROOKERY_KEY=self.key)
+        self.assertEqual(bot.stdout.readline(), b"ready\n")
+        question = "When does the first ferry leave on a Sunday?"
+        growing, entry = self.ask(question)
+        self.assertEqual(entry["text"], f"You asked: {question}")
+        self.assertTrue(any(growing), growing)

@@ -9,6 +9,7 @@ import unittest
 
 from harness import nodes
 from harness.nodes import attempts
+from harness.streaming import streamed_answer
 
 
 class Demo(unittest.TestCase, nodes.Account):
@@ -63,7 +64,11 @@ class Demo(unittest.TestCase, nodes.Account):
         self.assertEqual(sum("thread" in entry for entry in walk), 2)
         self.assertEqual(sum(bool(entry.get("attachments")) for entry in walk), 1)
         self.assertEqual(["expires" in entry for entry in secret if "text" in entry], [True] * 2)
-        self.answered(direct, self.post(direct))
+        session = self.call("POST", "/v1/poll", {"op": "hello"})["session"]
+        question = self.post(direct)
+        growing, answer = streamed_answer(self, session, direct["last"]["from"])
+        self.assertEqual(answer["reply_to"], question)
+        self.assertTrue(any(growing), growing)
         not_for_the_bot = self.post(group)
         mention = self.post(group, mentions=[direct["last"]["from"]])
         self.assertNotIn(not_for_the_bot, self.answered(group, mention))
