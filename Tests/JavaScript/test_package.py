@@ -98,6 +98,15 @@ class Package(unittest.TestCase):
         cluster = json.dumps({"urls": self.urls, "key": self.key, "secret": secret})
         print(self.execute("node", "--test-reporter=spec", "library.mjs", ROOKERY_CLUSTER=cluster))
 
+    def test_only_react_native_gets_an_entry_point_without_the_default_url(self):
+        code = 'import("rookery-client").then(({ connect }) => console.log(String(connect)))'
+        self.assertIn("import.meta.url", self.execute("node", "--eval", code))
+        native = self.execute("node", "--conditions=react-native", "--eval", code)
+        self.assertNotIn("import.meta", native)
+        files = (self.folder / "node_modules/rookery-client").rglob("*.js")
+        self.assertEqual([file.name for file in files if "import.meta" in file.read_text()],
+                         ["client.js"])
+
     @needs("tsc")
     def test_a_typed_bot_answers_once_and_in_order_through_kills_and_its_restart(self):
         self.execute("tsc", "--strict", "--target", "es2022", "--module", "node16",
