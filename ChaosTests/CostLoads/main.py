@@ -118,7 +118,9 @@ def rises(table: Table, committed: Table, columns: list[str]) -> list[str]:
     for load in filter(committed.__contains__, table):
         for column in columns:
             old, new = committed[load][column], table[load][column]
-            if round(new, 2) > old * RISE_MAXIMUM:
+            # A sweep is the small difference of two seconds, which also differ in their timers.
+            beside = committed.get("idle", {}).get(column, 0) if load == "sweep" else 0
+            if round(new, 2) + beside > (old + beside) * RISE_MAXIMUM:
                 share = f" ({new / old - 1:+.1%})" if old else ""
                 found.append(f"{load}: {column} rose from {number(old)} to {number(new)}{share}")
     return found
