@@ -4,10 +4,9 @@ internal import ChatTypes
 extension MessageCommand {
     /// Whether all nodes can read the command while the cluster writes this format.
     public func fits(_ format: ClusterFormat) -> Bool {
-        if case .moveHook(_, _, let postponed) = self, !postponed.isEmpty {
-            return format >= .fifth
-        }
-        if case .expiry(.purgeExpired) = self { return format >= .fifth }
+        if format >= .fifth { return true }
+        if case .moveHook(_, _, let postponed) = self, !postponed.isEmpty { return false }
+        if case .expiry(.purgeExpired) = self { return false }
         if format >= .fourth { return true }
         if needsFourthFormat { return false }
         if format >= .third { return true }

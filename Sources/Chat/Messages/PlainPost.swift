@@ -43,7 +43,7 @@ struct PlainPost {
         follows = hasFollows ? id(at: seenEnd) : nil
     }
 
-    var text: UnsafeRawBufferPointer {
+    @inline(__always) var text: UnsafeRawBufferPointer {
         UnsafeRawBufferPointer(rebasing: body[4..<body.count - Self.zerosCount])
     }
 

@@ -27,11 +27,13 @@ public enum CommandEnvelope {
     }
 
     /// - Throws: if it is too short for the time.
-    public static func unwrap(
+    @inline(__always) public static func unwrap(
         _ payload: Bytes
     ) throws(DecodeFailure) -> (time: WallTime, command: Bytes) {
-        var reader = ByteReader(payload)
-        let time = WallTime(milliseconds: try reader.read())
-        return (time, try reader.readRaw(reader.left))
+        guard payload.count >= 8 else {
+            throw .truncated(offset: 0, needed: 8, left: payload.count)
+        }
+        let time = payload.withUnsafeBytes { Int64(littleEndian: $0.loadUnaligned(as: Int64.self)) }
+        return (WallTime(milliseconds: time), payload.slice(8..<payload.count))
     }
 }

@@ -50,7 +50,8 @@ extension RaftInstance {
         in entries: ArraySlice<LogEntry>
     ) -> [ConfigurationStack.Place]? {
         var places: [ConfigurationStack.Place] = []
-        for entry in entries where entry.kind == .configuration {
+        for position in entries.indices where entries[position].kind == .configuration {
+            let entry = entries[position]
             do {
                 let configuration = try RaftConfiguration(decoding: entry.payload)
                 if configuration.isEmpty { return nil }

@@ -129,11 +129,13 @@ struct RaftLog: Sendable {
         durableIndex = max(durableIndex, index)
     }
 
-    private mutating func note(_ entry: LogEntry) {
-        invariant(entry.index == lastIndex.next, "append \(entry.index) after \(lastIndex)")
-        invariant(entry.term >= lastTerm, "append \(entry.term) after \(lastTerm)")
+    @inline(__always) private mutating func note(_ entry: LogEntry) {
+        let (index, term, last) = (entry.index, entry.term, lastIndex)
         storage.append(entry)
-        runs.append(entry.term, at: entry.index)
+        invariant(index == last.next, "append \(index) after \(last)")
+        guard runs.last != term else { return }
+        invariant(term >= lastTerm, "append \(term) after \(lastTerm)")
+        runs.append(term, at: index)
     }
 
     private func offset(of index: LogIndex) -> Int {

@@ -33,6 +33,18 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         var state: State
         /// A leader may have put it into its log.
         var mayHaveHappened = false
+
+        /// Marks a queued request as sent and returns it; nil if it was sent before. It is not
+        /// inlined, so that the compiler does not copy the request.
+        @inline(never) mutating func send(
+            as request: RequestID, to group: ReplicaGroupID, in stream: UInt64
+        ) -> RoutedRequest? {
+            guard case .queued = state else { return nil }
+            state = .sent(stream: stream)
+            return RoutedRequest(
+                request: request, group: group, stream: stream, kind: kind, payload: payload,
+                isDeferrable: isDeferrable)
+        }
     }
 
     enum State: Hashable, Sendable {
@@ -99,20 +111,10 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             destination = next
             stream += 1
         }
-        let group = group
-        let stream = stream
-        var sentCount = 0
-        waiting.sendQueued { request, waiting in
-            sentCount += 1
-            directives.append(
-                .send(
-                    RoutedRequest(
-                        request: request, group: group, stream: stream, kind: waiting.kind,
-                        payload: waiting.payload, isDeferrable: waiting.isDeferrable),
-                    to: next))
-            return .sent(stream: stream)
+        while let request = waiting.sendNextQueued(to: group, in: stream) {
+            directives.append(.send(request, to: next))
+            unansweredCount += 1
         }
-        unansweredCount += sentCount
         retryAt = nil
     }
 

@@ -30,8 +30,10 @@ public enum RequestResult: Hashable, Sendable {
         writer.write(request.rawValue)
         switch self {
         case .done(let bytes):
-            writer.write(UInt8(0))
-            writer.writeCounted(bytes)
+            writer.write(atMost: 5 + bytes.count) { pen in
+                pen.write(UInt8(0))
+                pen.writeCounted(bytes)
+            }
         case .notLeader(let leader):
             writer.write(UInt8(1))
             writer.writeOptional(leader) { $0.write($1.rawValue) }

@@ -23,19 +23,13 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         case handedOver(ReplicaGroupID, to: [GroupShare])
     }
 
-    /// The requests of one node to one group.
-    private struct IncomingStream: Hashable {
-        var node: NodeID
-        var group: ReplicaGroupID
-    }
-
     private var environment: RoutingEnvironment
     private var routes: SortedMap<ReplicaGroupID, GroupRoute<Purpose>> = SortedMap()
     /// Of the routes in which requests wait, so that idle groups cost a turn nothing.
     private var deadlines: SortedMap<ReplicaGroupID, Instant> = SortedMap()
     private var lastRequest: UInt64
-    /// The newest stream of each node in which this node refused a request.
-    private var refusedStreams: [IncomingStream: UInt64] = [:]
+    /// The newest stream of each node and group in which this node refused a request.
+    private var refusedStreams: SortedMap<NodeID, SortedMap<ReplicaGroupID, UInt64>> = SortedMap()
     private var directives: [Directive] = []
     private var buffers = DoubleBuffer<Directive>()
 
@@ -205,9 +199,10 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     public mutating func accept(
         _ request: RoutedRequest, from node: NodeID, isLeader: Bool
     ) -> Bool {
-        let stream = IncomingStream(node: node, group: request.group)
-        if isLeader, request.stream > refusedStreams[stream, default: 0] { return true }
-        refusedStreams[stream] = max(refusedStreams[stream, default: 0], request.stream)
+        let group = request.group
+        let refused = refusedStreams.update(node) { $0[group] ?? 0 } ?? 0
+        if isLeader, request.stream > refused { return true }
+        refusedStreams[node, default: SortedMap()][group] = max(refused, request.stream)
         return false
     }
 
@@ -240,7 +235,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     }
 
     private mutating func forgetStreams(of node: NodeID) {
-        refusedStreams = refusedStreams.filter { $0.key.node != node }
+        refusedStreams.removeValue(forKey: node)
     }
 
     public var nextDeadline: Instant? { deadlines.values.min() }

@@ -44,16 +44,17 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
         count += 1
     }
 
-    /// Passes each queued request to `send`, which returns its new state.
-    mutating func sendQueued(
-        _ send: (RequestID, GroupRoute<Purpose>.Waiting) -> GroupRoute<Purpose>.State
-    ) {
+    /// Marks the first queued request as sent and returns it; nil if none is queued.
+    @inline(__always)
+    mutating func sendNextQueued(to group: ReplicaGroupID, in stream: UInt64) -> RoutedRequest? {
         for position in max(firstQueued, head)..<slots.count {
-            guard let waiting = slots[position].waiting, waiting.state == .queued else { continue }
-            let state = send(slots[position].request, waiting)
-            slots[position].waiting?.state = state
+            firstQueued = position + 1
+            let request = slots[position].request
+            if let sent = slots[position].waiting?.send(as: request, to: group, in: stream) {
+                return sent
+            }
         }
-        firstQueued = slots.count
+        return nil
     }
 
     mutating func requeue(_ request: RequestID, mayHaveHappened: Bool) {
@@ -63,6 +64,7 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
         firstQueued = min(firstQueued, position)
     }
 
+    @inline(__always)
     mutating func remove(_ request: RequestID) -> GroupRoute<Purpose>.Waiting? {
         guard let position = position(of: request), let removed = slots[position].waiting.take()
         else { return nil }

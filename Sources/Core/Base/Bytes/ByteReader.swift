@@ -39,8 +39,10 @@ public struct ByteReader: Sendable {
     mutating func readStored<Value: FixedWidthInteger>(
         _ type: Value.Type
     ) throws(DecodeFailure) -> Value {
-        let start = try advance(by: MemoryLayout<Value>.size)
-        return bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: start, as: Value.self) }
+        let start = bytes.start &+ (try advance(by: MemoryLayout<Value>.size))
+        return bytes.storage.withUnsafeBytes {
+            $0.loadUnaligned(fromByteOffset: start, as: Value.self)
+        }
     }
 
     @inlinable
@@ -48,7 +50,7 @@ public struct ByteReader: Sendable {
         switch try read(UInt8.self) {
         case 0: return false
         case 1: return true
-        case let other: throw .invalid(what: "flag \(other)", offset: offset - 1)
+        case let other: try fail(atFlag: other)
         }
     }
 
@@ -108,11 +110,21 @@ public struct ByteReader: Sendable {
 
     @inlinable @inline(__always)
     mutating func advance(by count: Int) throws(DecodeFailure) -> Int {
-        guard count >= 0, count <= left else {
-            throw .truncated(offset: offset, needed: count, left: left)
-        }
+        guard count >= 0, count <= left else { try fail(needing: count) }
         let start = offset
         position &+= count
         return start
+    }
+
+    // The failures are thrown out of line, so that reads need no large stack frame. The functions
+    // are mutating so that a read need not retain the buffer for them.
+    @usableFromInline @inline(never)
+    mutating func fail(needing count: Int) throws(DecodeFailure) -> Never {
+        throw .truncated(offset: offset, needed: count, left: left)
+    }
+
+    @usableFromInline @inline(never)
+    mutating func fail(atFlag value: UInt8) throws(DecodeFailure) -> Never {
+        throw .invalid(what: "flag \(value)", offset: offset - 1)
     }
 }

@@ -26,7 +26,7 @@ public struct FixedByteWriter: ~Copyable {
         advance(count).copyMemory(from: text.utf8Start, byteCount: count)
     }
 
-    @inlinable
+    @inlinable @inline(__always)
     public mutating func write(_ bytes: UnsafeRawBufferPointer) {
         guard let start = bytes.baseAddress else { return }
         advance(bytes.count).copyMemory(from: start, byteCount: bytes.count)

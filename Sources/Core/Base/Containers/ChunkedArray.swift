@@ -19,14 +19,17 @@ public struct ChunkedArray<Element: Sendable>: Sendable {
 
     @inlinable
     public mutating func append(_ element: consuming Element) {
-        if length & Self.chunkMask == 0 {
-            var chunk: [Element] = []
-            // Most arrays are short, so only the first chunk grows step by step.
-            if !chunks.isEmpty { chunk.reserveCapacity(1 << Self.chunkBits) }
-            chunks.append(chunk)
-        }
-        chunks[chunks.count - 1].append(element)
-        length += 1
+        if length & Self.chunkMask == 0 { addChunk() }
+        chunks[length >> Self.chunkBits].append(element)
+        length &+= 1
+    }
+
+    @inlinable @inline(never)
+    mutating func addChunk() {
+        var chunk: [Element] = []
+        // Most arrays are short, so only the first chunk grows step by step.
+        if !chunks.isEmpty { chunk.reserveCapacity(1 << Self.chunkBits) }
+        chunks.append(chunk)
     }
 
     /// - Precondition: `0 <= range.lowerBound`, `range.upperBound <= count`.

@@ -43,17 +43,24 @@ public struct DeadlineQueue<Key: Hashable & Sendable>: Sendable {
     @inlinable
     public mutating func set(_ key: Key, atNanoseconds nanoseconds: Int64) {
         sequences[key] = nextSequence
-        heap.append(Entry(nanoseconds: nanoseconds, sequence: nextSequence, key: key))
+        let entry = Entry(nanoseconds: nanoseconds, sequence: nextSequence, key: key)
         nextSequence += 1
-        siftUp(from: heap.count - 1)
-        dropCancelled()
+        if heap.first?.key == key {
+            heap[0] = entry
+            siftDown(from: 0)
+            dropCancelled()
+        } else {
+            heap.append(entry)
+            siftUp(from: heap.count - 1)
+            compactIfDue()
+        }
     }
 
     /// Cancels the deadline of `key`. Returns false if there was none.
     @discardableResult @inlinable
     public mutating func cancel(_ key: Key) -> Bool {
         guard sequences.removeValue(forKey: key) != nil else { return false }
-        dropCancelled()
+        if heap[0].key == key { dropCancelled() } else { compactIfDue() }
         return true
     }
 
@@ -78,7 +85,13 @@ public struct DeadlineQueue<Key: Hashable & Sendable>: Sendable {
 
     @inlinable
     mutating func dropCancelled() {
-        while let first = heap.first, isCancelled(first) { removeFirst() }
+        // With one entry for each key, none is cancelled.
+        while heap.count > sequences.count, isCancelled(heap[0]) { removeFirst() }
+        compactIfDue()
+    }
+
+    @inlinable
+    mutating func compactIfDue() {
         guard heap.count > 2 * sequences.count + 64 else { return }
         let sequences = sequences
         heap.removeAll { sequences[$0.key] != $0.sequence }

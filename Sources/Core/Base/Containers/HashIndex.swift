@@ -33,7 +33,7 @@ public struct HashIndex: Sendable {
     /// - Precondition: the index does not contain the number.
     public mutating func insert(_ number: UInt32, hash: UInt32) {
         if (count + 1) * 8 > slots.count * 5 { grow() }
-        Self.put(Self.slot(number, hash), into: &slots)
+        slots.withUnsafeMutableBufferPointer { Self.put(Self.slot(number, hash), into: $0) }
         count += 1
     }
 
@@ -75,10 +75,13 @@ public struct HashIndex: Sendable {
     private mutating func grow() {
         let old = slots
         slots = [UInt64](repeating: 0, count: max(4, old.count * 2))
-        for slot in old where slot != 0 { Self.put(slot, into: &slots) }
+        slots.withUnsafeMutableBufferPointer { slots in
+            for slot in old where slot != 0 { Self.put(slot, into: slots) }
+        }
     }
 
-    private static func put(_ slot: UInt64, into slots: inout [UInt64]) {
+    @inline(__always)
+    private static func put(_ slot: UInt64, into slots: UnsafeMutableBufferPointer<UInt64>) {
         let mask = slots.count - 1
         var position = Int(slot >> 32) & mask
         while slots[position] != 0 { position = (position + 1) & mask }
