@@ -1,12 +1,11 @@
 public import Base
 
 /// An `AppliedChange` with everything that its readers see. The group's leader streams it to the
-/// subscribers.
-public enum DeliveryEvent: Hashable, Sendable {
+/// subscribers. It is indirect, because it is copied several times on its way to the gateway.
+public indirect enum DeliveryEvent: Hashable, Sendable {
     /// `entry` was added to a chat. `readers` are the members as of that entry, in order. `removed`
-    /// can read nothing from this entry on. The case is indirect, because an event is copied several
-    /// times on its way to the gateway.
-    indirect case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
+    /// can read nothing from this entry on.
+    case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
     /// A user's positions moved forward to these values. `others` are the other members who get a
     /// receipt, of `membersCount` in all.
     case marked(

@@ -3,6 +3,8 @@ public import Raft
 public import Base
 
 /// What a replica wants done, in array order.
+///
+/// Large cases and those with existentials are indirect, so that the frequent ones move cheaply.
 public enum ReplicaDirective: Sendable {
     /// For the node's write-ahead log.
     case record(WriteAheadLogRecord)
@@ -13,42 +15,42 @@ public enum ReplicaDirective: Sendable {
     /// A piece of a snapshot of so many bytes could leave; answer with `pieceAllowed` when it may.
     case wantPiece(bytes: Int, to: RaftMember)
     /// A piece of a snapshot; in order, or the link breaks.
-    case sendPiece(SnapshotPiece, to: RaftMember)
+    indirect case sendPiece(SnapshotPiece, to: RaftMember)
     /// What the receiver says of pieces.
-    case sendPieceResult(SnapshotPieceResult, to: RaftMember)
+    indirect case sendPieceResult(SnapshotPieceResult, to: RaftMember)
     case reply(Requester, RequestResult)
     /// A worker answers a query. Its bytes are the reply.
-    case read(any HistoryReading, for: Requester)
+    indirect case read(any HistoryReading, for: Requester)
     /// A worker completes a command; report with `lookedUp`.
-    case lookUp(RequestID, any HistoryReading)
+    indirect case lookUp(RequestID, any HistoryReading)
     /// Write the run of a seal; report with `sealWritten`.
-    case seal(any MachineSealing)
+    indirect case seal(any MachineSealing)
     /// The durable snapshot reaches this seal.
     case keepRuns(through: Seal)
     /// A received snapshot needs the runs up to this seal; report with `runsArrived` or
     /// `runsOutdated`. Nil: no snapshot waits any more.
-    case awaitRuns(through: Seal?, SealedContents = SealedContents())
+    indirect case awaitRuns(through: Seal?, SealedContents = SealedContents())
     /// A worker encodes the state; the bytes come back with `snapshotEncoded`.
-    case encode(SnapshotPurpose, any MachineSnapshot)
+    indirect case encode(SnapshotPurpose, any MachineSnapshot)
     /// A worker restores a received state; it comes back with `snapshotRestored`.
-    case restore(SnapshotPosition, any MachineRestoration)
+    indirect case restore(SnapshotPosition, any MachineRestoration)
     /// The group has ended, and this replica has written all its runs.
-    case ended(GroupEnd)
+    indirect case ended(GroupEnd)
     /// This replica is a first voter of the successor. Unless the node has had that one before, a
     /// worker makes its `SuccessorImage`.
-    case makeSuccessor(ReplicaGroupID, any MachineRestoration)
+    indirect case makeSuccessor(ReplicaGroupID, any MachineRestoration)
     /// A worker lets go of a state. Freeing a large one takes longer than a turn may.
-    case release(any Sendable)
+    indirect case release(any Sendable)
     /// Make a snapshot file; report with `snapshotSaved`.
-    case save(SnapshotMaterial)
-    case observe(RaftObservation)
+    indirect case save(SnapshotMaterial)
+    indirect case observe(RaftObservation)
     /// A snapshot from a peer, or its pieces, made no sense.
-    case observeSnapshotFailure(from: RaftMember, DecodeFailure)
+    indirect case observeSnapshotFailure(from: RaftMember, DecodeFailure)
     /// Log time was ahead of the voters' clocks and has been set back.
     case observeCorrectedTime(from: WallTime, to: WallTime)
     /// The entry changes the rules to some that this program does not know. The replica has
     /// stopped.
-    case observeUnknownRules(at: LogIndex, DecodeFailure)
+    indirect case observeUnknownRules(at: LogIndex, DecodeFailure)
 }
 
 /// What waits for records to be durable.

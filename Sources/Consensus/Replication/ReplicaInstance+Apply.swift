@@ -6,32 +6,38 @@ import Settings
 extension ReplicaInstance {
     /// Carries out Raft's directives, or translates them into directives of this module.
     mutating func translate(at now: Instant, into directives: inout [ReplicaDirective]) {
-        var next = 0
-        // Carrying one out may add more behind it.
-        while next < raftDirectives.count, !isStopped {
-            let directive = raftDirectives[next]
-            next += 1
-            switch directive {
-            case .persist(let write): record(write, into: &directives)
-            case .send(let message, let member):
-                let letter = ReplicaEnvelope.encode(
-                    message, from: raft.identity.replica, to: member.replica, in: &arena)
-                directives.append(.send(letter, to: member))
-            case .apply(let entries): apply(entries, into: &directives)
-            case .readReady(let batches, let index): reads.confirm(batches, at: index)
-            case .readRefused(let batches): refuse(batches, into: &directives)
-            case .sendSnapshot(let member):
-                prepareTransfer(to: member, at: now, into: &directives)
-            case .observe(let observation): note(observation, into: &directives)
+        // Carrying one out may add more. A replica that has stopped drops the rest.
+        while !raftDirectives.isEmpty {
+            var taken = Drain(raftBuffers.take(&raftDirectives))
+            while !taken.isEmpty, !isStopped {
+                translate(taken.removeFirst(), at: now, into: &directives)
             }
+            raftBuffers.giveBack(taken.finish())
         }
-        if !raftDirectives.isEmpty { raftDirectives.removeAll(keepingCapacity: true) }
         guard !isStopped else { return }
         answerReads(into: &directives)
         reportEndIfDue(into: &directives)
         keepSnapshotIfDue(into: &directives)
         proposeRulesIfDue(at: now, into: &directives)
         proposeSealIfDue(at: now, into: &directives)
+    }
+
+    private mutating func translate(
+        _ directive: RaftDirective, at now: Instant, into directives: inout [ReplicaDirective]
+    ) {
+        switch directive {
+        case .persist(let write): record(write, into: &directives)
+        case .send(let message, let member):
+            let letter = ReplicaEnvelope.encode(
+                message, from: raft.identity.replica, to: member.replica, in: &arena)
+            directives.append(.send(letter, to: member))
+        case .apply(let entries): apply(entries, into: &directives)
+        case .readReady(let batches, let index): reads.confirm(batches, at: index)
+        case .readRefused(let batches): refuse(batches, into: &directives)
+        case .sendSnapshot(let member):
+            prepareTransfer(to: member, at: now, into: &directives)
+        case .observe(let observation): note(observation, into: &directives)
+        }
     }
 
     private func record(_ write: RaftWrite, into directives: inout [ReplicaDirective]) {
@@ -47,23 +53,27 @@ extension ReplicaInstance {
     ) {
         var (position, afterEnd) = (presentPosition(), resultOfEnd())
         for entry in entries {
-            invariant(
-                entry.index == applied.next, "\(group) applies \(entry.index) after \(applied)")
+            let index = entry.index
+            invariant(index == applied.next, "\(group) applies \(index) after \(applied)")
             if entry.kind == .rules {
                 guard adoptRules(of: entry, into: &directives) else { return }
                 (position, afterEnd) = (presentPosition(), resultOfEnd())
             }
             let lastSeal = machine.lastSeal.number
             let effectsCount = effects.count
-            let reply =
-                if case nil = afterEnd { apply(entry, at: &position) } else { Machine.Reply?.none }
-            applied = entry.index
+            let reply: Machine.Reply? =
+                if entry.kind == .command, case nil = afterEnd {
+                    apply(command: entry.payload, at: index, &position)
+                } else {
+                    nil
+                }
+            applied = index
             if machine.lastSeal.number != lastSeal { noteSeal(of: entry, into: &directives) }
             snapshots.bytesSince += entry.payload.count
             // A short entry can be much work after a crash: a new chat changes each member.
             snapshots.entriesSince += max(1, effects.count - effectsCount)
-            while let waiting = pending.removeFirst(decidedAt: entry.index, entry.term) {
-                let isOurs = waiting.index == entry.index && waiting.term == entry.term
+            while let waiting = pending.removeFirst(decidedAt: index, entry.term) {
+                let isOurs = waiting.index == index && waiting.term == entry.term
                 if isOurs, !waiting.needsReply { continue }
                 // Encoded only here, because most replicas have no waiting request.
                 let answer: RequestResult =
@@ -85,27 +95,25 @@ extension ReplicaInstance {
         loggedRules?.end.map { .ended(successors: $0.successors) }
     }
 
-    /// The machine's reply; nil for entries that are not for it.
     private mutating func apply(
-        _ entry: LogEntry, at position: inout AppliedPosition
-    ) -> Machine.Reply? {
-        guard entry.kind == .command else { return nil }
+        command envelope: Bytes, at index: LogIndex, _ position: inout AppliedPosition
+    ) -> Machine.Reply {
         let time: WallTime
         let command: Bytes
         do throws(DecodeFailure) {
-            (time, command) = try CommandEnvelope.unwrap(entry.payload)
+            (time, command) = try CommandEnvelope.unwrap(envelope)
         } catch {
-            unreachable("\(group) \(entry.index) holds a command that no leader wrote: \(error)")
+            unreachable("\(group) \(index) holds a command that no leader wrote: \(error)")
         }
         logTime = max(logTime, time)
         if case nil = loggedRules { hasFollowedFile = true }
-        (position.index, position.time) = (entry.index, logTime)
+        (position.index, position.time) = (index, logTime)
         if isPlanted(.appliedTwiceAfterRestart), !hasRepeatedCommand {
             hasRepeatedCommand = true
             _ = machine.apply(command, at: position, into: &effects)
         }
         let reply = machine.apply(command, at: position, into: &effects)
-        while effectIndexes.count < effects.count { effectIndexes.append(entry.index) }
+        while effectIndexes.count < effects.count { effectIndexes.append(index) }
         return reply
     }
 

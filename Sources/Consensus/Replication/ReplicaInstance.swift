@@ -42,6 +42,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// Of the configuration file: in force until the log has rules.
     let limits: MachineLimits
     var raftDirectives: [RaftDirective] = []
+    var raftBuffers = DoubleBuffer<RaftDirective>()
     /// The last time that this node stamped as a leader.
     var stamped: WallTime
     var queuedCommands: [QueuedRequest] = []
@@ -312,10 +313,11 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// The same, appended to an array that the caller uses again.
     public mutating func takeEffects(into taken: inout [AppliedEffect<Machine.Effect>]) {
         guard !effects.isEmpty else { return }
-        for place in effects.indices {
-            taken.append(AppliedEffect(index: effectIndexes[place], effect: effects[place]))
+        var moved = Drain(exchange(&effects, with: []))
+        for index in effectIndexes {
+            taken.append(AppliedEffect(index: index, effect: moved.removeFirst()))
         }
-        effects.removeAll(keepingCapacity: true)
+        effects = moved.finish()
         effectIndexes.removeAll(keepingCapacity: true)
     }
 

@@ -31,52 +31,54 @@ extension NodeInstance {
     }
 
     mutating func carryOutDelivery(at moment: Moment) {
-        let taken = delivery.takeDirectives()
-        for directive in taken {
-            switch directive {
-            case .send(let section, let node):
-                if section.kind == .subscribe {
-                    gateway.call { gateway, _ in gateway.subscribed(to: section.group, at: node) }
-                }
-                peers.send(section, to: node, over: .bulk)
-            case .deliver(let events, let group):
-                for event in events {
-                    let delivery = Delivery(group: group, event: event)
-                    gateway.call { $0.delivered(delivery, at: moment, into: &$1) }
-                }
-            case .deliverAccount(.updated(let user, let update), _):
-                gateway.call { $0.delivered(update, to: user, at: moment, into: &$1) }
-            case .deliverAccount(.revoked(let revocation), let group):
-                revocations.arrived(revocation, in: group, at: moment.monotonic)
-            case .deliverAccount(.tokensVoided, let group): revocations.tokensVoided(in: group)
-            case .deliverAccount(.audienceChanged(let user, let watchers), _):
-                gateway.call { gateway, _ in gateway.audienceChanged(of: user, watchers) }
-            case .deliverAccount(.accountChanged(let user, let event, let logIn), _):
-                gateway.call {
-                    $0.accountChanged(of: user, event, except: logIn, at: moment, into: &$1)
-                }
-            case .recovered(let group):
-                revocations.groupRecovered(group)
-                gateway.call { $0.groupRecovered(group, at: moment, into: &$1) }
-            case .interrupted(let group, let index):
-                revocations.streamInterrupted(of: group)
-                revocationsTimeDidAdvance(at: moment)
-                gateway.call { $0.deliveryInterrupted(group, since: index, at: moment, into: &$1) }
-            case .advanced(let group, let index):
-                revocations.advanced(group, through: index, at: moment.monotonic)
-                gateway.call { $0.streamed(group, through: index, at: moment, into: &$1) }
-            case .succeeded(let parent, let shares) where GroupNumbers.storesAccounts(parent):
-                revocations.succeeded(parent, by: shares, at: moment.monotonic)
-                gateway.call { $0.accountsSucceeded(parent, by: shares, at: moment, into: &$1) }
-            case .succeeded(let parent, let shares):
-                let groups = shares.map(\.group)
-                gateway.call { $0.groupSucceeded(parent, by: groups, at: moment, into: &$1) }
-            case .groups(let groups):
-                gateway.call { $0.streamingGroupsChanged(to: groups, at: moment, into: &$1) }
-            case .findLeader(let group): sendToPeers(LeaderSearch.askVoters(facts(of: group)))
+        var taken = Drain(delivery.takeDirectives())
+        while !taken.isEmpty { carryOut(taken.removeFirst(), at: moment) }
+        delivery.reuse(taken.finish())
+    }
+
+    private mutating func carryOut(_ directive: DeliveryStreams.Directive, at moment: Moment) {
+        switch directive {
+        case .send(let section, let node):
+            if section.kind == .subscribe {
+                gateway.call { gateway, _ in gateway.subscribed(to: section.group, at: node) }
             }
+            peers.send(section, to: node, over: .bulk)
+        case .deliver(let events, let group):
+            for event in events {
+                let delivery = Delivery(group: group, event: event)
+                gateway.call { $0.delivered(delivery, at: moment, into: &$1) }
+            }
+        case .deliverAccount(.updated(let user, let update), _):
+            gateway.call { $0.delivered(update, to: user, at: moment, into: &$1) }
+        case .deliverAccount(.revoked(let revocation), let group):
+            revocations.arrived(revocation, in: group, at: moment.monotonic)
+        case .deliverAccount(.tokensVoided, let group): revocations.tokensVoided(in: group)
+        case .deliverAccount(.audienceChanged(let user, let watchers), _):
+            gateway.call { gateway, _ in gateway.audienceChanged(of: user, watchers) }
+        case .deliverAccount(.accountChanged(let user, let event, let logIn), _):
+            gateway.call {
+                $0.accountChanged(of: user, event, except: logIn, at: moment, into: &$1)
+            }
+        case .recovered(let group):
+            revocations.groupRecovered(group)
+            gateway.call { $0.groupRecovered(group, at: moment, into: &$1) }
+        case .interrupted(let group, let index):
+            revocations.streamInterrupted(of: group)
+            revocationsTimeDidAdvance(at: moment)
+            gateway.call { $0.deliveryInterrupted(group, since: index, at: moment, into: &$1) }
+        case .advanced(let group, let index):
+            revocations.advanced(group, through: index, at: moment.monotonic)
+            gateway.call { $0.streamed(group, through: index, at: moment, into: &$1) }
+        case .succeeded(let parent, let shares) where GroupNumbers.storesAccounts(parent):
+            revocations.succeeded(parent, by: shares, at: moment.monotonic)
+            gateway.call { $0.accountsSucceeded(parent, by: shares, at: moment, into: &$1) }
+        case .succeeded(let parent, let shares):
+            let groups = shares.map(\.group)
+            gateway.call { $0.groupSucceeded(parent, by: groups, at: moment, into: &$1) }
+        case .groups(let groups):
+            gateway.call { $0.streamingGroupsChanged(to: groups, at: moment, into: &$1) }
+        case .findLeader(let group): sendToPeers(LeaderSearch.askVoters(facts(of: group)))
         }
-        delivery.reuse(taken)
     }
 
     // MARK: Revocations
@@ -97,9 +99,9 @@ extension NodeInstance {
     }
 
     mutating func carryOutRevocations(at moment: Moment) {
-        let taken = revocations.takeDirectives()
-        for directive in taken {
-            switch directive {
+        var taken = Drain(revocations.takeDirectives())
+        while !taken.isEmpty {
+            switch taken.removeFirst() {
             case .read(let group, let index):
                 let request = ClusterRequest.lookUpIn(.revocations(after: index), group)
                 submit(request, for: .revocations(group), at: moment)
@@ -113,7 +115,7 @@ extension NodeInstance {
                 router.reply(result, to: requester, in: group, at: moment.monotonic)
             }
         }
-        revocations.reuse(taken)
+        revocations.reuse(taken.finish())
     }
 
     private mutating func acknowledge(_ index: LogIndex, to group: ReplicaGroupID) {

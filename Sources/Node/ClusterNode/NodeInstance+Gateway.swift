@@ -77,27 +77,31 @@ extension NodeInstance {
     }
 
     mutating func carryOutGateway(at moment: Moment, into directives: inout [NodeDirective]) {
-        let taken = gateway.takeDirectives()
-        for directive in taken {
-            switch directive {
-            case .send(let connection, let bytes):
-                directives.append(.sendToClient(connection, bytes))
-            case .close(let connection): directives.append(.closeClient(connection))
-            case .tell(let node, let message):
-                peers.sendBulk(.connectedUsers, message.encoded(), of: ReplicaGroupID(0), to: node)
-            case .tellSoon(let node, let message):
-                peers.sendBulk(
-                    .connectedUsers, message.encoded(), of: ReplicaGroupID(0), to: node,
-                    isDeferrable: true)
-            case .ask(let request, let wanted): ask(wanted, for: request, at: moment)
-            case .work(let request, let work):
-                startWork(WorkRequest(work), for: .gateway(request), into: &directives)
-            case .notePresent(let user): hooks.notePresent(user, at: moment.monotonic)
-            case .audit(let entry): audit.add(entry)
-            case .observe(let observation): observations.append(.gateway(observation))
-            }
+        var taken = Drain(gateway.takeDirectives())
+        while !taken.isEmpty { carryOut(taken.removeFirst(), at: moment, into: &directives) }
+        gateway.reuse(taken.finish())
+    }
+
+    private mutating func carryOut(
+        _ directive: GatewayDirective, at moment: Moment, into directives: inout [NodeDirective]
+    ) {
+        switch directive {
+        case .send(let connection, let bytes):
+            directives.append(.sendToClient(connection, bytes))
+        case .close(let connection): directives.append(.closeClient(connection))
+        case .tell(let node, let message):
+            peers.sendBulk(.connectedUsers, message.encoded(), of: ReplicaGroupID(0), to: node)
+        case .tellSoon(let node, let message):
+            peers.sendBulk(
+                .connectedUsers, message.encoded(), of: ReplicaGroupID(0), to: node,
+                isDeferrable: true)
+        case .ask(let request, let wanted): ask(wanted, for: request, at: moment)
+        case .work(let request, let work):
+            startWork(WorkRequest(work), for: .gateway(request), into: &directives)
+        case .notePresent(let user): hooks.notePresent(user, at: moment.monotonic)
+        case .audit(let entry): audit.add(entry)
+        case .observe(let observation): observations.append(.gateway(observation))
         }
-        gateway.reuse(taken)
     }
 
     private mutating func ask(_ wanted: ClusterRequest, for request: RequestID, at moment: Moment) {
@@ -120,9 +124,9 @@ extension NodeInstance {
     }
 
     mutating func carryOutChatRequests(at moment: Moment) {
-        let taken = chatRequests.takeDirectives()
-        for directive in taken {
-            switch directive {
+        var taken = Drain(chatRequests.takeDirectives())
+        while !taken.isEmpty {
+            switch taken.removeFirst() {
             case .lookUp(let query, let request):
                 submit(.lookUp(query), for: .list(request), at: moment)
             case .query(let query, let group, let request):
@@ -137,7 +141,7 @@ extension NodeInstance {
                 }
             }
         }
-        chatRequests.reuse(taken)
+        chatRequests.reuse(taken.finish())
     }
 
     // MARK: Blocks

@@ -12,18 +12,23 @@ import Settings
 /// What calls about accounts, outboxes and notes want from the rest of the node.
 extension NodeInstance {
     mutating func carryOutAccountRequests(at moment: Moment) {
-        let (taken, now) = (accountRequests.takeDirectives(), moment.monotonic)
-        for directive in taken {
-            switch directive {
-            case .send(let one, let step):
-                let isDeferrable = accountRequests.purpose(of: step)?.isDeferrable == true
-                let handling = RequestHandling(one.repetition, isDeferrable: isDeferrable)
-                router.submit(
-                    one.payload, to: one.place, as: one.kind, handling, for: .step(step), at: now)
-            case .answer(let response, let purpose): finish(purpose, with: response, at: moment)
-            }
+        var taken = Drain(accountRequests.takeDirectives())
+        while !taken.isEmpty { carryOut(taken.removeFirst(), at: moment) }
+        accountRequests.reuse(taken.finish())
+    }
+
+    private mutating func carryOut(
+        _ directive: AccountRequests<RequestPurpose>.Directive, at moment: Moment
+    ) {
+        switch directive {
+        case .send(let one, let step):
+            let isDeferrable = accountRequests.purpose(of: step)?.isDeferrable == true
+            let handling = RequestHandling(one.repetition, isDeferrable: isDeferrable)
+            router.submit(
+                one.payload, to: one.place, as: one.kind, handling, for: .step(step),
+                at: moment.monotonic)
+        case .answer(let response, let purpose): finish(purpose, with: response, at: moment)
         }
-        accountRequests.reuse(taken)
     }
 
     mutating func sendNotes(at moment: Moment) {

@@ -19,49 +19,53 @@ extension NodeInstance {
     }
 
     mutating func carryOutPeers(at moment: Moment, into directives: inout [NodeDirective]) {
-        let taken = peers.takeDirectives()
-        for directive in taken {
-            switch directive {
-            case .dial(let connection, let node, let channel):
-                directives.append(.dial(connection, node, channel))
-            case .send(let connection, let frame):
-                directives.append(.sendToPeer(connection, frame))
-            case .close(let connection): directives.append(.closePeer(connection))
-            case .opened(let node, .bulk):
-                router.peerConnected(node)
-                // Programs of format 1 know nothing of connected users, and stream by the ring.
-                if let format = peers.format(of: node), format > .first {
-                    gateway.call { $0.peerLinked(node, format: format, at: moment, into: &$1) }
-                }
-                // A piece of a snapshot that was due while there was no connection is lost.
-                driveAll(.bulkLinkLost(node), at: moment)
-            case .opened(let node, .consensus): peerConnected(node, at: moment)
-            case .lost(let node, .bulk): bulkLost(to: node, at: moment)
-            case .lost(let node, .consensus):
-                followDelays(at: moment.monotonic, isCorrection: true)
-                driveAll(.peerUnreachable(node), at: moment)
-            case .refused(let node):
-                rollback.peerIsSilent(node)
-                driveAll(.peerRefused(node), at: moment)
-            case .replaced(let node): driveAll(.peerRefused(node), at: moment)
-            case .received(let node, _, let sections, let progress):
-                if peers.reported(progress.wall, by: node, at: moment) { followClocks(at: moment) }
-                if let frame = progress.durableFrame {
-                    rollback.peerReached(
-                        frame, node, progress.incarnation, at: moment.monotonic)
-                }
-                for section in sections { handle(section, from: node, at: moment) }
-            case .greetingFailed(let node): directives.append(.tryNextAddress(node))
-            case .identified(let id): follow(id, at: moment)
-            case .metOtherCluster(let node, let id):
-                roster.metOtherCluster(id, as: node, at: moment.monotonic)
-            case .call(let event):
-                handle(event, at: moment)
-                carryOutRoster(at: moment, into: &directives)
-            case .observe(let observation): directives.append(.observe(.peering(observation)))
+        var taken = Drain(peers.takeDirectives())
+        while !taken.isEmpty { carryOut(taken.removeFirst(), at: moment, into: &directives) }
+        peers.reuse(taken.finish())
+    }
+
+    private mutating func carryOut(
+        _ directive: PeeringDirective, at moment: Moment, into directives: inout [NodeDirective]
+    ) {
+        switch directive {
+        case .dial(let connection, let node, let channel):
+            directives.append(.dial(connection, node, channel))
+        case .send(let connection, let frame):
+            directives.append(.sendToPeer(connection, frame))
+        case .close(let connection): directives.append(.closePeer(connection))
+        case .opened(let node, .bulk):
+            router.peerConnected(node)
+            // Programs of format 1 know nothing of connected users, and stream by the ring.
+            if let format = peers.format(of: node), format > .first {
+                gateway.call { $0.peerLinked(node, format: format, at: moment, into: &$1) }
             }
+            // A piece of a snapshot that was due while there was no connection is lost.
+            driveAll(.bulkLinkLost(node), at: moment)
+        case .opened(let node, .consensus): peerConnected(node, at: moment)
+        case .lost(let node, .bulk): bulkLost(to: node, at: moment)
+        case .lost(let node, .consensus):
+            followDelays(at: moment.monotonic, isCorrection: true)
+            driveAll(.peerUnreachable(node), at: moment)
+        case .refused(let node):
+            rollback.peerIsSilent(node)
+            driveAll(.peerRefused(node), at: moment)
+        case .replaced(let node): driveAll(.peerRefused(node), at: moment)
+        case .received(let node, _, let sections, let progress):
+            if peers.reported(progress.wall, by: node, at: moment) { followClocks(at: moment) }
+            if let frame = progress.durableFrame {
+                rollback.peerReached(
+                    frame, node, progress.incarnation, at: moment.monotonic)
+            }
+            for section in sections { handle(section, from: node, at: moment) }
+        case .greetingFailed(let node): directives.append(.tryNextAddress(node))
+        case .identified(let id): follow(id, at: moment)
+        case .metOtherCluster(let node, let id):
+            roster.metOtherCluster(id, as: node, at: moment.monotonic)
+        case .call(let event):
+            handle(event, at: moment)
+            carryOutRoster(at: moment, into: &directives)
+        case .observe(let observation): directives.append(.observe(.peering(observation)))
         }
-        peers.reuse(taken)
     }
 
     private mutating func bulkLost(to node: NodeID, at moment: Moment) {

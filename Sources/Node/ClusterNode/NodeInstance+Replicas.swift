@@ -55,18 +55,20 @@ extension NodeInstance {
     // MARK: What they want
 
     mutating func carryOutReplicas(at moment: Moment, into directives: inout [NodeDirective]) {
-        let (taken, batches) = replicas.takeDirectives()
+        var taken = Drain(replicas.takeDirectives())
+        let batches = replicas.takeBatches()
         var start = 0
         for batch in batches {
             // Nothing but the results counts of a replica that was removed since.
             let isHere = replicas.hasReplica(of: batch.group)
             var isRemoved = false
-            for index in start..<batch.end {
+            for _ in start..<batch.end {
+                let directive = taken.removeFirst()
                 if isHere {
                     carryOut(
-                        taken[index], of: batch.group, isRemoved: &isRemoved, at: moment,
+                        directive, of: batch.group, isRemoved: &isRemoved, at: moment,
                         into: &directives)
-                } else if case .reply(let requester, let result) = taken[index] {
+                } else if case .reply(let requester, let result) = directive {
                     reply(result, to: requester, of: batch.group, at: moment)
                 }
             }
@@ -76,7 +78,7 @@ extension NodeInstance {
             takeEffects(of: batch.group, at: moment)
             if isRemoved { removeReplica(of: batch.group, at: moment, into: &directives) }
         }
-        replicas.reuse(taken, batches)
+        replicas.reuse(taken.finish(), batches)
     }
 
     private mutating func carryOut(
@@ -209,10 +211,9 @@ extension NodeInstance {
         if !hooks.isEmpty { hooks.note(replicas.takeBadges(of: group), in: group) }
         replicas.takeMessageEffects(of: group, into: &buffers.changes)
         if !buffers.changes.isEmpty {
-            delivery.applied(buffers.changes, in: group)
             hooks.note(buffers.changes, in: group, at: moment.monotonic)
             let acceptances = replicas.acceptances(in: buffers.changes, of: group)
-            buffers.changes.removeAll(keepingCapacity: true)
+            delivery.applied(taking: &buffers.changes, in: group)
             for command in acceptances {
                 submit(.record(command), for: .unawaited, at: moment)
             }
@@ -232,7 +233,7 @@ extension NodeInstance {
                 streamed.append(applied)
             }
         }
-        if !streamed.isEmpty { delivery.applied(streamed, in: group) }
+        if !streamed.isEmpty { delivery.applied(taking: &streamed, in: group) }
         outboxes.follow(group, in: replicas, tables.partitions)
         notes.follow(group, in: replicas, tables.accounts)
     }

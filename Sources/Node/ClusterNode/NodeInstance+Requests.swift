@@ -88,31 +88,35 @@ extension NodeInstance {
     func group(of chat: ChatID) -> ReplicaGroupID { tables.partitions.group(of: chat) }
 
     mutating func carryOutRouter(at moment: Moment) {
-        let taken = router.takeDirectives()
-        for directive in taken {
-            switch directive {
-            case .send(let request, let node) where node == plan.node:
+        var taken = Drain(router.takeDirectives())
+        while !taken.isEmpty { carryOut(taken.removeFirst(), at: moment) }
+        router.reuse(taken.finish())
+    }
+
+    private mutating func carryOut(
+        _ directive: RequestRouter<RequestPurpose>.Directive, at moment: Moment
+    ) {
+        switch directive {
+        case .send(let request, let node):
+            if node == plan.node {
                 handleRequest(request, from: node, at: moment)
-            case .send(let request, let node):
-                guard peers.isOpen(node, .bulk) else {
-                    router.received(
-                        .notLeader(leader: nil), for: request.request, to: request.group,
-                        from: node, at: moment.monotonic)
-                    continue
-                }
+            } else if peers.isOpen(node, .bulk) {
                 peers.send(request, to: node)
-            case .reply(var result, let requester, let group):
-                // Programs that write the first format do not know it.
-                if result == .diskFull, storage.format < .rules { result = .overloaded }
-                peers.send(result, to: requester, of: group)
-            case .handedOver(_, let successors):
-                tables.route(to: successors)
-                router.follow(tables, replicas: replicas, at: moment.monotonic)
-            case .finished(let purpose, let result, let request):
-                requestFinished(purpose, result, request, at: moment)
+            } else {
+                router.received(
+                    .notLeader(leader: nil), for: request.request, to: request.group,
+                    from: node, at: moment.monotonic)
             }
+        case .reply(var result, let requester, let group):
+            // Programs that write the first format do not know it.
+            if case .diskFull = result, storage.format < .rules { result = .overloaded }
+            peers.send(result, to: requester, of: group)
+        case .handedOver(_, let successors):
+            tables.route(to: successors)
+            router.follow(tables, replicas: replicas, at: moment.monotonic)
+        case .finished(let purpose, let result, let request):
+            requestFinished(purpose, result, request, at: moment)
         }
-        router.reuse(taken)
     }
 
     /// A request for the leader of a group arrives here.

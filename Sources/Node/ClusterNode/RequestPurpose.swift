@@ -39,7 +39,7 @@ enum RequestPurpose: Sendable {
     /// The `AdminOperation` of this connection.
     case admin(ConnectionID)
     /// How far the coordination tree must be applied before an operator reads it.
-    case treeRead(ConnectionID, PendingTreeReads.Subject)
+    indirect case treeRead(ConnectionID, PendingTreeReads.Subject)
     /// The read before a group's state is captured for a backup.
     case backup(UInt64, ReplicaGroupID)
     case barrier(CoordinationBarrier)

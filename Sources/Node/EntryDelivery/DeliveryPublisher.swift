@@ -46,10 +46,11 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     // MARK: On every replica
 
-    mutating func record(_ effects: [AppliedEffect<Machine.Effect>]) {
-        // A snapshot may have replaced their entries before they were recorded.
-        for applied in effects where applied.index > start && Machine.isStreamed(applied.effect) {
-            recent.append(applied)
+    mutating func record(_ effects: inout Drain<AppliedEffect<Machine.Effect>>) {
+        while !effects.isEmpty {
+            let applied = effects.removeFirst()
+            // A snapshot may have replaced the entry before its effect was recorded.
+            if applied.index > start, Machine.isStreamed(applied.effect) { recent.append(applied) }
         }
         let excess = recent.count - recentHead - settings.recentEffectsMaximum
         guard excess > 0 else { return }
@@ -181,7 +182,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         return Cut(cursor: subscriber.cursor, isDue: isDue)
     }
 
-    private func batch(
+    private mutating func batch(
         _ cut: Cut, for node: NodeID, _ subscriber: inout Subscriber, _ turn: StreamTurn,
         _ applied: LogIndex, _ machine: borrowing Machine
     ) -> StreamedBatch<Machine.Event>? {
@@ -218,14 +219,14 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     /// Collects the events for these users, up to the size of a batch. A batch never ends
     /// between two events of one log index.
-    private func gather(
+    private mutating func gather(
         _ positions: Range<Int>, for users: ConnectedUsers.OnNode, _ applied: LogIndex,
         _ machine: borrowing Machine, into events: inout some EventCollecting<Machine>
     ) {
         for position in positions {
             let index = recent[position].index
             guard index <= applied else { break }
-            events.collect(recent[position].effect, from: machine) { users[$0] != nil }
+            events.collect(&recent[position], from: machine) { users[$0] != nil }
             let isFull =
                 events.count >= settings.batchEffectsMaximum
                 || events.bytes >= Self.batchBytesMaximum

@@ -109,15 +109,19 @@ public struct DeliveryStreams: Sendable {
     }
 
     public mutating func applied(
-        _ effects: [AppliedEffect<AppliedChange>], in group: ReplicaGroupID
+        taking effects: inout [AppliedEffect<AppliedChange>], in group: ReplicaGroupID
     ) {
-        publishers.update(group) { $0.record(effects) }
+        var taken = Drain(exchange(&effects, with: []))
+        publishers.update(group) { $0.record(&taken) }
+        effects = taken.finish()
     }
 
     public mutating func applied(
-        _ effects: [AppliedEffect<MembershipEffect>], in group: ReplicaGroupID
+        taking effects: inout [AppliedEffect<MembershipEffect>], in group: ReplicaGroupID
     ) {
-        accounts.update(group) { $0.record(effects) }
+        var taken = Drain(exchange(&effects, with: []))
+        accounts.update(group) { $0.record(&taken) }
+        effects = taken.finish()
     }
 
     /// This node never applied the entries that the snapshot replaced, so it cannot stream them.

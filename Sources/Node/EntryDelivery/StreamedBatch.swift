@@ -24,9 +24,10 @@ protocol EventCollecting<Machine> {
     var count: Int { get }
     /// An estimate.
     var bytes: Int { get }
-    /// Adds the events of `change` for the users for whom `isHere` is true.
+    /// Adds the events of an effect for the users for whom `isHere` is true. The effect is `inout`
+    /// only so that the compiler does not copy it for each subscriber.
     mutating func collect(
-        _ change: Machine.Effect, from machine: borrowing Machine,
+        _ applied: inout AppliedEffect<Machine.Effect>, from machine: borrowing Machine,
         where isHere: (UserID) -> Bool)
     mutating func end(through index: LogIndex)
 }
@@ -42,13 +43,15 @@ struct DeliveredEvents<Machine: StreamedMachine>: EventCollecting {
         if count > 0 { batch.events.reserveCapacity(count) }
     }
 
-    mutating func collect(
-        _ change: Machine.Effect, from machine: borrowing Machine,
+    @inline(never) mutating func collect(
+        _ applied: inout AppliedEffect<Machine.Effect>, from machine: borrowing Machine,
         where isHere: (UserID) -> Bool
     ) {
         let first = count
-        machine.addEvents(of: change, where: isHere, to: &batch.events)
-        for index in first..<count { bytes += batch.events[index].encodedBytesEstimate }
+        machine.addEvents(of: applied.effect, where: isHere, to: &batch.events)
+        for index in first..<count {
+            bytes += batch.events.read(at: index) { $0.encodedBytesEstimate }
+        }
     }
 
     mutating func end(through index: LogIndex) { batch.through = index }
@@ -69,12 +72,12 @@ struct EncodedEvents<Machine: StreamedMachine>: EventCollecting {
         head = DeliveryBatchHead(stream: stream, from: from, into: &writer)
     }
 
-    mutating func collect(
-        _ change: Machine.Effect, from machine: borrowing Machine,
+    @inline(never) mutating func collect(
+        _ applied: inout AppliedEffect<Machine.Effect>, from machine: borrowing Machine,
         where isHere: (UserID) -> Bool
     ) {
-        let added = machine.encodeEvents(of: change, where: isHere, into: &writer)
-        if added > 0, !Machine.isDeferrable(change) { isDeferrable = false }
+        let added = machine.encodeEvents(of: applied.effect, where: isHere, into: &writer)
+        if added > 0, !Machine.isDeferrable(applied.effect) { isDeferrable = false }
         count += added
     }
 

@@ -82,10 +82,11 @@ public struct ReplicaSet: Sendable {
     /// Also true if a replica handled an event without a directive: it may have applied entries.
     public var hasDirectives: Bool { !batches.isEmpty }
 
-    /// The directives in order, and the groups that they are of.
-    public mutating func takeDirectives() -> (directives: [ReplicaDirective], batches: [Batch]) {
-        (directives.take(), batches.take())
-    }
+    /// Takes the directives of all replicas, in order. Call `takeBatches` with it.
+    public mutating func takeDirectives() -> [ReplicaDirective] { directives.take() }
+
+    /// Takes the batches, which say to which group each directive belongs.
+    public mutating func takeBatches() -> [Batch] { batches.take() }
 
     public mutating func reuse(_ taken: consuming [ReplicaDirective], _ batches: consuming [Batch])
     {

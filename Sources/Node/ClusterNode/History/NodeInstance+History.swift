@@ -14,9 +14,9 @@ import Settings
 /// What the runs of this node want from workers, the disk, replicas and peers.
 extension NodeInstance {
     mutating func carryOutHistory(at moment: Moment, into directives: inout [NodeDirective]) {
-        let taken = history.takeDirectives()
-        for directive in taken {
-            switch directive {
+        var taken = Drain(history.takeDirectives())
+        while !taken.isEmpty {
+            switch taken.removeFirst() {
             case .disk(let steps):
                 storage.watch.began(steps, on: .bulk)
                 directives.append(.storage(.bulk, steps))
@@ -57,7 +57,7 @@ extension NodeInstance {
                 directives.append(.observe(.history(observation)))
             }
         }
-        history.reuse(taken)
+        history.reuse(taken.finish())
     }
 
     // MARK: Readings

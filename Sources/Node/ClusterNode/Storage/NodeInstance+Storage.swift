@@ -12,37 +12,42 @@ import Settings
 /// What the node's storage and its `RollbackGuard` want from the rest of the node.
 extension NodeInstance {
     mutating func carryOutStorage(at moment: Moment, into directives: inout [NodeDirective]) {
-        let taken = storage.takeDirectives()
-        for directive in taken {
-            switch directive {
-            case .disk(let lane, let steps): directives.append(.storage(lane, steps))
-            case .replicaCreated(let group, let replica, let requester):
-                addEmptyReplica(replica, of: group, requester: requester, at: moment)
-            case .successorBegan(let image, let replica):
-                addSuccessor(image, as: replica, at: moment)
-            case .durable(let group, let awaited):
-                drive(group, .recordsPersisted(awaited), at: moment)
-                snapshotRecorded(awaited, of: group)
-            case .recovered: beginIfReady(at: moment)
-            case .marksSaved:
-                rollback.didSave()
-                finishRepairs(rewritten: LogMarks.file)
-            case .marksPostponed: rollback.couldNotSave(at: moment.monotonic)
-            case .logLeft: directives.append(.restart)
-            case .snapshotSaved(let material, let replica, let file):
-                snapshotSaved(material, replica, file, at: moment)
-            case .snapshotWanted(let group): drive(group, .snapshotWanted, at: moment)
-            case .snapshotPostponed(let group, let bytes):
-                observations.append(.snapshotPostponed(group, bytes: bytes))
-            case .snapshotPossible(let group, let replica):
-                guard replicas.replicaID(of: group) == replica else { continue }
-                drive(group, .snapshotPossible, at: moment)
-            case .arrivalDropped(let group, let replica, let position):
-                guard replicas.replicaID(of: group) == replica else { continue }
-                drive(group, .arrivalDropped(position), at: moment)
-            }
+        var taken = Drain(storage.takeDirectives())
+        while !taken.isEmpty { carryOut(taken.removeFirst(), at: moment, into: &directives) }
+        storage.reuse(taken.finish())
+    }
+
+    private mutating func carryOut(
+        _ directive: NodeStorage.Directive, at moment: Moment,
+        into directives: inout [NodeDirective]
+    ) {
+        switch directive {
+        case .disk(let lane, let steps): directives.append(.storage(lane, steps))
+        case .replicaCreated(let group, let replica, let requester):
+            addEmptyReplica(replica, of: group, requester: requester, at: moment)
+        case .successorBegan(let image, let replica):
+            addSuccessor(image, as: replica, at: moment)
+        case .durable(let group, let awaited):
+            drive(group, .recordsPersisted(awaited), at: moment)
+            snapshotRecorded(awaited, of: group)
+        case .recovered: beginIfReady(at: moment)
+        case .marksSaved:
+            rollback.didSave()
+            finishRepairs(rewritten: LogMarks.file)
+        case .marksPostponed: rollback.couldNotSave(at: moment.monotonic)
+        case .logLeft: directives.append(.restart)
+        case .snapshotSaved(let material, let replica, let file):
+            snapshotSaved(material, replica, file, at: moment)
+        case .snapshotWanted(let group): drive(group, .snapshotWanted, at: moment)
+        case .snapshotPostponed(let group, let bytes):
+            observations.append(.snapshotPostponed(group, bytes: bytes))
+        case .snapshotPossible(let group, let replica):
+            guard replicas.replicaID(of: group) == replica else { return }
+            drive(group, .snapshotPossible, at: moment)
+        case .arrivalDropped(let group, let replica, let position):
+            guard replicas.replicaID(of: group) == replica else { return }
+            drive(group, .arrivalDropped(position), at: moment)
         }
-        storage.reuse(taken)
     }
 
     private mutating func snapshotRecorded(_ awaited: AwaitedRecords, of group: ReplicaGroupID) {
@@ -101,9 +106,9 @@ extension NodeInstance {
     }
 
     mutating func carryOutRollback(at moment: Moment, into directives: inout [NodeDirective]) {
-        let taken = rollback.takeDirectives()
-        for directive in taken {
-            switch directive {
+        var taken = Drain(rollback.takeDirectives())
+        while !taken.isEmpty {
+            switch taken.removeFirst() {
             case .save(let marks): storage.save(marks)
             case .takePart: beginIfReady(at: moment)
             case .leaveLog(let verdict):
@@ -121,7 +126,7 @@ extension NodeInstance {
                             node, remembered: mark, standsAside: rollback.phase == .standingAside)))
             }
         }
-        rollback.reuse(taken)
+        rollback.reuse(taken.finish())
     }
 
     /// The node takes part from now on.

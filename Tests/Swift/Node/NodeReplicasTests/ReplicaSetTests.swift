@@ -31,7 +31,7 @@ struct ReplicaSetTests {
         /// Carries out directives at once, as a disk without delay.
         mutating func settle() {
             while replicas.hasDirectives {
-                let (directives, batches) = replicas.takeDirectives()
+                let (directives, batches) = (replicas.takeDirectives(), replicas.takeBatches())
                 #expect(batches.last?.end == directives.count)
                 #expect(batches.allSatisfy { $0.group == group })
                 for directive in directives {
