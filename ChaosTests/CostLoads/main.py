@@ -140,6 +140,8 @@ def measure(meter: Meter, load: str, options: argparse.Namespace) -> Counts:
 def print_table(options: argparse.Namespace) -> None:
     made_with, committed = read_table()
     is_comparable = not options.no_valgrind and made_with == toolchain()
+    if options.write and not is_comparable and set(options.loads) != set(LOADS):
+        raise Failure("the table comes from another toolchain, so --write needs all loads")
     table: Table = {}
     print(line("load", COLUMNS))
     with prepare(PROGRAM, options.sizes, not options.no_valgrind) as meter:
@@ -150,7 +152,7 @@ def print_table(options: argparse.Namespace) -> None:
                 change = f"  x {table[load]['instructions'] / old:.3f}"
             print(row(load, table[load]) + change, flush=True)
     if options.write:
-        table = (committed if is_comparable else {}) | table
+        table = committed | table
         rows = [row(load, table[load]) for load in LOADS if load in table]
         TABLE.write_text("\n".join([toolchain(), line("load", COLUMNS), *rows, ""]))
     if options.check:
