@@ -198,12 +198,9 @@ export class RookeryElement extends HTMLElement {
       this.#fail(error, ASSERTION_RETRY_MILLISECONDS[this.#failedCalls++]);
     });
     if (!identity || !isCurrent()) return;
-    const admission = this.#logIns.admit(this.#urls, identity, this.#assertionSerial);
-    if (admission !== "admitted") {
+    if (!this.#logIns.admit(this.#urls, identity, this.#assertionSerial)) {
       this.#clear();
-      // Within one second, a server may sign the same assertion twice.
-      const asksAgain = admission === "used" && isFunction && this.#failedCalls++ === 0;
-      return asksAgain ? this.#startAfter(1000) : this.#loseUser("erased");
+      return this.#loseUser("erased");
     }
     this.#failedCalls = 0;
     if (identity.subject === this.#shown?.subject && !this.#shown.client.isClosed) {
@@ -244,12 +241,6 @@ export class RookeryElement extends HTMLElement {
     this.#report(Object.assign(new Error(`The log-in has ended: ${reason}`), { code: reason }));
   }
 
-  /** @param {number} milliseconds */
-  #startAfter(milliseconds) {
-    const timer = setTimeout(() => this.#start(), milliseconds);
-    this.#lifetime.signal.addEventListener("abort", () => clearTimeout(timer));
-  }
-
   /** @type {(thrown: unknown, retryMilliseconds?: number) => void} */
   #fail(thrown, retryMilliseconds) {
     /** @type {Error & {code?: string, isTemporary?: boolean}} */
@@ -257,7 +248,8 @@ export class RookeryElement extends HTMLElement {
     this.#startCount += 1;
     this.#clear();
     if (retryMilliseconds || error.isTemporary || error.code === "offline") {
-      this.#startAfter(retryMilliseconds ?? START_RETRY_MILLISECONDS);
+      const timer = setTimeout(() => this.#start(), retryMilliseconds ?? START_RETRY_MILLISECONDS);
+      this.#lifetime.signal.addEventListener("abort", () => clearTimeout(timer));
     }
     this.#report(error, () => this.#start());
   }

@@ -5,7 +5,6 @@ import { UsedAssertions } from "./used-assertions.js";
  * @typedef {import("../client.js").RookeryClient} Client
  * @typedef {string | (() => string | Promise<string>)} AssertionSource
  * @typedef {{subject: string, text: string, expires: number, source: AssertionSource}} Identity
- * @typedef {"admitted" | "outdated" | "used"} Admission
  * @typedef {object} SharedLogIn
  * @property {string} subject
  * @property {Promise<Client>} [client] Is absent after the page has closed it.
@@ -82,20 +81,22 @@ export class SharedLogIns {
   }
 
   /**
-   * Refuses an assertion from before a log-out or a change of user. It is "outdated" if its element
-   * was outside the page at that time, or was waiting for its function or for its next attempt. It
-   * is "used" if the page has given it again since then, as when it restores earlier markup.
+   * Refuses an assertion from before a log-out or a change of user. An element still has one if it
+   * was outside the page at that time, or was waiting for its function or for its next attempt, or
+   * if the page has restored earlier markup. A function that was called later answers for the
+   * present user, so it may return an assertion that the app has cached.
    *
-   * @type {(urls: string[], identity: Identity, serial: number) => Admission}
+   * @type {(urls: string[], identity: Identity, serial: number) => boolean}
    */
   admit(urls, identity, serial) {
     const newest = this.#newest.get(storageName(urls));
     const isNewest = !newest || serial > newest.serial;
-    if (!isNewest && identity.subject !== newest.subject) return "outdated";
-    if (this.#usedAt(urls).isRefused(identity.text)) return "used";
+    if (!isNewest && identity.subject !== newest.subject) return false;
+    const isFromFunction = typeof identity.source === "function";
+    if (!isFromFunction && this.#usedAt(urls).isRefused(identity.text)) return false;
     this.#usedAt(urls).add(identity);
     if (isNewest) this.#newest.set(storageName(urls), { subject: identity.subject, serial });
-    return "admitted";
+    return true;
   }
 
   /**
