@@ -52,22 +52,27 @@ class Streaming(Check):
         host.page.evaluate("(text) => write(text)", lines)
         expect(answer).to_contain_text("Book early.")
         scroller = tab.page.locator(".scroller")
-        scroller.evaluate("(node) => (node.scrollTop = 0)")
+        answer.get_by_text("three").dblclick()
+        # The view begins inside the answer.
+        scroller.evaluate("(node) => (node.scrollTop = 300)")
         # This makes the message so long that it arrives as a preview.
         rest = "渡" * 6000 + " The end."
         host.page.evaluate("(text) => write(text)", rest)
         expect(answer).to_contain_text("The end.")
-        expect(scroller).to_have_js_property("scrollTop", 0)
+        with self.subTest("the place stays"):
+            expect(scroller).to_have_js_property("scrollTop", 300)
 
         answer.evaluate("""(node) => {
             node.isWhole = true;
             const check = () => (node.isWhole &&= node.textContent.includes("The end."));
-            new MutationObserver(check).observe(node, { subtree: true, childList: true });
+            const changes = { subtree: true, childList: true, characterData: true };
+            new MutationObserver(check).observe(node, changes);
         }""")
         tab.button("Stop").click()
         expect(answer.locator(".quote")).to_contain_text("When does")
         expect(answer).not_to_have_attribute("aria-live", "off")
         expect(answer).to_have_js_property("isWhole", True)
+        self.assertEqual(tab.page.evaluate("String(getSelection())"), "three")
         expect(tab.button("Stop")).to_be_hidden()
         expect(tab.messages).to_have_count(2)
         self.assertEqual(self.anna.texts(chat)[1:], [TIMETABLE + lines + rest])

@@ -248,7 +248,8 @@ export class Bubble {
     const streamed = this.#streamed?.update(item);
     const people = [mentionedNames(client, item), client.people.get(item.from)?.bot];
     const state = [item.edited, item.deleted, item.changed, people, streamed];
-    fillIfChanged(this.#text, state, () => this.#textNodes(streamed?.text));
+    const draw = () => this.#textNodes(streamed?.text);
+    fillIfChanged(this.#text, state, draw, this.#streamed?.replace);
   }
 
   /** A message of any `type` is shown by its text, unless the app draws a card. */

@@ -43,12 +43,12 @@ export function focusedElement() {
 const drawnStates = new WeakMap();
 
 /** Fills a node with `draw()`, unless `state` is as it was the last time. */
-export function fillIfChanged(node, state, draw) {
+export function fillIfChanged(node, state, draw, replace = fill) {
   const encoded = JSON.stringify(state) ?? "";
   if (drawnStates.get(node) === encoded) return;
   drawnStates.set(node, encoded);
   const hadFocus = node.contains(focusedElement());
-  fill(node, draw());
+  replace(node, draw());
   if (hadFocus && !node.contains(focusedElement())) node.closest("[tabindex]")?.focus();
 }
 

@@ -1,6 +1,36 @@
-import { setAttributes } from "./elements.js";
+import { element, fill, setAttributes } from "./elements.js";
 import { button } from "./forms.js";
 import { t } from "./texts.js";
+
+/** @type {(shown: any, wanted: any) => boolean} A shown link may also have a `tabindex`. */
+function isSameKindOfNode(shown, wanted) {
+  if (shown.nodeName !== wanted.nodeName || shown.className !== wanted.className) return false;
+  const isEqual = (name = "") => shown.getAttribute?.(name) === wanted.getAttribute?.(name);
+  return ["href", "title", "value", "data-user"].every(isEqual);
+}
+
+/**
+ * Gives `shown` the content of `wanted`, and keeps the nodes and the text that both begin with.
+ *
+ * @type {(shown: Node, wanted: Node) => void}
+ */
+function patchNode(shown, wanted) {
+  if (shown instanceof Text && wanted instanceof Text) {
+    const [old, text] = [shown.data, wanted.data];
+    let same = 0;
+    while (same < old.length && old[same] === text[same]) same++;
+    return shown.replaceData(same, old.length, text.slice(same));
+  }
+  const [olds, nodes] = [[...shown.childNodes], [...wanted.childNodes]];
+  for (const [index, node] of nodes.entries()) {
+    const old = olds[index];
+    if (!old) shown.appendChild(node);
+    else if (old.isEqualNode(node)) continue;
+    else if (isSameKindOfNode(old, node)) patchNode(old, node);
+    else old.replaceWith(node);
+  }
+  for (const old of olds.slice(nodes.length)) old.remove();
+}
 
 /**
  * The state of a bubble that began as a streamed answer. A long message arrives as a preview, so
@@ -44,6 +74,18 @@ export class StreamedText {
     this.stopButton.hidden = !stoppable;
     return { text: this.#text, isGrowing };
   }
+
+  /**
+   * Changes the text in place, so that a selection, a click and a scrolled table survive. Screen
+   * readers announce only new nodes, so the finished text gets new ones unless the user is in it.
+   *
+   * @type {(text: HTMLElement, content: unknown) => void}
+   */
+  replace = (text, content) => {
+    const keepsNodes = this.#stage !== "done" || this.#node.matches(":hover, :focus-within");
+    if (this.#text && keepsNodes) patchNode(text, element("div", content));
+    else fill(text, content);
+  };
 
   /** @param {number} seq After a failure the bubble shows the preview, with "Show all". */
   async #fetchWhole(seq) {
