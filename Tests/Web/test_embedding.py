@@ -92,6 +92,9 @@ class Embedding(ElementCheck):
         with self.subTest("after a change of user"):
             self.run_script(SET_BODY, f'<rookery-chat id="one" assertion="{second}">')
             expect_refusal()
+        with self.subTest("a function may return a cached assertion"):
+            self.run_script("(text) => { one.assertion = () => text }", second)
+            self.expect_value("one.client?.user", self.cleo.id)
         self.assertNotIn(second.split(".")[2], self.run_script("JSON.stringify(localStorage)"))
 
     def test_it_fits_hidden_narrow_and_floating_boxes(self):
@@ -106,7 +109,10 @@ class Embedding(ElementCheck):
         expect(tab.messages).to_have_count(31)
         with self.subTest("loaded hidden"):
             self.assertEqual(self.unread(), 31)
-            self.run_script("box.hidden = false")
+            # Floating chats often open with such an animation.
+            self.run_script("box.hidden = false; box.style.scale = 0")
+            self.assertEqual(self.unread(), 31)
+            lay_out("")
             expect(tab.messages.first).to_be_in_viewport()
             self.assertIn(self.unread(), range(15, 31))
         tab.write("Seen")
@@ -123,7 +129,17 @@ class Embedding(ElementCheck):
         with self.subTest("no given width"):
             boxes = ["display: flex", "display: flex; width: 300px", corner]
             self.assertEqual([lay_out(box) for box in boxes], [360, 300, 360])
-        lay_out(corner, "width: 360px")
+        with self.subTest("a CSS reset"):
+            lay_out("", "all: unset")
+            self.run_script("one.parentNode.append(one)")
+            expect(tab.page.locator(".pane")).to_have_css("height", "480px")
+        with self.subTest("a redraw does not scroll the page"):
+            lay_out("margin-top: 2000px")
+            tab.field.focus()
+            self.run_script("scrollTo(0, 0)")
+            self.set_attribute("hide", "voice")
+            self.assertEqual(self.run_script("scrollY"), 0)
+        lay_out(f"{corner}; zoom: 1.1", "width: 360px")
         self.run_script("keys = []; void (onkeydown = onkeyup = ({ type }) => keys.push(type))")
         tab.field.press("Escape")
         self.set_attribute("pass-escape")
@@ -174,6 +190,7 @@ class Embedding(ElementCheck):
         self.cleo.change(self.chat, "edit", form, text="Form", data={"name": "edited"})
         preview = send("Long " * 2000, name="fetched", rest="x" * 8000)
         expect_cards("edited", "fetched")
+        expect(tab.page.locator(".scroller")).to_be_focused()
         self.cleo.change(self.chat, "delete", preview)
         expect_cards("edited")
         self.mara.call("PATCH", f"/v1/chats/{self.chat}", expire_s=3600)
@@ -190,6 +207,25 @@ class Embedding(ElementCheck):
         self.assertEqual(self.run_script("one.logOut(), one.children.length"), 0)
         self.run_script(SET_BODY, markup)
         expect_cards()
+
+    def test_cards_that_grow_late_do_not_move_the_view(self):
+        for _ in range(4):
+            self.mara.send(self.chat, "Card", type="shop/form")
+        tab = self.visit(self.tag())
+        expect(tab.messages).to_have_count(5)
+        self.run_script("""() => {
+            one.render = () => document.createElement("div");
+            for (const card of one.children) card.style.height = "300px";
+        }""")
+        tab.next_frame()
+        with self.subTest("the first unread message"):
+            expect(tab.messages.first).to_be_in_viewport()
+        tab.page.locator(".scroller").evaluate("(node) => (node.scrollTop = 700)")
+        tab.next_frame()
+        before = tab.messages.last.bounding_box()
+        self.run_script("one.firstChild.style.height = '500px'")
+        tab.next_frame()
+        self.assertEqual(tab.messages.last.bounding_box(), before)
 
     def test_the_page_chooses_features_pictures_colours_and_texts(self):
         tab = self.visit(self.tag())

@@ -1,6 +1,6 @@
 // The nodes that an app draws for messages of its own types. Each is a child of the element and
 // appears through a slot, so the app's styles and listeners apply to it.
-import { element } from "../page/elements.js";
+import { element, focusedElement } from "../page/elements.js";
 import { warnOnce } from "./attributes.js";
 
 /**
@@ -120,6 +120,11 @@ export class AppCards {
     slot.onslotchange = () => (slot.hidden = slot.assignedNodes().length === 0);
     text.before(slot);
     return () => {
+      if (child.matches(":focus-within")) {
+        // Further typing must not run the message's shortcuts.
+        const isTyping = focusedElement().matches(":read-write");
+        slot.closest(isTyping ? ".scroller" : ".message")?.focus({ preventScroll: true });
+      }
       slot.remove();
       if (child.slot === name) child.remove();
     };

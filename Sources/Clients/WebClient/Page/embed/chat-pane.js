@@ -45,7 +45,7 @@ export class ChatPane {
   }
 
   focus() {
-    this.#view?.focus();
+    this.#view?.focus({ preventScroll: true });
   }
 
   /** @type {(chat?: string, seq?: number) => void} Without a chat, it ends a visit to another. */

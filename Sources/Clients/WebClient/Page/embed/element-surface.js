@@ -64,6 +64,8 @@ export class ElementSurface {
     this.host = shadow.host;
     this.signal = signal;
     shadow.replaceChildren(this.root);
+    // A CSS reset with `all: unset` overrides the rules for `:host`, including the height.
+    this.root.classList.toggle("reset", getComputedStyle(this.host).gridTemplateRows === "none");
     addSurface(this);
     guardComposition(this.root);
     this.#client = client;
@@ -80,8 +82,8 @@ export class ElementSurface {
 
   get isInView() {
     const options = { visibilityProperty: true, opacityProperty: true };
-    const hasArea = this.root.clientWidth > 0 && this.root.clientHeight > 0;
-    return this.#isInViewport && hasArea && this.root.checkVisibility(options);
+    const { width, height } = this.root.getBoundingClientRect();
+    return this.#isInViewport && width * height > 0 && this.root.checkVisibility(options);
   }
 
   get isConcealed() {

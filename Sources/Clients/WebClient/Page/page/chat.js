@@ -86,8 +86,8 @@ export class ChatView {
   }
 
   /** On a touch screen the keyboard would cover the messages. */
-  focus() {
-    (isTouchScreen() || !this.#composer ? this.#heading : this.#composer).focus();
+  focus(options) {
+    (isTouchScreen() || !this.#composer ? this.#heading : this.#composer).focus(options);
   }
 
   attach(files) {

@@ -156,8 +156,8 @@ export class Composer {
     for (const control of this.#buttons) setAttributes(control, { disabled: isBlocked });
   }
 
-  focus() {
-    this.#input.focus();
+  focus(options) {
+    this.#input.focus(options);
   }
 
   /** Replaces the selection. Only `execCommand` keeps the browser's history for undoing. */

@@ -48,19 +48,21 @@ export function placeAbove(dialog, { x, y, right = x }) {
 /** @type {(dialog: HTMLElement, corner: (width: number, height: number) => MenuPoint) => void} */
 function keepPlaced(dialog, corner) {
   function place() {
-    const { offsetWidth: width, offsetHeight: height } = dialog;
+    // An embedding page's `zoom` applies to the dialog's lengths, but not to the viewport's.
+    const zoom = dialog.currentCSSZoom ?? 1;
+    const [width, height] = [dialog.offsetWidth * zoom, dialog.offsetHeight * zoom];
     const { x, y } = corner(width, height);
-    dialog.style.setProperty("--left", offsetWithin(innerWidth, x, width));
-    dialog.style.setProperty("--top", offsetWithin(innerHeight, y, height));
+    dialog.style.setProperty("--left", `${offsetWithin(innerWidth, x, width) / zoom}px`);
+    dialog.style.setProperty("--top", `${offsetWithin(innerHeight, y, height) / zoom}px`);
   }
   addEventListener("resize", place);
   dialog.addEventListener("close", () => removeEventListener("resize", place));
   place();
 }
 
-/** @type {(room: number, wanted: number, size: number) => string} */
+/** @type {(room: number, wanted: number, size: number) => number} */
 function offsetWithin(room, wanted, size) {
-  return `${Math.max(POPUP_MARGIN_PIXELS, Math.min(wanted, room - size - POPUP_MARGIN_PIXELS))}px`;
+  return Math.max(POPUP_MARGIN_PIXELS, Math.min(wanted, room - size - POPUP_MARGIN_PIXELS));
 }
 
 /**
