@@ -287,11 +287,13 @@ def sweep(scene: Scene) -> Steps:
     """an hourly search for unused files, when all files are three days old and in use"""
     # With this setting, the nodes sweep at every third full second.
     scene.restart(history={"unusedAttachmentSeconds": 60})
-    scene.upload(scene.writer, 1, 100, [])
     cluster = scene.cluster
     cluster.tell("skip", 72 * HOUR_SECONDS)
-    cluster.run(200 * MILLISECOND)
+    # The nodes must agree on the new time before one of them makes a token.
+    cluster.run(3 * SECOND)
     (user,) = scene.log_in([scene.writer.name])
+    scene.upload(user, 1, 100, [])
+    cluster.tell("skip", 120)
     # The end of the unused file shows when they do. The counted second has the next sweep.
     end = cluster.now + 10 * SECOND
     while scene.calls([("GET /v1/attachments", user.token, b"")])[0].get("attachments"):
