@@ -12,7 +12,7 @@ struct PlanCommand: Command {
         ],
         details: """
             Queries no node. Numbers may end in k, M or B (thousand, million, billion):
-              clusterctl plan --users 500M --messages 40 --years 5
+              clusterctl plan --users 50M --years 5 --disk 16384
             Exits with 0 also if the workload does not fit; JSON then has "fits": false.
             """)
 
@@ -42,11 +42,16 @@ struct PlanCommand: Command {
 
     private var load: String {
         let (users, daily) = (count(plan.load[.users]), count(plan.messagesPerDay))
-        return Table.facts([
+        var facts = [
             ("users", "\(users), \(count(plan.connections)) of them connected"),
             ("messages", "\(daily) a day, \(count(plan.messagesPerSecond)) a second at the peak"),
             ("texts alone", "\(size(plan.textBytesPerDay)) a day, \(size(plan.textBytes)) in all"),
-        ]).text
+        ]
+        if plan.filesPerDay > 0 {
+            let files = "\(count(plan.filesPerDay)) a day, \(size(plan.fileBytes)) in all"
+            facts.append(("files", files))
+        }
+        return Table.facts(facts).text
     }
 
     private var needs: String {
@@ -64,7 +69,13 @@ struct PlanCommand: Command {
             ("growth", "\(size(plan.diskBytesPerYear)) of history a year"),
             ("bandwidth", "\(size(plan.networkBytesPerSecond)) a second at the peak"),
             ("busy cores", "\(count(plan.busyCores)) at the peak"),
+            ("overhead", overhead),
         ]).text
+    }
+
+    private var overhead: String {
+        let share = plan.overheadShare < 1 ? Quantity.percent(plan.overheadShare) : "all"
+        return "\(share) of each node's first thread, \(size(plan.overhead.memoryBytes)) of memory"
     }
 
     private var verdict: String {
@@ -84,7 +95,9 @@ struct PlanCommand: Command {
             ("membership_groups", plan.membershipGroups), ("memory_bytes", plan.memoryBytes),
             ("disk_bytes", plan.diskBytes), ("disk_bytes_per_year", plan.diskBytesPerYear),
             ("peak_network_bytes_per_second", plan.networkBytesPerSecond),
-            ("peak_cores", plan.busyCores),
+            ("peak_cores", plan.busyCores), ("files_per_day", plan.filesPerDay),
+            ("file_bytes", plan.fileBytes), ("overhead_percent", plan.overheadShare * 100),
+            ("overhead_memory_bytes", plan.overhead.memoryBytes),
         ]
         var json = JSONWriter()
         json.beginObject()

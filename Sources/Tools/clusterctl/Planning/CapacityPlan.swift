@@ -17,8 +17,9 @@ struct CapacityPlan {
     private static let socketBytes = 4_096.0
     /// An allowance for the log, the newest entries and the directories of runs.
     private static let memoryBytesPerNode = Double(512 << 20)
-    /// An allowance for the log, and for the largest merge.
-    private static let diskBytesPerNode = Double(9 << 30)
+    /// An allowance for the log, and 12 GiB for trimming the largest run after a split.
+    private static let diskBytesPerNode = Double(13 << 30)
+    private static let diskBlockBytes = 4_096.0
 
     /// A membership group splits at so many times `controller.splitStateBytes`.
     private static let membershipSplitFactor = 8.0
@@ -34,38 +35,59 @@ struct CapacityPlan {
     var connections: Double { load[.users] * load[.onlinePercent] / 100 }
     var textBytesPerDay: Double { messagesPerDay * load[.textBytes] }
     var textBytes: Double { textBytesPerDay * 365 * load[.years] }
+    var filesPerDay: Double { load[.users] * load[.filesPerUserAndDay] }
+    var fileBytes: Double { files * load[.fileBytes] }
+
+    private var files: Double { filesPerDay * 365 * load[.years] }
+    private var filesPerSecond: Double { filesPerDay / 86_400 * load[.peakFactor] }
+
+    private var partsPerFile: Double {
+        (load[.fileBytes] / Double(AttachmentPart.bytesMaximum)).rounded(.up)
+    }
 
     // MARK: Resources
 
-    var diskBytesPerYear: Double { messagesPerDay * 365 * load[.replicas] * withText(.messageDisk) }
-    var memoryBytes: Double { stateBytes * Self.reserveFactor + nodes * Self.memoryBytesPerNode }
+    var diskBytesPerYear: Double {
+        let file = (load[.fileBytes] / Self.diskBlockBytes).rounded(.up) * Self.diskBlockBytes
+        let day = messagesPerDay * withText(.messageDisk) + filesPerDay * file
+        return day * 365 * load[.replicas]
+    }
+
+    var memoryBytes: Double { stateBytes * Self.reserveFactor + nodes * fixedBytesPerNode }
     var diskBytes: Double { storedBytes + nodes * Self.diskBytesPerNode }
 
     var networkBytesPerSecond: Double {
-        messagesPerSecond
-            * (load[.replicas] * withText(.messageNetwork)
-                + load[.deliveriesPerMessage] * withText(.deliveryNetwork))
+        let (replicas, devices) = (load[.replicas], load[.deliveriesPerMessage])
+        let message = replicas * withText(.messageNetwork) + devices * withText(.deliveryNetwork)
+        let file = (replicas + devices) * load[.fileBytes]
+        return messagesPerSecond * message + filesPerSecond * file
     }
 
-    var busyCores: Double { plainCores + tlsCores + logInCores }
+    var busyCores: Double {
+        plainCores + tlsCores + logInCores + heartbeatCores(nodes: nodes)
+            + nodes * min(overheadShare, NodeOverhead.shareMaximum)
+    }
 
     /// Of one replica. A part of each chat is in a message group, so this is an upper bound.
     private var membershipBytes: Double {
         load[.users] * (costs[.accountMemory] + load[.chatsPerUser] * costs[.chatMemory])
     }
 
-    /// Of one replica.
+    /// The memory in which one replica lists all files.
+    private var fileListBytes: Double { files * partsPerFile * PlanCosts.filePartMemoryBytes }
+
+    /// The runs and files of one replica.
     private var historyBytes: Double { diskBytesPerYear * load[.years] / load[.replicas] }
 
     private var stateBytes: Double {
-        membershipBytes * load[.replicas]
+        (membershipBytes + fileListBytes) * load[.replicas]
             + connections * (costs[.connectionMemory] + Self.socketBytes)
             + connections * tlsShare * costs[.tlsConnectionMemory]
     }
 
     /// A new snapshot is written beside the old one.
     private var storedBytes: Double {
-        (historyBytes + 2 * membershipBytes) * load[.replicas]
+        (historyBytes + 2 * (membershipBytes + fileListBytes)) * load[.replicas]
     }
 
     private var tlsShare: Double { load[.tlsPercent] / 100 }
@@ -74,7 +96,7 @@ struct CapacityPlan {
         load[.users] * load[.connectsPerUserAndDay] / 86_400 * load[.peakFactor]
     }
 
-    /// Messages and connections, without TLS.
+    /// Messages, files and connections, without TLS.
     private var plainCores: Double {
         // One delivery goes to the sender, who marks nothing.
         let readers = max(0, load[.deliveriesPerMessage] - 1) * load[.receiptsPercent] / 100
@@ -83,7 +105,9 @@ struct CapacityPlan {
             + load[.deliveriesPerMessage] * costs[.deliveryTime] + readers * costs[.receiptTime]
         let sockets =
             connections * costs[.connectionTime] + connectsPerSecond * costs[.connectTime]
-        return (messagesPerSecond * message + sockets) / 1e6
+        // An upload has one entry in the log for its beginning, and one for each part.
+        let file = (1 + partsPerFile) * load[.replicas] * costs[.messageTime]
+        return (messagesPerSecond * message + filesPerSecond * file + sockets) / 1e6
     }
 
     private var tlsCores: Double {
@@ -92,11 +116,14 @@ struct CapacityPlan {
     }
 
     /// The nodes whose first threads, or else whose other threads, would be fully used.
-    private var busyNodes: Double {
+    private func busyNodes(inClusterOf nodes: Double) -> Double {
         let first = plainCores * min(1, costs[.firstThreadPercent] / 100)
         let cores = min(load[.machineCores], Self.coresPerNode)
         let others = max(1, (cores / Self.coresPerConnectionThread).rounded(.down))
-        return max(first, (busyCores - first) / others)
+        let available = 1 - min(overheadShare(nodes: nodes), NodeOverhead.shareMaximum)
+        return max(
+            (first + heartbeatCores(nodes: nodes)) / available,
+            (plainCores + tlsCores + logInCores - first) / others)
     }
 
     private var logInCores: Double {
@@ -104,6 +131,31 @@ struct CapacityPlan {
     }
 
     private func withText(_ cost: PlanCosts.Cost) -> Double { costs[cost] + load[.textBytes] }
+
+    // MARK: Overhead
+
+    var overhead: NodeOverhead {
+        NodeOverhead(connections: connections, connectsPerSecond: connectsPerSecond)
+    }
+
+    /// The share of each node's first thread that the overhead takes. It can exceed 1.
+    var overheadShare: Double { overheadShare(nodes: nodes) }
+
+    private func overheadShare(nodes: Double) -> Double {
+        overhead.firstThreadShare(nodes: nodes, groups: allGroups(nodes: nodes))
+    }
+
+    private func heartbeatCores(nodes: Double) -> Double {
+        allGroups(nodes: nodes) * load[.replicas] * PlanCosts.Overhead.replica / 1e6
+    }
+
+    private var overheadBytesMaximum: Double {
+        (machineBytes - Self.memoryBytesPerNode) * NodeOverhead.shareMaximum
+    }
+
+    private var fixedBytesPerNode: Double {
+        Self.memoryBytesPerNode + min(overhead.memoryBytes, overheadBytesMaximum)
+    }
 
     // MARK: Nodes and machines
 
@@ -113,10 +165,21 @@ struct CapacityPlan {
             case .replicas: load[.replicas]
             case .memory: stateBytes / usableBytes
             case .disks: storedBytes / usableDiskBytes
-            case .processors: busyNodes * Self.reserveFactor
+            case .processors: nodesForProcessors
             case .connections: connections / Double(NewCluster.connectionsMaximum)
             }
         return count.rounded(.up)
+    }
+
+    /// More nodes raise the overhead, which may call for more nodes again. The loop ends because
+    /// the overhead counts only up to its maximum, and the number of groups is bounded.
+    private var nodesForProcessors: Double {
+        var count = Limit.allCases.filter { $0 != .processors }.map { nodes(for: $0) }.max() ?? 1
+        while true {
+            let needed = (busyNodes(inClusterOf: count) * Self.reserveFactor).rounded(.up)
+            guard needed > count else { return needed }
+            count = needed
+        }
     }
 
     var limit: Limit { Limit.allCases.max { nodes(for: $0) < nodes(for: $1) } ?? .replicas }
@@ -130,10 +193,17 @@ struct CapacityPlan {
 
     // MARK: Groups
 
+    var messageGroups: Double { messageGroups(nodes: nodes) }
+
+    private func allGroups(nodes: Double) -> Double {
+        messageGroups(nodes: nodes) + membershipGroups
+    }
+
     /// At least two for each node: all get the same share, and the cluster can grow.
-    var messageGroups: Double {
+    private func messageGroups(nodes: Double) -> Double {
         let limits = ControllerSettings()
-        let snapshots = load[.users] * load[.chatsPerUser] * PlanCosts.Snapshot.chatInMessageGroup
+        let chats = load[.users] * load[.chatsPerUser] * PlanCosts.Snapshot.chatInMessageGroup
+        let snapshots = chats + files * partsPerFile * PlanCosts.Snapshot.filePart
         let bySize = max(
             snapshots / Double(limits.splitStateBytes),
             historyBytes / Double(limits.splitHistoryBytes))
@@ -163,8 +233,15 @@ struct CapacityPlan {
         if nodes > Double(ClusterConfiguration.nodesMaximum) {
             found.append("A cluster has at most \(ClusterConfiguration.nodesMaximum) nodes.")
         }
+        if overheadShare > NodeOverhead.shareMaximum {
+            found.append("Tracking all nodes, groups and sessions takes most of each first thread.")
+        }
+        if overhead.memoryBytes > overheadBytesMaximum {
+            found.append("Tracking all sessions takes most of each machine's memory.")
+        }
         let needs = [
             ("accounts and members", membershipBytes / Self.partitions, usableBytes),
+            ("file records", fileListBytes / Self.partitions, usableBytes),
             ("history", historyBytes / Self.partitions, usableDiskBytes),
         ]
         for (content, bytes, room) in needs where bytes > room {
@@ -181,6 +258,6 @@ struct CapacityPlan {
     private var usableDiskBytes: Double { machineDiskBytes - Self.diskBytesPerNode }
 
     private var usableBytes: Double {
-        (machineBytes - Self.memoryBytesPerNode) / Self.reserveFactor
+        (machineBytes - fixedBytesPerNode) / Self.reserveFactor
     }
 }

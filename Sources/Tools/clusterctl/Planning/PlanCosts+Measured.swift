@@ -45,5 +45,22 @@ extension PlanCosts {
         static let account = 375.0
         static let chatInMembershipGroup = 120.0
         static let chatInMessageGroup = 85.0
+        static let filePart = 176.0
+    }
+
+    /// The bound that `Tests/Loads/large_store.py` checks for a file of one part.
+    static let filePartMemoryBytes = 400.0
+
+    /// Microseconds of a node's first thread, from `scripts/costs --per-node`. They need a large
+    /// cluster, so `chatbench plan-costs` does not measure them.
+    enum Overhead {
+        /// In each second, for each node of the cluster.
+        static let node = 300.0
+        /// In each second, for each group of the cluster.
+        static let group = 30.0
+        /// In each second, for each of the node's own replicas.
+        static let replica = 350.0
+        /// For each session that begins and ends anywhere in the cluster.
+        static let session = 1.5
     }
 }

@@ -7,6 +7,8 @@ struct Workload {
         case onlinePercent = "--online"
         case peakFactor = "--peak"
         case textBytes = "--text-bytes"
+        case filesPerUserAndDay = "--files"
+        case fileBytes = "--file-bytes"
         case deliveriesPerMessage = "--deliveries"
         case receiptsPercent = "--receipts"
         case connectsPerUserAndDay = "--connects"
@@ -25,6 +27,8 @@ struct Workload {
             case .onlinePercent: (10, 0...100, "percent of the users who are connected at once")
             case .peakFactor: (5, 1...100, "the highest rate, as a multiple of the average")
             case .textBytes: (100, 1...1e5, "bytes of an average text")
+            case .filesPerUserAndDay: (0, 0...1e3, "files that each user uploads in a day")
+            case .fileBytes: (200_000, 1...1e9, "bytes of an average file")
             case .deliveriesPerMessage: (2, 0...1e4, "connected devices that receive a message")
             case .receiptsPercent: (100, 0...100, "percent of messages with typing and receipts")
             case .connectsPerUserAndDay: (20, 0...1e4, "connections that each user opens in a day")

@@ -40,6 +40,76 @@ struct PlanCommandTests {
         #expect(plan["obstacles"]?.array?.first?.string == "A cluster has at most 256 nodes.")
     }
 
+    @Test("50 million users fit into one cluster for five years, with disks of 16 TiB")
+    func fiftyMillion() throws {
+        let line = "--users 50M --years 5"
+        let large = try plan(line + " --disk 16384")
+        #expect(large["fits"] == true)
+        #expect(large["limit"]?.string == "processors")
+        #expect(try plan(line)["fits"] == false)
+        #expect(try plan(line + " --disk 16384 --files 1")["fits"] == false)
+    }
+
+    @Test(
+        "the overhead grows with nodes, groups and sessions",
+        arguments: ["--online 100", "--chats 1000", "--connects 100"])
+    func overhead(more: String) throws {
+        func percent(_ more: String) throws -> Int64 {
+            let answer = try plan("--users 20M --messages 0 " + more, costs: [:])
+            return try #require(answer["overhead_percent"]?.integer)
+        }
+        #expect(try percent(more) > percent(""))
+    }
+
+    @Test("further nodes do not help if the overhead takes most of each one")
+    func tooMuchOverhead() throws {
+        let busy = try plan("--users 10M --connects 10k", costs: [:])
+        #expect(busy["nodes"] == 10)
+        #expect(
+            busy["obstacles"]?.array?.map(\.string) == [
+                "Tracking all nodes, groups and sessions takes most of each first thread."
+            ])
+        #expect(run("--users 100M --memory 1").contains("most of each machine's memory"))
+    }
+
+    @Test("files take disks in whole blocks, memory for each part, groups and bandwidth")
+    func files() throws {
+        // One file a second, of three parts and 245 blocks.
+        let line = "--users 86400 --messages 0 --peak 1 --disk 1M --file-bytes 1M"
+        let (without, with) = (try plan(line), try plan(line + " --files 1"))
+        func rise(_ key: String) throws -> Int64 {
+            let before = try #require(without.object?[key]?.integer)
+            return try #require(with.object?[key]?.integer) - before
+        }
+        #expect(without["file_bytes"] == 0)
+        #expect(with["file_bytes"] == 31_536_000_000_000)
+        // 94,608,000 stored files of 1,003,520 bytes.
+        #expect(try rise("disk_bytes_per_year") == 94_941_020_160_000)
+        #expect(try rise("peak_network_bytes_per_second") == 5_000_000)
+        // Their parts take 106 GiB, which is more than half of three machines.
+        #expect(with["limit"]?.string == "memory")
+        #expect(with["nodes"] == 4)
+        #expect(with["shards"] == 512)
+        #expect(run(line + " --files 1").contains("86,400 a day, 28.7TiB in all"))
+        #expect(run("--users 10M --files 100 --file-bytes 1").contains("of file records, and"))
+    }
+
+    @Test("each disk has room for the log, and for the 12 GiB that a trim needs")
+    func diskReserve() throws {
+        #expect(try plan("--years 0", costs: [:])["disk_bytes"]?.integer == Int64(39) << 30)
+    }
+
+    @Test("the JSON keeps its keys")
+    func keys() throws {
+        let answer = try plan("")
+        let keys = """
+            messages_per_day connections peak_messages_per_second text_bytes_per_day text_bytes \
+            nodes machines shards membership_groups memory_bytes disk_bytes disk_bytes_per_year \
+            peak_network_bytes_per_second peak_cores limit fits obstacles costs
+            """
+        for key in keys.split(separator: " ") { #expect(answer.object?[String(key)] != nil) }
+    }
+
     @Test(
         "groups double with their size, up to one for each partition",
         arguments: [
@@ -66,12 +136,13 @@ struct PlanCommandTests {
         "the scarcest resource decides the number of nodes",
         arguments: [
             ("--users 10", "replicas", 3),
-            // 300 million stored accounts of 1,000 bytes, at 31.75 GiB a node.
+            // 300 million stored accounts of 1,000 bytes, at 31.7 GiB a node.
             ("--users 100M --messages 0 --online 0", "memory", 9),
-            // 43.8 billion stored messages of 200 bytes, at 1,015 GiB a node.
+            // 43.8 billion stored messages of 200 bytes, at 1,011 GiB a node.
             ("--users 1M --online 0 --disk 1024", "disks", 9),
-            // 100,000 messages a second at 3 times 20 us, on half of each thread.
-            ("--users 1M --messages 8640 --peak 1 --years 0", "processors", 12),
+            // 100,000 messages a second at 3 times 20 us, on half of each thread, fill 12 nodes
+            // exactly. The overhead adds one.
+            ("--users 1M --messages 8640 --peak 1 --years 0", "processors", 13),
             ("--users 1M --online 70 --years 0", "connections", 7),
         ])
     func limits(line: String, limit: String, nodes: Int64) throws {
@@ -88,14 +159,15 @@ struct PlanCommandTests {
     @Test(
         "receipts, TLS and cores count",
         arguments: [
-            // 100,000 messages a second take 6 cores, half of that on first threads.
-            ("--receipts 0 --tls 0", 6, 6, 6),
+            // 100,000 messages a second take 6 cores, half of that on first threads. The overhead
+            // begins a further core, and a further node where first threads decide.
+            ("--receipts 0 --tls 0", 7, 7, 7),
             // Receipts add 10 cores for each reader.
-            ("--tls 0", 16, 16, 16), ("--tls 0 --deliveries 3 --receipts 50", 16, 16, 16),
+            ("--tls 0", 17, 17, 17), ("--tls 0 --deliveries 3 --receipts 50", 17, 17, 17),
             // TLS adds 4 cores for deliveries and 10 for connects, on two threads of each node.
-            ("--receipts 0 --connects 864", 20, 17, 17),
-            ("--receipts 0 --connects 864 --cores 2", 20, 34, 34),
-            ("--tls 0 --cores 32", 16, 16, 4),
+            ("--receipts 0 --connects 864", 21, 17, 17),
+            ("--receipts 0 --connects 864 --cores 2", 21, 34, 34),
+            ("--tls 0 --cores 32", 17, 17, 5),
         ])
     func processors(line: String, cores: Int64, nodes: Int64, machines: Int64) throws {
         let plan = try plan(
@@ -125,7 +197,7 @@ struct PlanCommandTests {
         "a wrong input is named",
         arguments: [
             "--users 0", "--users 11B", "--users M", "--years nan", "--replicas 2.5",
-            "--costs /dev/null", "--costs /nowhere",
+            "--costs /dev/null", "--costs /nowhere", "--files 1001", "--file-bytes 0",
         ])
     func wrongInput(line: String) {
         #expect(run(line, expecting: .usage).hasPrefix(line + ": "))
@@ -140,7 +212,7 @@ struct PlanCommandTests {
         let line =
             "--users 10B --messages 10k --years 100 --peak 100 --text-bytes 100k --deliveries 10k"
             + " --chats 10k --connects 10k --replicas 7 --memory 1 --disk 32"
-            + " --costs \(cluster.folder.path(of: "costs"))"
+            + " --files 1k --file-bytes 1B --costs \(cluster.folder.path(of: "costs"))"
         #expect(run(line).contains("cannot serve"))
     }
 
@@ -164,10 +236,15 @@ struct PlanCommandTests {
             let value = Int(exactly: costs[cost])?.groupedDigits ?? "\(costs[cost])"
             try setRow(["`\(cost.rawValue)`", value])
         }
-        let example = "--users 1B --messages 100 --years 5"
-        let start = try #require(lines.firstIndex(of: "$ clusterctl plan \(example)")) + 1
-        let end = try #require(lines[start...].firstIndex(of: "```"))
-        lines[start..<end] = [String(run(example).dropLast())]
+        let examples = [
+            "--users 50M --years 5 --disk 16384",
+            "--users 1B --messages 100 --years 5 --disk 16384",
+        ]
+        for example in examples {
+            let start = try #require(lines.firstIndex(of: "$ clusterctl plan \(example)")) + 1
+            let end = try #require(lines[start...].firstIndex(of: "```"))
+            lines[start..<end] = [String(run(example).dropLast())]
+        }
         let millions = try stride(from: 5, to: 200, by: 5).filter {
             try plan("--users \($0)M")["fits"] == true
         }
