@@ -78,8 +78,7 @@ struct GroupFacts: Sendable {
     /// False if the tree was recovered without them, although this node has read them before.
     let hasVotersZnode: Bool
     let recovery: GroupRecovery?
-    /// The voters that the group should have; nil if the cluster has no such group.
-    let wantedVotersCount: Int?
+    private let wantedVoters: WantedVoters
     /// Nil if the cluster has no such group.
     let plan: GroupPlan?
     /// Whether the tree has the assignment now.
@@ -111,11 +110,8 @@ struct GroupFacts: Sendable {
         writtenVoters = tables.voters[group]
         hasVotersZnode = tables.version(of: ClusterTables.voters(of: group)) != nil
         recovery = tables.recoveries[group]
-        let plan = tables.plan(of: group)
-        self.plan = plan
-        wantedVotersCount =
-            tables.wantedVotersCount(of: group)
-            ?? (node.filedGroups.first { $0.id == group } ?? plan)?.voters.count
+        plan = tables.plan(of: group)
+        wantedVoters = WantedVoters(tables)
         isAssigned = tables.version(of: RookeryPaths.group(group)) != nil
         rules = replicas.loggedRules(of: group)
         let partitions = rules?.partitions(of: group)
@@ -135,6 +131,15 @@ struct GroupFacts: Sendable {
         self.init(
             of: group, on: node, replicas: instance.replicas, tables: instance.tables,
             routedLeader: instance.router.leader(of: group))
+    }
+
+    /// The voters that the group should have; nil if the cluster has no such group.
+    ///
+    /// It is computed on demand, because it reads the whole roster, and a node gathers the facts of
+    /// each group without a leader many times a second.
+    var wantedVotersCount: Int? {
+        wantedVoters.count(of: id)
+            ?? (node.filedGroups.first { $0.id == id } ?? plan)?.voters.count
     }
 
     var preferredLeader: NodeID? { plan?.preferredLeader }

@@ -3,18 +3,33 @@ import Base
 import Placement
 import Settings
 
+/// The part of the tables that decides how many voters a group should have.
+struct WantedVoters: Sendable {
+    private let roster: SortedMap<NodeID, NodeRecord>
+    private let replicas: Int?
+    private let format: ClusterFormat
+
+    init(_ tables: ClusterTables) {
+        roster = tables.roster
+        replicas = tables.settings?.replicas
+        format = tables.format
+    }
+
+    /// The count is limited by the nodes that may vote. Nil before format 3, when the files say it.
+    func count(of group: ReplicaGroupID) -> Int? {
+        guard let replicas, !roster.isEmpty else { return nil }
+        let nodes = roster.staying(with: NodeRole(votingIn: group))
+        guard group == GroupNumbers.coordination else { return min(replicas, nodes.count) }
+        return VoterSpread.coordinationVotersCount(among: nodes, replicas: replicas, in: format)
+    }
+}
+
 /// What the roster and the settings expect of nodes and groups.
 extension ClusterTables {
     /// Whether an operator has drained the node, or removes it.
     func isDrained(_ node: NodeID) -> Bool { roster[node]?.state ?? .active != .active }
 
-    /// As far as there are nodes for them; nil before format 3, when the files say it.
-    func wantedVotersCount(of group: ReplicaGroupID) -> Int? {
-        guard let replicas = settings?.replicas, !roster.isEmpty else { return nil }
-        let nodes = roster.staying(with: NodeRole(votingIn: group))
-        guard group == GroupNumbers.coordination else { return min(replicas, nodes.count) }
-        return VoterSpread.coordinationVotersCount(among: nodes, replicas: replicas, in: format)
-    }
+    func wantedVotersCount(of group: ReplicaGroupID) -> Int? { WantedVoters(self).count(of: group) }
 
     /// The groups that should serve: no successor that has no partitions yet, and no parent that
     /// has given its own away. Nil before format 3.
