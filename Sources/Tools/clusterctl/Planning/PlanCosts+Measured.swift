@@ -51,16 +51,16 @@ extension PlanCosts {
     /// The bound that `Tests/Loads/large_store.py` checks for a file of one part.
     static let filePartMemoryBytes = 400.0
 
-    /// Microseconds of a node's first thread, from `scripts/costs --per-node`. They need a large
-    /// cluster, so `chatbench plan-costs` does not measure them.
+    /// Microseconds of a node's first thread, fitted to 'Large clusters' in Measurements.md. They
+    /// need many nodes, so `chatbench plan-costs` does not measure them.
     enum Overhead {
         /// In each second, for each node of the cluster.
-        static let node = 300.0
+        static let node = 120.0
         /// In each second, for each group of the cluster.
-        static let group = 30.0
+        static let group = 40.0
         /// In each second, for each of the node's own replicas.
-        static let replica = 350.0
+        static let replica = 240.0
         /// For each session that begins and ends anywhere in the cluster.
-        static let session = 1.5
+        static let session = 1.8
     }
 }

@@ -160,7 +160,7 @@ struct PlanCommandTests {
         "receipts, TLS and cores count",
         arguments: [
             // 100,000 messages a second take 6 cores, half of that on first threads. The overhead
-            // begins a further core, and a further node where first threads decide.
+            // adds to the cores, and adds a node where first threads decide.
             ("--receipts 0 --tls 0", 7, 7, 7),
             // Receipts add 10 cores for each reader.
             ("--tls 0", 17, 17, 17), ("--tls 0 --deliveries 3 --receipts 50", 17, 17, 17),
