@@ -38,16 +38,12 @@ class Meter:
                 began = cluster.now
                 with self.counting(scene, waste) as counts:
                     operations = next(steps)
-                    if load not in ("idle", "sweep"):
+                    if load != "idle":
                         # Followers learn of the last commit, and the heartbeats end a period.
                         cluster.run(50 * MILLISECOND + (began - cluster.now) % (100 * MILLISECOND))
                 duration = cluster.now - began
                 if reports:
                     write_reports(self.dump(scene), reports / load, operations)
-            if load == "sweep":
-                # A sweep needs no request, so the comparison is with the second after it.
-                idle.cluster.run(duration)
-                idle.cluster.ask("end")
             unloaded = {} if load == "idle" else self.idle(idle, duration)
         return {key: max(0, counts[key] - unloaded.get(key, 0)) / operations for key in counts}
 

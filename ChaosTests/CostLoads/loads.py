@@ -284,25 +284,32 @@ def purge(scene: Scene) -> Steps:
 
 
 def sweep(scene: Scene) -> Steps:
-    """an hourly search for unused files, when all files are three days old and in use"""
-    # With this setting, the nodes sweep at every third full second.
+    """the hourly check whether a recently sent file is still in use"""
+    # With this setting, the nodes check at every third full second the files of 60 to 120 s ago.
     scene.restart(history={"unusedAttachmentSeconds": 60})
-    cluster = scene.cluster
-    cluster.tell("skip", 72 * HOUR_SECONDS)
-    # The nodes must agree on the new time before one of them makes a token.
-    cluster.run(3 * SECOND)
-    (user,) = scene.log_in([scene.writer.name])
+    cluster, user = scene.cluster, scene.reader
+
+    def has_unused_file() -> bool:
+        return bool(scene.calls([("GET /v1/attachments", user.token, b"")])[0].get("attachments"))
+
+    # The end of an unused file shows when they do. The first sweep can take several seconds,
+    # because it has work for each file of the scene. The counted second has the third.
+    for _ in range(2):
+        scene.upload(user, 1, 100, [])
+        cluster.tell("skip", 120)
+        end = cluster.now + 30 * SECOND
+        while has_unused_file():
+            expect(cluster.now < end, "no sweep has removed the unused file")
+            cluster.run(100 * MILLISECOND)
     scene.upload(user, 1, 100, [])
-    cluster.tell("skip", 120)
-    # The end of the unused file shows when they do. The counted second has the next sweep.
-    end = cluster.now + 10 * SECOND
-    while scene.calls([("GET /v1/attachments", user.token, b"")])[0].get("attachments"):
-        expect(cluster.now < end, "no sweep has removed the unused file")
-        cluster.run(100 * MILLISECOND)
+    files = scene.upload(scene.writer, 200, 100, scene.reader_chats)
     cluster.run(SECOND)
     yield 0
+    # In the idle copy, these files stay too young for a check.
+    cluster.tell("skip", 60)
     cluster.run(SECOND)
-    yield 1
+    expect(not has_unused_file(), "the counted second had no sweep")
+    yield len(files)
 
 
 def idle(scene: Scene) -> Steps:

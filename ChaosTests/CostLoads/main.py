@@ -12,6 +12,7 @@ import sys
 
 from cluster import Failure, expect
 from counting import Counts, Meter, prepare
+from growth import DIMENSIONS, GROWTH_MAXIMUM, factor, may_grow
 from loads import LOADS
 from scene import Sizes
 
@@ -19,8 +20,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = ROOT / os.environ.get("ROOKERY_PROGRAMS", ".build/release") / "costs"
 TABLE = pathlib.Path(__file__).with_name("table.txt")
 COLUMNS = ["instructions", "syncs", "peer_frames", "peer_bytes", "disk_bytes", "read_bytes"]
-RISE_MAXIMUM, GROWTH_MAXIMUM = 1.02, 1.5
-DIMENSIONS = ["groups", "nodes", "accounts", "connected", "history", "files"]
+RISE_MAXIMUM = 1.02
 # The reader has few chats, so that these already lie in different groups at the smaller size.
 GROWTH_SIZES = Sizes(groups=8, accounts=500, files=200, chats=3, members=20)
 Table = dict[str, Counts]
@@ -38,13 +38,14 @@ def parse_arguments() -> argparse.Namespace:
     for name, meaning in {
         "check": "fail if a count is over 2 %% above the committed table",
         "write": "put the counts into the committed table",
-        "growth": "compare with ten times each size, one at a time",
+        "growth": "compare with ten times each size, one at a time; fail if a count grows",
         "per-node": "print the counts and the memory of an average node, and of the leader of g0",
     }.items():
         modes.add_argument(f"--{name}", action="store_true", help=meaning)
     for name, meaning in {
         "profile": "write each load's profile to .build/costs",
         "plant": "waste 3 %% more instructions, which --check must find",
+        "together": "let --growth grow all sizes but the nodes in one cluster, which is quicker",
         "no-valgrind": "count all but the instructions, which is much quicker",
         "built": "use the program in $ROOKERY_PROGRAMS or .build/release as it is",
     }.items():
@@ -71,8 +72,10 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("the committed table has only the default sizes")
     if options.no_valgrind and (options.write or options.profile or options.plant):
         parser.error("--write, --profile and --plant need Valgrind")
-    if options.plant and not options.check or options.only and not options.growth:
-        parser.error("--plant needs --check, and --only needs --growth")
+    if options.plant and not options.check:
+        parser.error("--plant needs --check")
+    if (options.only or options.together) and not options.growth:
+        parser.error("--only and --together need --growth")
     if options.profile and options.growth:
         parser.error("--profile takes one size, such as --groups 80, and not --growth")
     if not options.no_valgrind and not shutil.which("valgrind"):
@@ -118,9 +121,7 @@ def rises(table: Table, committed: Table, columns: list[str]) -> list[str]:
     for load in filter(committed.__contains__, table):
         for column in columns:
             old, new = committed[load][column], table[load][column]
-            # A sweep is the small difference of two seconds, which also differ in their timers.
-            beside = committed.get("idle", {}).get(column, 0) if load == "sweep" else 0
-            if round(new, 2) + beside > (old + beside) * RISE_MAXIMUM:
+            if round(new, 2) > old * RISE_MAXIMUM:
                 share = f" ({new / old - 1:+.1%})" if old else ""
                 found.append(f"{load}: {column} rose from {number(old)} to {number(new)}{share}")
     return found
@@ -165,12 +166,6 @@ def print_table(options: argparse.Namespace) -> None:
         print("no count has risen by over 2 %")
 
 
-def factor(old: float, new: float) -> str:
-    if not old:
-        return f"0 to {new:,.0f}" if new else "-"
-    return f"{'! ' if new > old * GROWTH_MAXIMUM else ''}x {new / old:.2f}"
-
-
 def measure_at(sizes: Sizes, options: argparse.Namespace) -> tuple[Table, str]:
     with prepare(PROGRAM, sizes, not options.no_valgrind) as meter:
         return {load: measure(meter, load, options) for load in options.loads}, memory(meter)
@@ -178,22 +173,33 @@ def measure_at(sizes: Sizes, options: argparse.Namespace) -> tuple[Table, str]:
 
 def print_growth(options: argparse.Namespace) -> None:
     columns = [*COLUMNS[1 if options.no_valgrind else 0 :], "snapshots"]
+    steps = [[dimension] for dimension in options.only or DIMENSIONS]
+    if options.together:
+        steps = [options.only or [each for each in DIMENSIONS if each != "nodes"]]
+    failed: set[str] = set()
     with concurrent.futures.ProcessPoolExecutor(options.jobs) as pool:
-        first, grown = pool.submit(measure_at, options.sizes, options), {}
-        for dimension in options.only or DIMENSIONS:
-            size = 10 * getattr(options.sizes, dimension)
-            sizes = dataclasses.replace(options.sizes, **{dimension: size})
-            grown[f"{dimension} = {size:,}"] = pool.submit(measure_at, sizes, options)
+        first, runs = pool.submit(measure_at, options.sizes, options), []
+        for step in steps:
+            grown = {dimension: 10 * getattr(options.sizes, dimension) for dimension in step}
+            sizes = dataclasses.replace(options.sizes, **grown)
+            runs.append((grown, pool.submit(measure_at, sizes, options)))
         base, footer = first.result()
         rows = [row(load, counts, columns) for load, counts in base.items()]
         print(options.sizes, line("load", columns), *rows, footer, sep="\n", flush=True)
-        for title, run in grown.items():
+        for grown, run in runs:
             table, footer = run.result()
-            rows = [
-                line(load, [factor(base[load][column], counts[column]) for column in columns])
-                for load, counts in table.items()
-            ]
-            print("", line(title, columns), *rows, footer, sep="\n", flush=True)
+            title = ", ".join(f"{dimension} = {size:,}" for dimension, size in grown.items())
+            print("", title, line("load", columns), sep="\n")
+            for load, counts in table.items():
+                cells = [
+                    factor(base[load][column], counts[column], may_grow(load, column, grown))
+                    for column in columns
+                ]
+                print(line(load, cells))
+                if any(cell.startswith("!") for cell in cells):
+                    failed.add(load)
+            print(footer, flush=True)
+    expect(not failed, f"over {GROWTH_MAXIMUM} times the cost: {', '.join(sorted(failed))}")
 
 
 def memory(meter: Meter) -> str:

@@ -7,7 +7,15 @@ from harness.nodes import ROOT
 
 
 class Costs(unittest.TestCase):
-    def test_no_operation_takes_more_syncs_frames_or_bytes(self) -> None:
-        command = [ROOT / "scripts/costs", "--built", "--no-valgrind", "--check"]
+    def check(self, arguments: str) -> None:
+        command = [ROOT / "scripts/costs", "--built", "--no-valgrind", *arguments.split()]
         result = subprocess.run(command, capture_output=True, text=True, timeout=600)
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+
+    def test_no_operation_takes_more_syncs_frames_or_bytes(self) -> None:
+        self.check("--check")
+
+    def test_counts_do_not_grow_with_the_cluster(self) -> None:
+        sizes = "--groups 4 --accounts 20 --connected 10 --history 500 --files 20"
+        loads = "send connect page list search notification edit expiry file_deletion login"
+        self.check(f"--growth --together {sizes} {loads}")

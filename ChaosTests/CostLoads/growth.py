@@ -1,0 +1,36 @@
+"""Which counts may grow with the cluster. Sources/Manual/storage.md gives the reasons."""
+
+from collections.abc import Collection
+
+GROWTH_MAXIMUM = 1.5
+DIMENSIONS = ["groups", "nodes", "accounts", "connected", "history", "files"]
+UNBOUNDED_LOADS = {"start", "idle", "purge"}
+LARGER_SNAPSHOTS = {"instructions", "disk_bytes"}
+EARLIER_SEALS = {"instructions", "syncs", "snapshots"}
+LARGER_MERGES = {"instructions", "read_bytes"}
+# Each connected user also has an account, and each file a message.
+EXCEPTIONS = {
+    ("notification", "groups"): {"instructions"},
+    ("expiry", "accounts"): LARGER_SNAPSHOTS,
+    ("expiry", "connected"): LARGER_SNAPSHOTS,
+    ("upload", "accounts"): LARGER_SNAPSHOTS,
+    ("file_deletion", "files"): LARGER_SNAPSHOTS,
+    ("upload", "groups"): EARLIER_SEALS,
+    ("seal", "groups"): EARLIER_SEALS,
+    ("upload", "history"): LARGER_MERGES,
+    ("upload", "files"): LARGER_MERGES,
+}
+
+
+def may_grow(load: str, column: str, dimensions: Collection[str]) -> bool:
+    if load in UNBOUNDED_LOADS or "nodes" in dimensions:
+        return True
+    return any(column in EXCEPTIONS.get((load, dimension), ()) for dimension in dimensions)
+
+
+def factor(old: float, new: float, is_exempt: bool) -> str:
+    """A factor above the maximum begins with `!`, or with `*` if it is exempt."""
+    mark = "" if new <= old * GROWTH_MAXIMUM else "* " if is_exempt else "! "
+    if not old:
+        return f"{mark}0 to {new:,.0f}" if new else "-"
+    return f"{mark}x {new / old:.2f}"
