@@ -30,13 +30,15 @@ extension RaftInstance {
         return commitIndex >= leadership.firstIndex
     }
 
-    /// Asks all followers to confirm that this node leads. Any response to this round, or to a
+    /// Asks the followers to confirm that this node leads. Any response to this round, or to a
     /// later one, was sent after the round began.
     mutating func beginRound(at now: Instant, into directives: inout [RaftDirective]) {
         guard let round = leadership.map({ $0.round + 1 }) else { return }
         leadership?.round = round
         leadership?.marks.note(round, at: now, spacing: durations.markSpacing)
+        let includesLearners = takeLearnersTurn(at: now)
         for position in electorate.members.indices where position != electorate.ownPosition {
+            guard includesLearners || electorate.isVoter(position) else { continue }
             guard let follower = leadership?.followers[position] else { return }
             let commit = min(commitIndex, follower.match)
             leadership?.followers[position].didSend(commit: commit)
@@ -47,6 +49,17 @@ extension RaftInstance {
             leadership?.reads.roundDidBegin(round, commit: commitIndex)
         }
         answerReads(at: now, into: &directives)
+    }
+
+    /// Whether the round that begins now also goes to the learners. No quorum counts their
+    /// responses, so many learners get only enough heartbeats to keep following this leader.
+    private mutating func takeLearnersTurn(at now: Instant) -> Bool {
+        let learnersCount = electorate.members.count - electorate.votersCount
+        guard learnersCount > Limits.smallClusterNodesMaximum else { return true }
+        if let due = leadership?.learnersDeadline, now < due { return false }
+        let next = Self.nextMultiple(of: durations.learnerHeartbeat, after: now)
+        leadership?.learnersDeadline = next
+        return true
     }
 
     /// Answers the reads whose round a quorum has confirmed, and begins the next round.

@@ -29,7 +29,11 @@ extension RaftInstance {
     }
 
     private func nextHeartbeat(after now: Instant) -> Instant {
-        let interval = settings.heartbeatInterval.nanoseconds
+        Self.nextMultiple(of: settings.heartbeatInterval, after: now)
+    }
+
+    static func nextMultiple(of duration: Duration, after now: Instant) -> Instant {
+        let interval = duration.nanoseconds
         let (quotient, remainder) = now.nanoseconds.quotientAndRemainder(dividingBy: interval)
         return Instant(nanoseconds: (remainder < 0 ? quotient : quotient + 1) * interval)
     }

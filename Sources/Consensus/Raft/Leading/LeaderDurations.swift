@@ -1,3 +1,4 @@
+import Base
 import Settings
 
 /// The durations that a leader derives from its settings. They are computed once, because dividing
@@ -10,11 +11,17 @@ struct LeaderDurations: Sendable {
     let markSpacing: Duration
     /// A heartbeat that is this late shows that the process was suspended.
     let suspension: Duration
+    /// The interval between heartbeats to many learners, a multiple of the voters' interval. It is
+    /// less than half of the time after which a learner or its leader takes the other for silent.
+    let learnerHeartbeat: Duration
 
     init(_ settings: RaftSettings) {
         lease = settings.leaseDuration
         diskStall = lease / 2
         markSpacing = lease / 12
         suspension = settings.quorumTimeout / 2
+        let silence = min(settings.electionTimeoutMinimum, settings.quorumTimeout)
+        let heartbeats = silence.nanoseconds / settings.heartbeatInterval.nanoseconds
+        learnerHeartbeat = settings.heartbeatInterval * max(1, (heartbeats - 1) / 2)
     }
 }

@@ -15,6 +15,8 @@ struct Leadership: Sendable {
     var timedRound: (round: UInt64, began: Instant)?
     var reads = ReadQueue()
     var heartbeatDeadline: Instant
+    /// In a group with many learners, rounds before this time go only to the voters.
+    var learnersDeadline: Instant?
     /// Payload bytes above `firstIndex` that are not committed.
     var uncommittedBytes = 0
     /// The commit index has grown, and followers may not know it yet.

@@ -23,6 +23,33 @@ import Base
         #expect(bench.directives.contains(.readReady([RequestID(7)], at: i(1))))
     }
 
+    @Test(
+        "more than 16 learners get only the heartbeats that their time-out needs",
+        arguments: [(16, 400, 12), (17, 400, 2), (17, 150, 6)])
+    func manyLearners(count: Int, timeout: Int, heartbeats: Int) {
+        var settings = RaftSettings()
+        settings.electionTimeoutMinimum = .milliseconds(timeout)
+        let group = RaftConfiguration(
+            voters: [m(1), m(2), m(3)], learners: (0..<count).map { m(UInt16(4 + $0)) })
+        var bench = Bench.leader(configuration: group, settings: settings)
+        for node: UInt16 in [2, 4] { bench.receive(matched(1, 1), from: node) }
+        bench.expire()
+        bench.clear()
+        for read: UInt64 in 1...6 {
+            bench.expire()
+            bench.read(read)
+            bench.receive(heartbeatResponse(1, round: 2 * read + 1), from: 2)
+        }
+        #expect(bench.ready.count == 6)
+        #expect(bench.sent(to: 2).count == 12)
+        #expect(bench.sent(to: 4).count == heartbeats)
+
+        bench.propose(Bytes("entry"))
+        #expect(bench.appends(to: 4).count == 1)
+        for node: UInt16 in [4, 2] { bench.receive(matched(1, 2), from: node) }
+        #expect(bench.sent(to: 4).last == heartbeat(1, commit: 2, round: 0))
+    }
+
     @Test("a majority is needed, each voter counting once")
     func quorumNeeded() {
         var bench = leader(voters: 5)
