@@ -77,16 +77,28 @@ extension PeeringInstance {
     /// A link that cannot open cannot be measured. So the limit also grows with the time for which
     /// the direct way has not worked, which both ends know.
     func greetingTimeout(of index: Int, at now: Instant) -> Duration {
-        let configured = settings.greetingTimeout
-        if isPlanted(.greetingTimeoutFixed) || isPlanted(.slownessIgnored) { return configured }
         let outage = links[index].condition == .works ? .zero : now - links[index].since
         let measured = meters[links[index].peer]?.roundTrip ?? .zero
-        return min(max(configured, min(outage / 2, configured * 2), measured * 3), configured * 4)
+        return greetingTimeout(outage: outage, roundTrip: measured)
     }
 
     /// The same for a connection whose peer is not known yet.
     func greetingTimeout(at now: Instant) -> Duration {
-        links.indices.reduce(settings.greetingTimeout) { max($0, greetingTimeout(of: $1, at: now)) }
+        var since = now
+        for index in links.indices where links[index].condition != .works {
+            since = min(since, links[index].since)
+        }
+        var slowest = Duration.zero
+        for (peer, meter) in meters where !links.range(of: peer).isEmpty {
+            slowest = max(slowest, meter.roundTrip)
+        }
+        return greetingTimeout(outage: now - since, roundTrip: slowest)
+    }
+
+    private func greetingTimeout(outage: Duration, roundTrip: Duration) -> Duration {
+        let configured = settings.greetingTimeout
+        if isPlanted(.greetingTimeoutFixed) || isPlanted(.slownessIgnored) { return configured }
+        return min(max(configured, min(outage / 2, configured * 2), roundTrip * 3), configured * 4)
     }
 
     /// The ping and the pong each get the configured time of a step.

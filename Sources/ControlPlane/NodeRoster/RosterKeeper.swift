@@ -144,6 +144,8 @@ package struct RosterKeeper: Sendable {
 
     /// - Parameter isCurrent: whether a registered node has read it.
     package mutating func learn(_ roster: Roster, isCurrent: Bool) {
+        // Once both share their storage, the next comparison reads no record.
+        guard roster != known else { return known = roster }
         var next = known
         for (node, record) in roster where next[node]?.isGone != true {
             if isCurrent || record.isGone || next[node] == nil { next[node] = record }

@@ -83,7 +83,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         self.voters = voters
     }
 
-    var leader: NodeID? { followedLeader ?? target }
+    @inline(__always) var leader: NodeID? { followedLeader ?? target }
     var waitingCount: Int { waiting.count }
 
     var nextDeadline: Instant? {

@@ -60,7 +60,12 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     /// The leader of `group` as this node's replica knows it. Without a replica, or while that
     /// knows none, it is the node that another one named last.
-    public func leader(of group: ReplicaGroupID) -> NodeID? { routes[group]?.leader }
+    public func leader(of group: ReplicaGroupID) -> NodeID? {
+        // The subscript would copy the whole route.
+        let index = routes.lowerBound(of: group)
+        guard index < routes.count, routes.keys[index] == group else { return nil }
+        return routes.values.withUnsafeBufferPointer { $0[index].leader }
+    }
 
     /// The nodes that vote in `group`, as far as this node knows.
     public func voters(of group: ReplicaGroupID) -> [NodeID] { routes[group]?.voters ?? [] }

@@ -218,7 +218,7 @@ struct ClusterTables: Sendable {
             tables.settings = table
         }
         readPartitions(machine, &changes)
-        readRoster(machine, &changes)
+        readRoster(in: scope, machine, &changes)
         // After all others: rules consist of several tables.
         if self.settings != settings { changes.append(.settings) }
         areComplete =
@@ -227,7 +227,8 @@ struct ClusterTables: Sendable {
         read(RookeryPaths.backup, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
             tables.lastBackup = try BackupTable(decoding: bytes).completed
         }
-        if scope != .groups([]) { readGroups(in: scope, machine, &changes) }
+        if case .only(let groups, _) = scope, groups.isEmpty { return changes }
+        readGroups(in: scope, machine, &changes)
         return changes
     }
 
@@ -261,9 +262,16 @@ struct ClusterTables: Sendable {
         }
     }
 
-    private mutating func readRoster(_ machine: CoordinationMachine, _ changes: inout [Change]) {
+    private mutating func readRoster(
+        in scope: TableScope, _ machine: CoordinationMachine, _ changes: inout [Change]
+    ) {
+        let records: [NodeID] =
+            switch scope {
+            case .all: Self.numbers(below: RookeryPaths.roster, in: machine)
+            case .only(_, let changed): changed
+            }
         let before = roster
-        for node: NodeID in Self.numbers(below: RookeryPaths.roster, in: machine) {
+        for node in records {
             read(RookeryPaths.record(of: node), machine, &changes) {
                 (tables, bytes) throws(DecodeFailure) in
                 tables.roster[node] = try NodeRecord(decoding: bytes)
@@ -283,7 +291,7 @@ struct ClusterTables: Sendable {
             case .all:
                 Set(Self.numbers(below: RookeryPaths.groups, in: machine) + assignments.keys)
                     .sorted()
-            case .groups(let changed): changed
+            case .only(let changed, _): changed
             }
         for group in groups {
             read(RookeryPaths.group(group), machine, &changes) {

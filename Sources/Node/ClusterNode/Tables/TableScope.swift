@@ -3,16 +3,17 @@ import Controller
 import Coordination
 import ZooKeeperWire
 
-/// The groups that a change of the tree may concern. A node reads and checks only those, so a
-/// node that registers, or a leader that writes its voters, does not cost a read of all groups.
+/// The groups and records of the roster that a change of the tree may concern. A node reads only
+/// those, so a node that registers, or a leader that writes its voters, costs no read of them all.
 enum TableScope: Hashable, Sendable {
     case all
-    /// Ascending; empty if only the tables of nodes have changed.
-    case groups([ReplicaGroupID])
+    /// Both lists are ascending, and may be empty.
+    case only(groups: [ReplicaGroupID], records: [NodeID])
 
     /// Nil unless the cluster's tables or its registered nodes changed.
     init?(of effects: [CoordinationEffect]) {
         var groups: Set<ReplicaGroupID> = []
+        var records: Set<NodeID> = []
         var (hasChanged, concernsAll) = (false, false)
         for case .changed(let change) in effects {
             var path = change.path
@@ -25,17 +26,21 @@ enum TableScope: Hashable, Sendable {
                 if let group = path.name.text.flatMap({ ReplicaGroupID(digits: $0) }) {
                     groups.insert(group)
                 }
+            } else if path.parent == RookeryPaths.roster {
+                if let node = path.name.text.flatMap({ NodeID(digits: $0) }) {
+                    records.insert(node)
+                }
             } else if path == RookeryPaths.root || path.parent == RookeryPaths.root {
                 // The maps, the format and the settings are among these.
                 concernsAll = true
             }
         }
         guard hasChanged else { return nil }
-        self = concernsAll ? .all : .groups(groups.sorted())
+        self = concernsAll ? .all : .only(groups: groups.sorted(), records: records.sorted())
     }
 
     func select(_ groups: [ReplicaGroupID]) -> [ReplicaGroupID] {
-        guard case .groups(let changed) = self else { return groups }
+        guard case .only(let changed, _) = self else { return groups }
         return groups.filter(Set(changed).contains)
     }
 }
