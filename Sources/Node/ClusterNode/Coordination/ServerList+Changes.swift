@@ -8,9 +8,10 @@ extension ServerList {
     /// The members of the group, and the servers of this list that are not nodes.
     func listing(_ configuration: RaftConfiguration, of nodes: [NodeDescription]) -> ServerList {
         var list = ServerList(version: version)
-        for server in servers where nodes.numbered(server.number) == nil { list.set(server) }
+        let nodes = nodes.byNumber
+        for server in servers where nodes[server.number] == nil { list.set(server) }
         for member in configuration.members {
-            guard let node = nodes.numbered(UInt32(member.node.rawValue)) else { continue }
+            guard let node = nodes[UInt32(member.node.rawValue)] else { continue }
             let role: ServerList.Role = configuration.isVoter(member) ? .participant : .observer
             // ZooKeeper's parser demands two different ports. Elections have none of their own.
             let address = node.peerAddress.isEmpty ? "\(node.id):1" : node.peerAddress
@@ -60,9 +61,10 @@ extension ServerList {
         guard request.currentConfigID == -1 || request.currentConfigID == Int64(list.version)
         else { throw .badVersion }
         for number in leaving { list.remove(number) }
+        let nodes = nodes.byNumber
         for server in joining {
             // A server that is not a node may be listed, and never votes.
-            guard nodes.numbered(server.number) != nil || server.role == .observer else {
+            guard nodes[server.number] != nil || server.role == .observer else {
                 throw .newConfigNoQuorum
             }
             list.set(server)
@@ -79,7 +81,7 @@ extension ServerList {
 }
 
 extension [NodeDescription] {
-    fileprivate func numbered(_ number: UInt32) -> NodeDescription? {
-        first { UInt32($0.id.rawValue) == number }
+    fileprivate var byNumber: SortedMap<UInt32, NodeDescription> {
+        reduce(into: SortedMap()) { $0[UInt32($1.id.rawValue)] = $1 }
     }
 }

@@ -43,9 +43,12 @@ struct ServerList: Hashable, Sendable {
     func server(_ number: UInt32) -> Server? { servers.first { $0.number == number } }
 
     mutating func set(_ server: Server) {
-        remove(server.number)
-        let place = servers.firstIndex { $0.number > server.number } ?? servers.count
-        servers.insert(server, at: place)
+        let place = servers.indices.lowerBound { servers[$0].number < server.number }
+        if place < servers.count, servers[place].number == server.number {
+            servers[place] = server
+        } else {
+            servers.insert(server, at: place)
+        }
     }
 
     mutating func remove(_ number: UInt32) { servers.removeAll { $0.number == number } }

@@ -41,12 +41,15 @@ struct IncomingReplica: Equatable, Sendable {
         guard node.replicas.isLeader(of: GroupNumbers.coordination),
             let tree = node.replicas.raft(of: GroupNumbers.coordination)
         else { return [] }
+        let lagging = tree.followers.filter { $0.match < tree.commitIndex }
+        guard !lagging.isEmpty else { return [] }
+        let voters = node.tables.voters
+        let moving = node.tables.assignments.filter { voters[$0.key] != $0.value.voters }
         var found: [IncomingReplica] = []
-        for follower in tree.followers where follower.match < tree.commitIndex {
+        for follower in lagging {
             let target = follower.member.node
-            for (group, assignment) in node.tables.assignments
-            where assignment.voters.contains(target) {
-                guard node.tables.voters[group]?.contains(target) == false else { continue }
+            for (group, assignment) in moving where assignment.voters.contains(target) {
+                guard voters[group]?.contains(target) == false else { continue }
                 found.append(
                     IncomingReplica(
                         group: group, target: target, epoch: assignment.epoch,

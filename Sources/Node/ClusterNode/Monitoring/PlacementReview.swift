@@ -25,7 +25,8 @@ struct PlacementReview {
         }
         for group in node.ledGroups where tables.assignments[group]?.successors.isEmpty == true {
             guard let configuration = node.replicas.raft(of: group)?.configuration else { continue }
-            let voters = tables.nodes.filter { configuration.voterNodes.contains($0.id) }
+            let voterNodes = configuration.voterNodes
+            let voters = tables.nodes.filter { voterNodes.contains($0.id) }
             let spread = VoterSpread(voters.map(PlacementNode.init))
             // The only node, host or zone is no news: `clusterctl status` names it.
             let exposed = FailureDomain.Kind.allCases.filter {
