@@ -285,15 +285,15 @@ def purge(scene: Scene) -> Steps:
 
 def sweep(scene: Scene) -> Steps:
     """the hourly check whether a recently sent file is still in use"""
-    # With this setting, the nodes check at every third full second the files of 60 to 120 s ago.
+    # With this setting, a sweep at every third full second checks the files of 60 to 120 s ago.
     scene.restart(history={"unusedAttachmentSeconds": 60})
     cluster, user = scene.cluster, scene.reader
 
     def has_unused_file() -> bool:
         return bool(scene.calls([("GET /v1/attachments", user.token, b"")])[0].get("attachments"))
 
-    # The end of an unused file shows when they do. The first sweep can take several seconds,
-    # because it has work for each file of the scene. The counted second has the third.
+    # The removal of an unused file shows when a sweep runs. The first one can take several seconds,
+    # because it has work for each file of the scene. The third sweep is counted.
     for _ in range(2):
         scene.upload(user, 1, 100, [])
         cluster.tell("skip", 120)
