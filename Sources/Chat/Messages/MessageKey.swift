@@ -11,23 +11,14 @@ struct MessageKey: Sendable {
     let sender: UserID
     let id: ClientMessageID
 
-    /// Random odd numbers. They come from `hashValue`, which each process seeds differently.
-    private static let factors = (sender: factor(0), high: factor(1), low: factor(2))
-
-    private static func factor(_ number: Int) -> UInt128 {
-        func half(_ part: Int) -> UInt128 { UInt128(UInt(bitPattern: [number, part].hashValue)) }
-        return half(0) << 64 | half(1) | 1
-    }
-
-    /// A universal multiply-shift hash with secret factors, so that no client can choose ids that
-    /// collide. XXH64 then scatters consecutive ids, as linear probing needs. The hash only decides
-    /// the slot in a table, which is not part of the replicated state.
+    /// Seeded differently in each process, so that no client can choose ids that collide. It only
+    /// decides the slot in a table, which is not part of the replicated state.
     var hash: UInt32 {
-        let factors = Self.factors
-        var sum = factors.sender &* UInt128(sender.rawValue)
-        sum &+= factors.high &* UInt128(id.high)
-        sum &+= factors.low &* UInt128(id.low)
-        return UInt32(truncatingIfNeeded: XXH64.hash(UInt64(truncatingIfNeeded: sum >> 64)))
+        var hasher = Hasher()
+        hasher.combine(sender.rawValue)
+        hasher.combine(id.high)
+        hasher.combine(id.low)
+        return UInt32(truncatingIfNeeded: hasher.finalize())
     }
 }
 
