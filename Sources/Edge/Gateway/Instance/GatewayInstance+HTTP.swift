@@ -180,6 +180,15 @@ extension GatewayInstance {
             revocations: logIns.revocationsCount)
     }
 
+    /// Returns the decoded token of the request, or the error to send.
+    mutating func verifyToken(
+        of request: HTTPRequest, on connection: ConnectionID
+    ) -> Result<AccessToken, ErrorReport> {
+        var last = exchanges.update(connection) { $0.token } ?? nil
+        defer { exchanges.update(connection) { $0.token = last } }
+        return logIns.verify(request, after: &last, at: now.wall)
+    }
+
     static func idempotencyKey(of request: HTTPRequest) -> Result<Bytes, ErrorReport> {
         let values = request.headers.values(of: "Idempotency-Key")
         guard let value = values.first else { return .success(Bytes()) }

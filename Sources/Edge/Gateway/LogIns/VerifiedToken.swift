@@ -12,26 +12,26 @@ struct VerifiedToken: Sendable {
     let revocations: UInt64
 }
 
-extension GatewayInstance {
+extension LogIns {
     /// Returns the decoded token of the request, or the error to send.
-    mutating func verifyToken(of request: HTTPRequest, on connection: ConnectionID) -> Result<
-        AccessToken, ErrorReport
-    > {
+    ///
+    /// - Parameter last: the last valid token of the request's connection.
+    func verify(
+        _ request: HTTPRequest, after last: inout VerifiedToken?, at now: WallTime
+    ) -> Result<AccessToken, ErrorReport> {
         guard let value = request.headers.onlyValue(of: "Authorization") else {
             return .failure(.tokenRequired)
         }
-        let (field, revocations) = (Bytes(value), logIns.revocationsCount)
+        let field = Bytes(value)
         // Clients share the connections of a proxy, so the time must not reveal the last token.
-        if let last = exchanges.update(connection, { $0.token }) ?? nil,
-            ConstantTime.equal(last.field, field), last.revocations == revocations,
-            now.wall < last.claims.expires
+        if let last, ConstantTime.equal(last.field, field), last.revocations == revocationsCount,
+            now < last.claims.expires
         {
             return .success(last.claims)
         }
-        let result = logIns.verify(request, at: now.wall)
+        let result = verify(request, at: now)
         if case .success(let claims) = result {
-            let token = VerifiedToken(field: field, claims: claims, revocations: revocations)
-            exchanges.update(connection) { $0.token = token }
+            last = VerifiedToken(field: field, claims: claims, revocations: revocationsCount)
         }
         return result
     }

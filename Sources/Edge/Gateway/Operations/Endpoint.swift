@@ -20,7 +20,7 @@ struct Endpoint: Sendable {
     /// The parts of the path after `/v1/`. `{id}` matches a number, `{key}` any text.
     let segments: [Bytes]
     /// The indices of the segments that are `{id}` or `{key}`.
-    private let placeholders: [Int]
+    private let idPositions: [Int]
     let access: Access
     let onBehalf: KeyAccess
     /// Without this parameter in the query, the endpoint does not match.
@@ -35,7 +35,7 @@ struct Endpoint: Sendable {
         let parts = Bytes(route).split(at: UInt8(ascii: " "), maximum: 2)
         method = parts[0]
         segments = parts[1].split(at: UInt8(ascii: "/"), maximum: 8).dropFirst(2).map(\.self)
-        placeholders = segments.enumerated().filter { $1.equals("{id}") || $1.equals("{key}") }.map(
+        idPositions = segments.enumerated().filter { $1.equals("{id}") || $1.equals("{key}") }.map(
             \.offset)
         self.access = access
         self.onBehalf = onBehalf
@@ -48,9 +48,9 @@ struct Endpoint: Sendable {
     /// The ids and keys in the path; nil if the path does not match.
     func match(_ path: [Bytes]) -> [Bytes]? {
         guard path.count == segments.count else { return nil }
-        for index in path.indices where !placeholders.contains(index) {
+        for index in path.indices where !idPositions.contains(index) {
             guard segments[index] == path[index] else { return nil }
         }
-        return placeholders.map { path[$0] }
+        return idPositions.map { path[$0] }
     }
 }

@@ -44,7 +44,7 @@ extension SessionChange: ByteCodable {
 /// The changes that a node of a large cluster collects, to send them in one message.
 struct SessionChangeBatch: Sendable {
     private static let delayMinimum: Duration = .milliseconds(25)
-    /// With this delay for each peer, a node sends at most 2,000 batches a second that are not full.
+    /// This delay for each peer limits a node to 2,000 partly filled batches a second.
     private static let microsecondsPerPeer = 500
     private static let changesMaximum = 1_024
 
