@@ -5,7 +5,8 @@ public import MessageWire
 /// A request to a replica group, from the gateway or any other part of a node.
 /// The answer arrives within about 10 seconds.
 ///
-/// Large cases are indirect, because a request is copied several times on its way.
+/// Large cases are indirect, because a request is copied several times on its way. `command` is
+/// not, so that a message needs no allocation.
 public enum ClusterRequest: Hashable, Sendable {
     /// Answered when the change is in force (`.settled`, never `.pending`) or refused.
     indirect case decide(MembershipCommand)
@@ -18,7 +19,7 @@ public enum ClusterRequest: Hashable, Sendable {
     /// Answered when this membership group has committed the command.
     indirect case recordIn(MembershipCommand, ReplicaGroupID)
     /// Answered when the command is committed.
-    indirect case command(MessageCommand, chat: ChatID)
+    case command(MessageCommand, chat: ChatID)
     /// Answered when this message group has committed the command.
     indirect case groupCommand(MessageCommand, ReplicaGroupID)
     /// Answered at once. The node collects marks and proposes them together.

@@ -1,8 +1,8 @@
 public import Base
 
 /// An `AppliedChange` with everything that its readers see. The group's leader streams it to the
-/// subscribers. It is indirect, because it is copied several times on its way to the gateway.
-public indirect enum DeliveryEvent: Hashable, Sendable {
+/// subscribers.
+public enum DeliveryEvent: Hashable, Sendable {
     /// `entry` was added to a chat. `readers` are the members as of that entry, in order. `removed`
     /// can read nothing from this entry on.
     case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
