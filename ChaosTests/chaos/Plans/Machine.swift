@@ -54,8 +54,10 @@ final class Machine {
         hold(for: fault)
         try reap()
         guard isUp else { return }
-        request = .kill
         try system { () throws(SystemCallFailure) in try child?.end() }
+        // A process that was already exiting, as after SIGTERM, did not end because of this signal.
+        let status = try system { () throws(SystemCallFailure) in try child?.exitStatus() }
+        if case .killed = status { request = .kill }
         try reap()
     }
 
