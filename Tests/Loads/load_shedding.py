@@ -5,7 +5,9 @@ has the other, because it must be able to offer more than they can take.
 """
 
 import argparse
+import collections
 import json
+import math
 import os
 import pathlib
 import subprocess
@@ -35,8 +37,11 @@ def total(cluster: Cluster, prefix: str) -> float:
 
 def measure(cluster: Cluster, options: argparse.Namespace) -> dict[str, float]:
     # A new cluster first moves its leaderships, and each move counts as an election.
-    for _ in attempts("the preferred leaders"):
-        if all(group["leader"] == group["preferred"] for group in cluster.order("groups")):
+    for _ in attempts("evenly spread leaders"):
+        groups = cluster.order("groups")
+        counts = collections.Counter(group["leader"] for group in groups)
+        is_even = max(counts.values()) <= math.ceil(len(groups) / len(cluster.running))
+        if is_even and all(group["leader"] == group["preferred"] for group in groups):
             break
     elections = total(cluster, "elections_total")
     load = f"--rate {options.rate} --overload {options.factor} --seconds {options.seconds}"
