@@ -72,7 +72,7 @@ def cell(medians: Medians, peer: str, case: str, figure: str) -> str:
         return "not measured"
     if figure.endswith("_us"):
         return f"{value / 1e6:.1f} s" if value >= 1e6 else f"{value / 1e3:.1f} ms"
-    return f"{value:.1f} kB" if figure.endswith("_kb") else f"{value:,.0f}"
+    return f"{value:.1f} KiB" if figure.endswith("_kb") else f"{value:,.0f}"
 
 
 def table(medians: Medians) -> list[str]:
