@@ -16,7 +16,8 @@ struct ListLogIns: AdminOperation {
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         now = node.clientTime(at: moment)
         let isTooEarly = node.tables.format < .fourth
-        return [isTooEarly ? .refusing(LogInStatusList.upgradeAdvice) : .lookUp(input)]
+        if isTooEarly { return [.oldFormat(.refusing(LogInStatusList.upgradeAdvice))] }
+        return [.lookUp(input)]
     }
 
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {

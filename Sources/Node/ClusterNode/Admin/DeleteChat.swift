@@ -25,7 +25,7 @@ struct DeleteChat: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         guard node.tables.format >= .fourth else {
-            return [.result(.failed, "this needs format 4: see \"clusterctl upgrade\"")]
+            return [.oldFormat(.result(.failed, "this needs format 4: see \"clusterctl upgrade\""))]
         }
         return [.ask(.query(.describe(chat: chat), chat: chat))]
     }

@@ -19,7 +19,7 @@ struct MakeResetLink: AdminOperation {
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         guard node.tables.format >= .third else {
-            return [.refusing("links work once the cluster's upgrade is finished")]
+            return [.oldFormat(.refusing("links work once the cluster's upgrade is finished"))]
         }
         let now = node.clientTime(at: moment)
         expires = WallTime(milliseconds: now.milliseconds + Int64(input.body.minutes) * 60_000)

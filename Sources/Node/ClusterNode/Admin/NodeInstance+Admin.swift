@@ -69,6 +69,11 @@ extension NodeInstance {
             case .refuse(let status, let error):
                 note(steps.change, .failed(error.message))
                 admin.respond(AdminAnswer(status: status, body: error.encoded()), to: connection)
+            case .oldFormat(let refusal) where tables.areComplete:
+                carryOut([refusal], of: steps, for: connection, at: moment)
+            case .oldFormat:
+                let message = "this node has not read all tables yet"
+                admin.respond(.refusal(503, "not_ready", message), to: connection)
             case .run(let other): start(other, for: connection, at: moment)
             case .runSoon(let other): admin.postpone(other, of: connection, at: moment.monotonic)
             case .beginScrub: history.beginScrub(at: moment.monotonic)

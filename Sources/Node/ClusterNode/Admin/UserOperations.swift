@@ -94,7 +94,8 @@ struct ChangeUser: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         let isTooEarly = node.tables.format < .fourth && input.body.action.needsFourthFormat
-        return [isTooEarly ? .refusing(LogInStatusList.upgradeAdvice) : .lookUp(input.subject)]
+        if isTooEarly { return [.oldFormat(.refusing(LogInStatusList.upgradeAdvice))] }
+        return [.lookUp(input.subject)]
     }
 
     mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)

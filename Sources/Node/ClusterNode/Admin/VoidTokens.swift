@@ -15,7 +15,7 @@ struct VoidTokens: AdminOperation {
             let message =
                 "the cluster writes format \(node.tables.format.digits), and voiding tokens needs"
                 + " format 3: run \"clusterctl upgrade finish\", or replace the secret tokens"
-            return [.refuse(409, AdminError(code: "old_format", message: message))]
+            return [.oldFormat(.refuse(409, AdminError(code: "old_format", message: message)))]
         }
         return [.ask(.decide(.timeline(.voidTokens)))]
     }
