@@ -57,7 +57,7 @@ final class Machine {
         try system { () throws(SystemCallFailure) in try child?.end() }
         // A process that was already exiting, as after SIGTERM, did not end because of this signal.
         let status = try system { () throws(SystemCallFailure) in try child?.exitStatus() }
-        if case .killed = status { request = .kill }
+        if status == .killed(signal: SIGKILL) { request = .kill }
         try reap()
     }
 
