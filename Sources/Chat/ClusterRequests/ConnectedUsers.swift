@@ -19,10 +19,13 @@ public struct ConnectedUsers: Sendable {
         @inlinable public subscript(user: UserID) -> Bool? { hasTable ? table[user] : lookUp(user) }
 
         @usableFromInline @inline(never)
-        func lookUp(_ user: UserID) -> Bool? { locations[0].hasSocket(user, on: node) }
+        func lookUp(_ user: UserID) -> Bool? {
+            locations.read(at: 0) { $0.hasSocket(user, on: node) }
+        }
     }
 
-    /// One element, so that the copy for each turn's streams costs one reference.
+    /// One element, so that the copy for each turn's streams costs one reference. Frequent
+    /// look-ups use `read`, because the subscript would copy the element.
     private var locations = [SessionLocations()]
     /// A small cluster also keeps a table for each node, which is quicker to ask about each reader
     /// of an entry. Only used for look-ups.
@@ -53,15 +56,15 @@ public struct ConnectedUsers: Sendable {
     }
 
     public func isConnected(_ user: UserID) -> Bool {
-        locations[0].hasSocket(user, countingLostNodes: false)
+        locations.read(at: 0) { $0.hasSocket(user, countingLostNodes: false) }
     }
 
     public func isConnected(_ user: UserID, to node: NodeID) -> Bool {
-        locations[0].hasSocket(user, on: node) == true
+        locations.read(at: 0) { $0.hasSocket(user, on: node) } == true
     }
 
     /// The nodes on which the user has a session, ascending.
-    public func nodes(of user: UserID) -> [NodeID] { locations[0].nodes(of: user) }
+    public func nodes(of user: UserID) -> [NodeID] { locations.read(at: 0) { $0.nodes(of: user) } }
 
     /// Speeds up the next accesses to these users, if the table exceeds the processor's cache.
     public mutating func prefetch(_ users: [UserID]) { locations[0].prefetch(users) }
@@ -114,7 +117,7 @@ public struct ConnectedUsers: Sendable {
     }
 
     public mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool) {
-        guard locations[0].hasSocket(user, on: node) != nil else { return }
+        guard locations.read(at: 0, { $0.hasSocket(user, on: node) }) != nil else { return }
         store(hasSocket, for: user, on: node)
     }
 
@@ -142,11 +145,11 @@ public struct ConnectedUsers: Sendable {
 
     /// Whether the user has a socket, or had one on a lost node and may still come back.
     public func mayBeConnected(_ user: UserID) -> Bool {
-        locations[0].hasSocket(user, countingLostNodes: true)
+        locations.read(at: 0) { $0.hasSocket(user, countingLostNodes: true) }
     }
 
     /// When `takeLostUsers` has work.
-    public var nextDeadline: Instant? { locations[0].nextSweep }
+    public var nextDeadline: Instant? { locations.read(at: 0) { $0.nextSweep } }
 
     /// Takes some users of lost nodes whose time to come back is over, with the time of the loss.
     public mutating func takeLostUsers(at now: Instant) -> HashTable<UserID, WallTime> {

@@ -22,19 +22,20 @@ public struct OutgoingFrames: Sendable {
         var isUrgent = false
         var deferralEnd = Instant(nanoseconds: .min)
 
-        /// Returns whether the section is the first.
-        mutating func add(_ section: PeerSection) -> Bool {
-            isUrgent = isUrgent || !section.isDeferrable
+        /// Returns when the frame is due, or nil if the section does not change that.
+        mutating func add(_ section: PeerSection) -> Instant? {
             sections.append(section)
-            return sections.count == 1
+            if isUrgent { return nil }
+            isUrgent = !section.isDeferrable
+            return isUrgent ? Instant(nanoseconds: .min) : sections.count == 1 ? deferralEnd : nil
         }
     }
 
     private let frameBytesMaximum: Int
     public var deferralMaximum: Duration
     private var routes: SortedMap<Route, Waiting> = SortedMap()
-    /// The routes with sections, ascending, so that `flush` does not visit idle peers.
-    private var occupied: [Route] = []
+    /// The routes with sections, ascending, so that `flush` looks up only those that are due.
+    private var occupied: [(route: Route, due: Instant)] = []
     /// Whether a section was added since the last `flush`.
     private var hasNewSections = false
     /// When `flush` must be called for the deferred sections.
@@ -47,17 +48,20 @@ public struct OutgoingFrames: Sendable {
 
     public mutating func add(_ section: PeerSection, to node: NodeID, over channel: PeerChannel) {
         let route = Route(node: node, channel: channel)
-        if routes[route, default: Waiting()].add(section) {
-            let place = occupied.indices.lowerBound { occupied[$0] < route }
-            occupied.insert(route, at: place)
-        }
         hasNewSections = true
+        guard let due = routes[route, default: Waiting()].add(section) else { return }
+        let place = occupied.indices.lowerBound { occupied[$0].route < route }
+        if place < occupied.count, occupied[place].route == route {
+            occupied[place].due = due
+        } else {
+            occupied.insert((route, due), at: place)
+        }
     }
 
     public mutating func discard(to node: NodeID, over channel: PeerChannel) {
         let route = Route(node: node, channel: channel)
         routes.removeValue(forKey: route)
-        occupied.removeAll { $0 == route }
+        occupied.removeAll { $0.route == route }
     }
 
     /// Discards the sections for all other nodes.
@@ -84,28 +88,26 @@ public struct OutgoingFrames: Sendable {
     ) {
         let now = moment.monotonic
         let deferralEnd = now + deferralMaximum
-        var earliest: Instant?
-        var keptCount = 0
-        for place in occupied.indices {
-            let route = occupied[place]
-            let isDeferred = routes.update(route) { [frameBytesMaximum] waiting in
-                guard waiting.isUrgent || waiting.deferralEnd <= now else {
-                    earliest = Instant.earliest(earliest, waiting.deferralEnd)
-                    return true
-                }
+        for (route, due) in occupied where due <= now {
+            routes.update(route) { [frameBytesMaximum] waiting in
                 Self.send(
                     waiting.sections, over: route, frameBytesMaximum: frameBytesMaximum,
                     through: &links, at: moment, into: &directives)
                 waiting.sections.removeAll(keepingCapacity: true)
                 (waiting.isUrgent, waiting.deferralEnd) = (false, deferralEnd)
-                return false
             }
-            guard isDeferred == true else { continue }
-            occupied[keptCount] = route
-            keptCount += 1
+        }
+        var (keptCount, earliest) = (0, Int64.max)
+        occupied.withUnsafeMutableBufferPointer { occupied in
+            for waiting in occupied where now < waiting.due {
+                earliest = min(earliest, waiting.due.nanoseconds)
+                occupied[keptCount] = waiting
+                keptCount += 1
+            }
         }
         occupied.removeLast(occupied.count - keptCount)
-        (hasNewSections, nextDeadline) = (false, earliest)
+        hasNewSections = false
+        nextDeadline = keptCount == 0 ? nil : Instant(nanoseconds: earliest)
     }
 
     private static func send(

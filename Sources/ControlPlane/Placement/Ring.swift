@@ -23,6 +23,8 @@ public struct Ring: Hashable, Sendable, CustomStringConvertible {
     public let owners: [NodeID]
     /// All arcs, in ascending order. Adjacent runs have different owners.
     public let runs: [Run]
+    /// The nodes that own arcs, in ascending order. Each welcome reads them.
+    public let nodes: [NodeID]
 
     /// - Precondition: one owner for each of `Limits.arcsCount` arcs.
     public init(epoch: RingEpoch, owners: [NodeID]) {
@@ -30,6 +32,7 @@ public struct Ring: Hashable, Sendable, CustomStringConvertible {
         self.epoch = epoch
         self.owners = owners
         runs = Self.runs(of: owners)
+        nodes = Set(runs.map(\.owner)).sorted()
     }
 
     private static func runs(of owners: [NodeID]) -> [Run] {
@@ -67,9 +70,6 @@ public struct Ring: Hashable, Sendable, CustomStringConvertible {
     public func arcs(of node: NodeID) -> [Range<UInt16>] {
         runs.filter { $0.owner == node }.map(\.arcs)
     }
-
-    /// The nodes that own arcs, in ascending order. O(runs).
-    public var nodes: [NodeID] { shares.keys }
 
     /// The number of arcs of each owner. Nodes without arcs are not included. O(runs).
     public var shares: SortedMap<NodeID, Int> {

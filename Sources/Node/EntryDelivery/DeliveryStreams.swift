@@ -53,7 +53,8 @@ public struct DeliveryStreams: Sendable {
     private var stirred: [ReplicaGroupID] = []
     private var publisherDeadlines = GroupDeadlines()
     private var subscriptions: SortedMap<ReplicaGroupID, DeliverySubscription> = SortedMap()
-    private var subscriptionDeadlines = GroupDeadlines()
+    /// The deadline for each place in `subscriptions`. Each batch moves one.
+    private var subscriptionDeadlines = DeadlineTree([])
     private var compareLeadersAt: Instant
     private var directives = DirectiveQueue<Directive>()
 
@@ -65,9 +66,10 @@ public struct DeliveryStreams: Sendable {
         self.settings = settings
         compareLeadersAt = now
         var subscription = DeliverySubscription(silenceMaximum: settings.silenceMaximum, at: now)
-        for group in groups { set(subscription, to: group) }
+        for group in groups { subscriptions[group] = subscription }
         subscription.partitions = .allPartitions
-        if let accountsGroup { set(subscription, to: accountsGroup) }
+        if let accountsGroup { subscriptions[accountsGroup] = subscription }
+        listDeadlines()
     }
 
     public var hasDirectives: Bool { !directives.isEmpty }
@@ -227,15 +229,16 @@ public struct DeliveryStreams: Sendable {
     public mutating func follow(_ map: PartitionMap, at now: Instant) {
         for group in subscriptions.keys
         where GroupNumbers.storesMessages(group) && !map.messageGroups.contains(group) {
-            set(nil, to: group)
+            subscriptions[group] = nil
         }
         for share in map.shares {
             var subscription =
                 subscriptions[share.group]
                 ?? DeliverySubscription(silenceMaximum: settings.silenceMaximum, at: now)
             subscription.partitions = share.partitions
-            set(subscription, to: share.group)
+            subscriptions[share.group] = subscription
         }
+        listDeadlines()
         directives.append(.groups(map.messageGroups))
     }
 
@@ -272,12 +275,13 @@ public struct DeliveryStreams: Sendable {
         _ parent: ReplicaGroupID, to successors: [GroupShare], at now: Instant
     ) {
         guard var subscription = subscriptions[parent] else { return }
-        set(nil, to: parent)
+        subscriptions[parent] = nil
         subscription.stop(retryAt: now)
         for successor in successors {
             subscription.partitions = successor.partitions
-            set(subscription, to: successor.group)
+            subscriptions[successor.group] = subscription
         }
+        listDeadlines()
         directives.append(.succeeded(parent, by: successors))
     }
 
@@ -358,9 +362,9 @@ public struct DeliveryStreams: Sendable {
 
     // MARK: Subscriptions
 
-    private mutating func set(_ subscription: DeliverySubscription?, to group: ReplicaGroupID) {
-        subscriptions[group] = subscription
-        subscriptionDeadlines.set(subscription?.nextDeadline, of: group)
+    /// Call this after adding or removing subscriptions, which moves the others.
+    private mutating func listDeadlines() {
+        subscriptionDeadlines = DeadlineTree(subscriptions.values.map { $0.nextDeadline })
     }
 
     @discardableResult private mutating func updateSubscription<Result>(
@@ -369,7 +373,7 @@ public struct DeliveryStreams: Sendable {
         guard
             let (result, deadline) = subscriptions.update(group, { (change(&$0), $0.nextDeadline) })
         else { return nil }
-        subscriptionDeadlines.set(deadline, of: group)
+        subscriptionDeadlines.set(deadline, at: subscriptions.lowerBound(of: group))
         return result
     }
 
@@ -394,8 +398,7 @@ public struct DeliveryStreams: Sendable {
         replicas: ReplicaSet, at now: Instant, leaderOf: (ReplicaGroupID) -> NodeID?,
         isLinked: (NodeID) -> Bool
     ) {
-        var due: [ReplicaGroupID] = []
-        subscriptionDeadlines.takeDue(at: now, into: &due)
+        var due = subscriptionDeadlines.places(dueAt: now).map { subscriptions.keys[$0] }
         if compareLeadersAt <= now {
             let pause = Self.comparisonPauseNanoseconds * Int64(subscriptions.count)
             compareLeadersAt = Instant(nanoseconds: now.nanoseconds + pause)

@@ -20,7 +20,8 @@ extension GatewayInstance {
         let nodes = ring.nodes
         guard nodes.count > 1 else { return [] }
         let start = Int(user.rawValue % UInt64(nodes.count))
-        for node in nodes[start...] + nodes[..<start] {
+        for offset in nodes.indices {
+            let node = nodes[(start + offset) % nodes.count]
             guard let other = urls[node], !other.isEmpty, other != url, !others.contains(other)
             else { continue }
             others.append(other)

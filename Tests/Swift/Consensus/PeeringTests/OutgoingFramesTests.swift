@@ -27,6 +27,22 @@ struct OutgoingFramesTests {
         }
     }
 
+    @Test("an urgent section takes the deferred ones along, wherever it stands among them")
+    func urgency() {
+        var scene = Scene()
+        for node: UInt16 in [2, 3] { scene.add(to: node) }
+        #expect(scene.flush() == ["n2", "n3"])
+        for node: UInt16 in [2, 3] { scene.add(to: node, isDeferrable: true) }
+        #expect(scene.flush().isEmpty)
+        let deadline = scene.frames.nextDeadline
+        scene.add(to: 2)
+        scene.add(to: 2, isDeferrable: true)
+        #expect(scene.flush() == ["n2"])
+        #expect(deadline != nil && scene.frames.nextDeadline == deadline)
+        scene.cluster.advance(.milliseconds(10))
+        #expect(scene.flush() == ["n3"])
+    }
+
     @Test("frames leave in the order of their peers, and a deferred one outlasts other flushes")
     func deferral() {
         var scene = Scene()

@@ -80,6 +80,19 @@ struct DeliveryStreamsTests {
         #expect(scene.lines() == ["find leader"])
     }
 
+    @Test("a subscription keeps its deadline when other groups appear")
+    func furtherGroups() {
+        var scene = Scene()
+        scene.subscribe()
+        scene.receive(from: nil, through: 4)
+        scene.streams.follow(.balanced(shardsCount: 5), at: Self.start)
+        _ = scene.lines()
+        scene.renew(at: Self.start)
+        #expect(scene.lines() == Array(repeating: "find leader", count: 4))
+        scene.streams.follow(.balanced(shardsCount: 1), at: Self.start)
+        #expect(scene.streams.nextDeadline == Self.start + DeliverySettings().silenceMaximum)
+    }
+
     @Test("batches must follow each other; the first one may have missed everything")
     func follows() {
         var scene = Scene()
