@@ -280,7 +280,7 @@ let modules: [Module] = [
         name: "costs", subject: .faultSuites, kind: .test,
         uses: [
             "Configuration", "ClusterNode", "Gateway", "PushWire", "Placement", "HistoryStorage",
-            "LogStorage", "Raft", "SystemIO", "Settings", "Base",
+            "LogStorage", "Raft", "Credentials", "SystemIO", "Settings", "Base",
         ], isProgram: true, hasTests: false, cTargets: ["CostProbes"]),
 ]
 

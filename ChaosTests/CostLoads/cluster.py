@@ -59,13 +59,14 @@ class Cluster:
         # The events of the nodes' logs, the frames that clients got, and notifications.
         self.seen: collections.Counter[str] = collections.Counter()
         self.log: collections.deque[str] = collections.deque(maxlen=5)
+        self.trace = b""
 
     def tell(self, name: str, first: int = 0, second: int = 0, payload: bytes = b"") -> None:
         """The command waits for the next `ask`: the program reads nothing while it reports."""
         self.unsent += f"{name} {first} {second} {len(payload)}\n".encode() + payload
 
-    def ask(self, name: str, first: int = 0) -> Any:
-        self.tell(name, first)
+    def ask(self, name: str, first: int = 0, payload: bytes = b"") -> Any:
+        self.tell(name, first, payload=payload)
         self.program.commands.write(self.unsent)
         self.program.commands.flush()
         self.unsent.clear()
@@ -78,12 +79,19 @@ class Cluster:
             if kind == b"log":
                 self.seen[json.loads(payload)["event"]] += 1
                 self.log.append(payload.decode().strip())
+            elif kind == b"trace":
+                self.trace = payload
             elif kind == b"push":
                 self.seen["notification"] += 1
             elif connection := self.connections.get(int(number)):
                 expect(kind == b"client", f"node {connection.node} has closed a connection")
                 connection.receive(payload)
         raise Failure("the program costs has ended")
+
+    def take_trace(self, node: int) -> bytes:
+        """The node's turns since the last call."""
+        self.ask("trace", node)
+        return self.trace
 
     def run(self, microseconds: int) -> None:
         self.ask("run", microseconds)

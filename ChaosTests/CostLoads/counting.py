@@ -18,6 +18,12 @@ CALLGRIND = [
 ]
 
 
+def last_dump(dumps: pathlib.Path, process_id: int) -> pathlib.Path:
+    paths = list(dumps.glob(f"{process_id}.*"))
+    expect(paths, "costs was built without Valgrind: touch ChaosTests/CostProbes/*.c")
+    return max(paths, key=lambda path: path.stat().st_mtime_ns)
+
+
 class Meter:
     def __init__(self, scene: Scene, dumps: pathlib.Path | None) -> None:
         """`dumps` is the folder of Callgrind's files, or None without Callgrind."""
@@ -67,9 +73,7 @@ class Meter:
 
     def dump(self, scene: Scene) -> pathlib.Path:
         assert self.dumps
-        paths = list(self.dumps.glob(f"{scene.process_id}.*"))
-        expect(paths, "costs was built without Valgrind: touch ChaosTests/CostProbes/*.c")
-        return max(paths, key=lambda path: path.stat().st_mtime_ns)
+        return last_dump(self.dumps, scene.process_id)
 
     @contextlib.contextmanager
     def counting(self, scene: Scene, waste: int) -> Iterator[Counts]:
@@ -91,7 +95,10 @@ class Meter:
 
 
 @contextlib.contextmanager
-def prepare(path: pathlib.Path, sizes: Sizes, counts_instructions: bool) -> Iterator[Meter]:
+def launcher(
+    path: pathlib.Path, counts_instructions: bool
+) -> Iterator[tuple[list[str], pathlib.Path | None]]:
+    """The command that starts the program, and the folder of Callgrind's files."""
     with tempfile.TemporaryDirectory() as folder:
         command, dumps = [str(path)], None
         if counts_instructions:
@@ -99,5 +106,13 @@ def prepare(path: pathlib.Path, sizes: Sizes, counts_instructions: bool) -> Iter
             subprocess.run(["objcopy", "--strip-debug", path, f"{folder}/costs"], check=True)
             command = [*CALLGRIND, f"--callgrind-out-file={folder}/%p", f"{folder}/costs"]
             dumps = pathlib.Path(folder)
-        with contextlib.closing(Program(command)) as program:
-            yield Meter(Scene(program, sizes), dumps)
+        yield command, dumps
+
+
+@contextlib.contextmanager
+def prepare(path: pathlib.Path, sizes: Sizes, counts_instructions: bool) -> Iterator[Meter]:
+    with (
+        launcher(path, counts_instructions) as (command, dumps),
+        contextlib.closing(Program(command)) as program,
+    ):
+        yield Meter(Scene(program, sizes), dumps)

@@ -14,6 +14,7 @@ from cluster import Failure, expect
 from counting import Counts, Meter, prepare
 from growth import DIMENSIONS, GROWTH_MAXIMUM, factor, may_grow
 from loads import LOADS
+from overhead import check_overhead
 from scene import Sizes
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -40,6 +41,7 @@ def parse_arguments() -> argparse.Namespace:
         "write": "put the counts into the committed table",
         "growth": "compare with ten times each size, one at a time; fail if a count grows",
         "per-node": "print the counts and the memory of an average node, and of the leader of g0",
+        "overhead": "compare 200 nodes with 20 at the plan's load; fail above the targets",
     }.items():
         modes.add_argument(f"--{name}", action="store_true", help=meaning)
     for name, meaning in {
@@ -70,8 +72,11 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("the loads need at least 3 nodes and 2 members, and 2 to 200 chats")
     if given and (options.check or options.write):
         parser.error("the committed table has only the default sizes")
-    if options.no_valgrind and (options.write or options.profile or options.plant):
-        parser.error("--write, --profile and --plant need Valgrind")
+    if options.overhead and (given or options.loads):
+        parser.error("--overhead has its own sizes and loads")
+    needs_valgrind = options.write or options.profile or options.plant or options.overhead
+    if options.no_valgrind and needs_valgrind:
+        parser.error("--write, --profile, --plant and --overhead need Valgrind")
     if options.plant and not options.check:
         parser.error("--plant needs --check")
     if (options.only or options.together) and not options.growth:
@@ -230,6 +235,8 @@ def main() -> None:
             (ROOT / ".build/costs").mkdir(parents=True, exist_ok=True)
         if options.growth:
             print_growth(options)
+        elif options.overhead:
+            check_overhead(PROGRAM, ROOT / ".build/costs" if options.profile else None)
         elif options.per_node:
             print_per_node(options)
         else:

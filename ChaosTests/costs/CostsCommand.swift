@@ -30,8 +30,12 @@ struct CostsCommand {
           exit      * ends that copy; the original answers
           begin       begins to count; each turn wastes A random numbers; B = 1 reads the CPU clock
           end       * answers with the counts of each node, and lets Callgrind write its profile
+          trace     * reports the turns of node A since the last such command
+          replay    * repeats the turns in the bytes on node A, which runs alone
+          sessions  * counts on node A a second of tracking its peers' sessions, and answers with
+                      the bytes of memory that they take
 
-        Reports have the same form: "client" and "closed" for a connection, "log" and "push".
+        Reports look the same: "client" and "closed" for a connection, "log", "push", "trace".
         They come after a command with *, and end with "done", which has the time and the answer.
         """
 
@@ -73,6 +77,18 @@ struct CostsCommand {
         case "end":
             probes_dump_profile()
             try answer(.array(cluster.nodes.map(\.meter.report)))
+        case "trace":
+            let node = try cluster.node(command.first)
+            cluster.reports.append(Record(name: "trace", payload: node.trace?.take() ?? Bytes()))
+            node.trace = TurnTrace()
+            try answer(.null)
+        case "replay":
+            try cluster.replay(command.payload, on: cluster.node(command.first))
+            try answer(.null)
+        case "sessions":
+            guard let plan = cluster.plan else { throw CostsFailure("there is no configuration") }
+            let bytes = try SessionLoad.run(plan, meter: cluster.node(command.first).meter)
+            try answer(.integer(Int64(bytes)))
         default:
             let event = try Self.event(for: command)
             try cluster.node(command.first).tell(event)

@@ -43,9 +43,9 @@ final class Meter {
         return try body()
     }
 
-    func countTurn(_ turn: () -> Void) {
+    func countTurn(_ turn: () throws -> Void) rethrows {
         let start = readsClock ? ProcessorClock.ofThisThread() : nil
-        togglingCollection(turn)
+        try togglingCollection(turn)
         if let start {
             add(Int((ProcessorClock.ofThisThread() - start).nanoseconds), to: .turnNanoseconds)
         }

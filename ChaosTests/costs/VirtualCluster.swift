@@ -18,7 +18,7 @@ final class VirtualCluster {
     /// The wall clock when `now` was 0, in milliseconds.
     var wallStart: Int64 = 1_800_000_000_000
     var reports: [Record] = []
-    private var plan: NodePlan?
+    private(set) var plan: NodePlan?
     /// Accepted connections have odd numbers. Those of peers lie above all that the script chooses.
     private var lastAccepted: UInt64 = 1 << 32 + 1
     private var hasClientReport = false
@@ -82,8 +82,21 @@ final class VirtualCluster {
         }
     }
 
+    /// Repeats turns that the node had in another process. No other node may run.
+    func replay(_ trace: Bytes, on node: VirtualNode) throws {
+        var reader = ByteReader(trace)
+        while reader.left > 0 {
+            guard let process = node.process else { throw CostsFailure("\(node.id) does not run") }
+            let moment = try TurnTrace.readTurn(from: &reader, into: &process.inbox)
+            now = moment.monotonic.nanoseconds
+            wallStart = moment.wall.milliseconds - now / 1_000_000
+            try turn(node)
+        }
+    }
+
     private func turn(_ node: VirtualNode) throws {
         guard let process = node.process else { return }
+        node.trace?.add(process.inbox, at: moment)
         process.turn(at: moment)
         let slack = process.deadline <= now ? 0 : Self.timerSlackNanoseconds
         node.wakeUp = min(process.deadline, .max - slack) + slack

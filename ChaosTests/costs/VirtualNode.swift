@@ -11,6 +11,8 @@ final class VirtualNode {
     var wakeUp: Int64 = 0
     /// The other end of each connection to a peer.
     var links: [ConnectionID: (node: VirtualNode, connection: ConnectionID)] = [:]
+    /// Nil until the script asks for this node's turns.
+    var trace: TurnTrace?
 
     init(id: NodeID) {
         self.id = id

@@ -1,0 +1,148 @@
+"""Compares a node among 200 with a node among 20. ChaosTests/costs/costs.docc says how."""
+
+import contextlib
+import pathlib
+from collections.abc import Iterator
+
+from cluster import Cluster, Program, encode, expect
+from counting import Counts, last_dump, launcher
+from planned import WINDOW_MILLISECONDS, PlannedScene
+from profiles import Profile, write_reports
+from scene import Sizes, configuration
+
+SHARE_MAXIMUM, MEMORY_GROWTH_MAXIMUM = 0.2, 1.5
+SMALL, LARGE = Sizes(nodes=20, groups=20), Sizes(nodes=200, groups=200)
+MANY_GROUPS = Sizes(nodes=20, groups=300)
+PLANNED_GROUPS, PLANNED_MEMBERSHIP_GROUPS = 1_536, 512
+# The module's page gives the sources of these three.
+INSTRUCTION_SECONDS, FRAME_SECONDS = 0.5e-9, 16e-6
+OWN_SOCKETS_BYTES = 25_000 * 18.3 * 1_024
+# A group has two followers, which each get and answer 20 heartbeats a second.
+GROUP_FRAMES = 80
+KEYS = "instructions", "frames", "memory"
+# The counts of one second, with "connects" alone and with "messages" too.
+Seconds = dict[str, Counts]
+
+
+def weighted(*terms: tuple[float, Counts]) -> Counts:
+    return {key: sum(weight * counts.get(key, 0) for weight, counts in terms) for key in KEYS}
+
+
+def share(counts: Counts) -> float:
+    return counts["instructions"] * INSTRUCTION_SECONDS + counts["frames"] * FRAME_SECONDS
+
+
+def print_row(name: str, counts: Counts) -> None:
+    cells = "".join(f"{counts[key]:14,.0f}" for key in KEYS)
+    print(f"{name:48}{cells}{share(counts):9.1%}", flush=True)
+
+
+class Counter:
+    """Runs single nodes under Callgrind."""
+
+    def __init__(
+        self, command: list[str], dumps: pathlib.Path, reports: pathlib.Path | None
+    ) -> None:
+        self.command, self.dumps, self.reports = command, dumps, reports
+
+    @contextlib.contextmanager
+    def configured(self, file: bytes) -> Iterator[Cluster]:
+        with contextlib.closing(Program(self.command)) as program:
+            cluster = Cluster(program)
+            cluster.tell("configure", payload=file)
+            yield cluster
+
+    def instructions(self, cluster: Cluster, name: str) -> int:
+        """The instructions of the first thread up to the last `end`."""
+        dump = last_dump(self.dumps, cluster.program.process.pid)
+        if self.reports:
+            write_reports(dump, self.reports / name, 1)
+        profile = Profile(dump)
+        return profile.own.total() - profile.within("countedWork")
+
+    def sessions(self, sizes: Sizes) -> Counts:
+        with self.configured(encode(configuration(sizes, {}))) as cluster:
+            memory = cluster.ask("sessions", 1)
+            cluster.ask("end")
+            instructions = self.instructions(cluster, f"sessions-{sizes.nodes}")
+        return {"instructions": instructions, "frames": 0, "memory": memory}
+
+    def replay(self, scene: PlannedScene, node: int) -> Seconds:
+        periods: dict[str, Counts] = {}
+        with self.configured(scene.file) as cluster:
+            cluster.tell("start", node)
+            for period in scene.periods:
+                if not period.name:
+                    cluster.ask("replay", node, period.traces[node])
+                    cluster.ask("end")
+                    continue
+                cluster.tell("begin")
+                cluster.ask("replay", node, period.traces[node])
+                counts = cluster.ask("end")[node - 1]
+                expect(counts == period.counts[node - 1], f"node {node} has acted differently")
+                name = f"{period.name}-{scene.sizes.nodes}-{scene.sizes.groups}-n{node}"
+                periods[period.name] = {
+                    "instructions": self.instructions(cluster, name),
+                    "frames": counts["peer_frames"],
+                }
+            memory = {"memory": cluster.ask("kill", node)}
+        second = weighted((1, periods["connects"]), (1, periods["rest"]), (1, memory))
+        seconds, scale = {"connects": second}, 1_000 / WINDOW_MILLISECONDS
+        if "messages" in periods:
+            seconds["messages"] = weighted(
+                (1, second), (scale, periods["messages"]), (-scale, periods["connects"])
+            )
+        return seconds
+
+
+def measure(path: pathlib.Path, counter: Counter, sizes: Sizes) -> dict[str, Seconds]:
+    with contextlib.closing(Program([str(path)])) as program:
+        scene = PlannedScene(program, sizes)
+        scene.record(has_messages=sizes != MANY_GROUPS)
+    roles: dict[str, Seconds] = {}
+    for role, node in ("learner", scene.average_learner()), ("leader", scene.leader):
+        roles[role] = counter.replay(scene, node)
+        for load, counts in roles[role].items():
+            print_row(f"{sizes.nodes} nodes, {sizes.groups} groups, {load}, {role}", counts)
+    return roles
+
+
+def growth(small: Seconds, large: Seconds, many_groups: Seconds) -> dict[str, Counts]:
+    """What the nodes and groups of the plan cost one node."""
+    # The first 20 nodes cost as much each as the other 180.
+    scale = LARGE.nodes / (LARGE.nodes - SMALL.nodes)
+    nodes = weighted((scale, large["messages"]), (-scale, small["messages"]))
+    further = PLANNED_GROUPS - LARGE.groups
+    scale = further / (MANY_GROUPS.groups - SMALL.groups)
+    groups = weighted((scale, many_groups["connects"]), (-scale, small["connects"]))
+    # Among 20 nodes the groups share frames. Among 200, assume that no two heartbeats do, and no
+    # two acknowledgements of revocation lists.
+    groups["frames"] = GROUP_FRAMES * further / LARGE.nodes + PLANNED_MEMBERSHIP_GROUPS
+    return {"200 nodes with 200 groups": nodes, f"{further:,} further groups": groups}
+
+
+def check_overhead(path: pathlib.Path, reports: pathlib.Path | None) -> None:
+    print(f"{'one node, one second':48}" + "".join(f"{key:>14}" for key in KEYS) + "   thread")
+    with launcher(path, counts_instructions=True) as (command, dumps):
+        assert dumps
+        counter = Counter(command, dumps, reports)
+        small = measure(path, counter, SMALL)
+        few_sessions, sessions = counter.sessions(SMALL), counter.sessions(LARGE)
+        print_row("sessions of 20 nodes", few_sessions)
+        print_row("sessions of 200 nodes", sessions)
+        many_groups, large = measure(path, counter, MANY_GROUPS), measure(path, counter, LARGE)
+    missed = []
+    for role in small:
+        parts = growth(small[role], large[role], many_groups[role]) | {"sessions": sessions}
+        total = weighted(*((1, counts) for counts in parts.values()))
+        print(f"\noverhead of a {role} of g0")
+        for name, counts in (parts | {"all": total}).items():
+            print_row(name, counts)
+        own = OWN_SOCKETS_BYTES + small[role]["messages"]["memory"]
+        factor = (own + total["memory"]) / (own + few_sessions["memory"])
+        print(f"with its own sockets, its memory grows {factor:.2f} times")
+        if share(total) > SHARE_MAXIMUM:
+            missed.append(f"a {role}'s overhead is over {SHARE_MAXIMUM:.0%} of its first thread")
+        if factor > MEMORY_GROWTH_MAXIMUM:
+            missed.append(f"a {role}'s memory grows over {MEMORY_GROWTH_MAXIMUM} times")
+    expect(not missed, "; ".join(missed))
