@@ -5,6 +5,12 @@ public struct NodeSettings: Sendable {
     public var replica = ReplicaSettings()
     public var log = LogStorageSettings()
     public var history = HistorySettings()
+    public var bucket: BucketSettings {
+        get { storedBucket[0] }
+        set { storedBucket[0] = newValue }
+    }
+    /// One element. The array keeps it on the heap, so that the node stays small.
+    private var storedBucket = [BucketSettings()]
     public var gateway = GatewaySettings()
     public var coordination = CoordinationServiceSettings()
     public var controller = ControllerSettings()

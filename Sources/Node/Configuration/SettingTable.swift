@@ -5,7 +5,7 @@ import Settings
 /// limit of all groups one in `MachineLimits`.
 public enum SettingTable {
     public static let keys: [SettingKey] =
-        consensus + storage + links + clients + MachineLimits.all.map { SettingKey($0) }
+        consensus + storage + bucket + links + clients + MachineLimits.all.map { SettingKey($0) }
 
     /// The objects that contain the keys, in the order of the reference.
     public static let sections: [String] = keys.map(\.section).reduce(into: []) { sections, next in
@@ -186,6 +186,35 @@ public enum SettingTable {
         SettingKey(
             "log", "segmentsMaximum", .count(\.node.logSegmentsMaximum, of: "segments"), 2...4_096,
             "Segments of the write-ahead log. Groups that need older ones save a snapshot."),
+    ]
+
+    // MARK: Attachments in a bucket
+
+    private static let bucket: [SettingKey] = [
+        SettingKey(
+            "bucket", "afterSeconds", .seconds(\.node.bucket.after), 0...315_360_000,
+            "The age at which attachments move into the bucket, if one is on. Lower: less disk,"
+                + " more downloads that depend on the bucket."),
+        SettingKey(
+            "bucket", "coolingIntervalSeconds", .seconds(\.node.bucket.coolingInterval),
+            1...43_200,
+            "Shortest interval at which a group removes copied attachments from the disks. Lower:"
+                + " more snapshots."),
+        SettingKey(
+            "bucket", "secondDeletionSeconds", .seconds(\.node.bucket.secondDeletionDelay),
+            1...2_592_000,
+            "A deleted object is deleted again after this time, in case a delayed write has"
+                + " brought it back."),
+        SettingKey(
+            "bucket", "probeIntervalSeconds", .seconds(\.node.bucket.probeInterval), 1...86_400,
+            "Interval at which a leader reads a random object, to notice a bucket that fails."),
+        SettingKey(
+            "bucket", "requestTimeoutMilliseconds", .milliseconds(\.node.bucket.requestTimeout),
+            100...60_000, "Time limit for a node's request to the bucket, with all its attempts."),
+        SettingKey(
+            "bucket", "cacheBytesMaximum", .bytes(\.node.bucket.cacheBytesMaximum),
+            0...68_719_476_736,
+            "Memory for attachments that were read from the bucket. Lower: more requests."),
     ]
 
     // MARK: Between nodes

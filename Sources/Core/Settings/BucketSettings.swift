@@ -1,0 +1,23 @@
+/// The settings for attachments in a bucket. They have no effect until an operator turns one on.
+public struct BucketSettings: Hashable, Sendable {
+    /// Requests that a node runs at a time to read cold parts.
+    public static let downloadsMaximum = 32
+    /// Requests that a node runs at a time to copy, delete and probe.
+    public static let upkeepMaximum = 8
+
+    /// The age at which an attachment is copied into the bucket.
+    public var after: Duration = .seconds(7 * 24 * 60 * 60)
+    /// The shortest interval at which a leader records how far it has copied.
+    public var coolingInterval: Duration = .seconds(60 * 60)
+    /// The time between the two deletions of an object. It must exceed the longest delay with
+    /// which an earlier leader's write can reach the bucket.
+    public var secondDeletionDelay: Duration = .seconds(24 * 60 * 60)
+    /// The interval at which a leader reads a random cold part.
+    public var probeInterval: Duration = .seconds(60)
+    /// The time limit of one request, with all its attempts.
+    public var requestTimeout: Duration = .seconds(10)
+    /// Memory for the cold parts that were read last.
+    public var cacheBytesMaximum = 64 << 20
+
+    public init() {}
+}
