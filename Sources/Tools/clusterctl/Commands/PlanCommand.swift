@@ -8,7 +8,8 @@ struct PlanCommand: Command {
     static let description = CommandDescription(
         path: ["plan"], summary: "Estimates nodes, memory, disks and bandwidth.",
         options: Workload.options + [
-            .init("--costs", "FILE", help: "from \"chatbench plan-costs --json\" on your machine")
+            .init("--bucket", help: "files move into a bucket after a week"),
+            .init("--costs", "FILE", help: "from \"chatbench plan-costs --json\" on your machine"),
         ],
         details: """
             Queries no node. Numbers may end in k, M or B (thousand, million, billion):
@@ -51,6 +52,7 @@ struct PlanCommand: Command {
             let files = "\(count(plan.filesPerDay)) a day, \(size(plan.fileBytes)) in all"
             facts.append(("files", files))
         }
+        if plan.load.hasBucket { facts.append(("bucket", size(plan.bucketBytes))) }
         return Table.facts(facts).text
     }
 
@@ -98,6 +100,7 @@ struct PlanCommand: Command {
             ("peak_cores", plan.busyCores), ("files_per_day", plan.filesPerDay),
             ("file_bytes", plan.fileBytes), ("overhead_percent", plan.overheadShare * 100),
             ("overhead_memory_bytes", plan.overhead.memoryBytes),
+            ("bucket_bytes", plan.bucketBytes), ("bucket_objects", plan.bucketObjects),
         ]
         var json = JSONWriter()
         json.beginObject()

@@ -45,11 +45,26 @@ struct CapacityPlan {
         (load[.fileBytes] / Double(AttachmentPart.bytesMaximum)).rounded(.up)
     }
 
+    private var fileDiskBytes: Double {
+        (load[.fileBytes] / Self.diskBlockBytes).rounded(.up) * Self.diskBlockBytes
+    }
+
+    // MARK: The bucket
+
+    var bucketBytes: Double { coldFiles * load[.fileBytes] }
+    var bucketObjects: Double { coldFiles * partsPerFile }
+
+    private var coldFiles: Double {
+        let days = BucketSettings().after / .seconds(86_400)
+        return load.hasBucket ? max(0, files - filesPerDay * days) : 0
+    }
+
     // MARK: Resources
 
+    /// With a bucket, files leave the disks as fast as new ones arrive.
     var diskBytesPerYear: Double {
-        let file = (load[.fileBytes] / Self.diskBlockBytes).rounded(.up) * Self.diskBlockBytes
-        let day = messagesPerDay * withText(.messageDisk) + filesPerDay * file
+        let uploads = load.hasBucket ? 0 : filesPerDay * fileDiskBytes
+        let day = messagesPerDay * withText(.messageDisk) + uploads
         return day * 365 * load[.replicas]
     }
 
@@ -59,7 +74,8 @@ struct CapacityPlan {
     var networkBytesPerSecond: Double {
         let (replicas, devices) = (load[.replicas], load[.deliveriesPerMessage])
         let message = replicas * withText(.messageNetwork) + devices * withText(.deliveryNetwork)
-        let file = (replicas + devices) * load[.fileBytes]
+        // A leader writes each file into the bucket, and reads it back.
+        let file = (replicas + devices + (load.hasBucket ? 2 : 0)) * load[.fileBytes]
         return messagesPerSecond * message + filesPerSecond * file
     }
 
@@ -74,10 +90,16 @@ struct CapacityPlan {
     }
 
     /// The memory in which one replica lists all files.
-    private var fileListBytes: Double { files * partsPerFile * PlanCosts.filePartMemoryBytes }
+    private var fileListBytes: Double {
+        (files - coldFiles) * partsPerFile * PlanCosts.filePartMemoryBytes
+            + bucketObjects * PlanCosts.coldPartMemoryBytes
+    }
 
     /// The runs and files of one replica.
-    private var historyBytes: Double { diskBytesPerYear * load[.years] / load[.replicas] }
+    private var historyBytes: Double {
+        let recent = load.hasBucket ? (files - coldFiles) * fileDiskBytes : 0
+        return diskBytesPerYear * load[.years] / load[.replicas] + recent
+    }
 
     private var stateBytes: Double {
         (membershipBytes + fileListBytes) * load[.replicas]

@@ -50,6 +50,8 @@ extension PlanCosts {
 
     /// The bound that `Tests/Loads/large_store.py` checks for a file of one part.
     static let filePartMemoryBytes = 400.0
+    /// The bound that `ChaosTests/RealNodes/cold_files.py` checks for such a file in a bucket.
+    static let coldPartMemoryBytes = 250.0
 
     /// Microseconds of a node's first thread, fitted to 'Large clusters' in Measurements.md. They
     /// need many nodes, so `chatbench plan-costs` does not measure them.

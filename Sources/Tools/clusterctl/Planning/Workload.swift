@@ -49,9 +49,12 @@ struct Workload {
             $0.rawValue, "N", help: "\($0.rule.help) (default: \(Int($0.rule.usual)))")
     }
 
+    /// Whether old files move into a bucket.
+    let hasBucket: Bool
     private var given: [Input: Double] = [:]
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
+        hasBucket = arguments.has("--bucket")
         for input in Input.allCases {
             guard let text = arguments.options[input.rawValue] else { continue }
             let range = input.rule.range

@@ -94,6 +94,24 @@ struct PlanCommandTests {
         #expect(run("--users 10M --files 100 --file-bytes 1").contains("of file records, and"))
     }
 
+    @Test("with a bucket, the disks keep the files of one week, and memory becomes the limit")
+    func bucket() throws {
+        let line = "--users 100k --messages 0 --files 1 --years 10"
+        let (without, with) = (try plan(line), try plan(line + " --bucket"))
+        #expect(without["limit"]?.string == "disks")
+        #expect(without["bucket_bytes"] == 0)
+        #expect(with["limit"]?.string == "memory")
+        #expect(with["disk_bytes_per_year"] == 0)
+        // The files of 3,643 days.
+        #expect(with["bucket_objects"] == 364_300_000)
+        #expect(with["bucket_bytes"] == 72_860_000_000_000)
+        #expect(run(line + " --bucket").contains("66.3TiB"))
+
+        let fewDays = "--messages 0 --files 1 --years 0.015625"
+        #expect(try plan(fewDays + " --bucket")["bucket_bytes"] == 0)
+        #expect(try plan(fewDays + " --bucket")["disk_bytes"] == plan(fewDays)["disk_bytes"])
+    }
+
     @Test("each disk has room for the log, and for the 12 GiB that a trim needs")
     func diskReserve() throws {
         #expect(try plan("--years 0", costs: [:])["disk_bytes"]?.integer == Int64(39) << 30)
@@ -213,6 +231,7 @@ struct PlanCommandTests {
             "--users 10B --messages 10k --years 100 --peak 100 --text-bytes 100k --deliveries 10k"
             + " --chats 10k --connects 10k --replicas 7 --memory 1 --disk 32"
             + " --files 1k --file-bytes 1B --costs \(cluster.folder.path(of: "costs"))"
+        #expect(run(line + " --bucket").contains("cannot serve"))
         #expect(run(line).contains("cannot serve"))
     }
 
