@@ -71,6 +71,8 @@ REFUSALS = [
     ("remove it from podLabels", {"podLabels": {"app.kubernetes.io/component": "node"}}),
     ("remove it from extraEnv", {"extraEnv": [{"name": "NODES", "value": "1"}]}),
     ("remove it from extraVolumes", {"extraVolumes": [{"name": "data", "emptyDir": {}}]}),
+    ("bucket.attachments needs bucket.endpoint", {"bucket": {"attachments": True}}),
+    ("restoreFiles must be like", {"restoreFiles": "files", "bucket": WITH_KEY}),
     ("not both", {"bucket": WITH_KEY | WITH_ROLE}),
     ("needs bucket.role", {"bucket": {"tokenEndpoint": ENDPOINT}}),
     ("must not name a series", {"backup": {"to": f"{BACKUPS}/20260302T030000.000Z"}}),
@@ -187,6 +189,7 @@ class Steps:
                 assert variable in container["env"] and mount in container["volumeMounts"]
                 allowed = [each for each in container["env"] if f'"{each["name"]}"' not in refusals]
                 assert allowed == [variable], f"extraEnv could replace one of {allowed}"
+        self.expect_nodes_with_bucket(release, variable)
         for service, policy in [
             ({"type": "LoadBalancer"}, "Local"),
             ({"type": "LoadBalancer", "externalTrafficPolicy": "Cluster"}, "Cluster"),
@@ -194,6 +197,18 @@ class Steps:
         ]:
             objects = release.render("chat", {"service": service})
             assert {each["spec"].get("externalTrafficPolicy") for each in objects} == {None, policy}
+
+    def expect_nodes_with_bucket(self, release, variable):
+        for bucket in WITH_KEY, WITH_ROLE:
+            release.values["bucket"] = bucket | {"attachments": True}
+            (nodes,) = [each for each in release.render("chat", {}) if each["kind"].endswith("Set")]
+            pod = nodes["spec"]["template"]["spec"]
+            (node,) = pod["containers"]
+            assert {"name": "AWS_ENDPOINT_URL", "value": bucket["endpoint"]} in node["env"]
+            assert variable in node["env"] and ("envFrom" in node) == ("secret" in bucket)
+            assert pod["serviceAccountName"] == bucket.get("serviceAccountName", "chat")
+            for elements in pod["volumes"], node["volumeMounts"]:
+                assert any(each["name"] == "role" for each in elements) == ("role" in bucket)
 
     def expect_zones(self, release):
         """The nodes have their real zones, or else a notice says that these are unknown."""

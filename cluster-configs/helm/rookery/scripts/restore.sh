@@ -12,7 +12,8 @@ touch "$data/restoring"
 sync "$data"
 
 write_initial_file "" ""
-clusterctl restore "$RESTORE" --config "$file" --scratch /scratch --into /scratch/nodes
+clusterctl restore "$RESTORE" --config "$file" --scratch /scratch --into /scratch/nodes \
+    ${FILES:+--files "$FILES"}
 # The files of an earlier attempt stay until their replacement has been fetched and checked.
 rm --recursive --force "${data:?}/$node"
 cp --recursive "/scratch/nodes/$node" "$data/$node"

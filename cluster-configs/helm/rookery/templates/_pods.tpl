@@ -166,6 +166,10 @@ env:
 
 {{- define "rookery.bucketMounts" -}}
 - { name: scratch, mountPath: /scratch }
+{{- include "rookery.roleMount" . }}
+{{- end }}
+
+{{- define "rookery.roleMount" -}}
 {{- if .Values.bucket.role }}
 - { name: role, mountPath: /etc/rookery/role, readOnly: true }
 {{- end }}
@@ -173,6 +177,10 @@ env:
 
 {{- define "rookery.bucketVolumes" -}}
 - {{ .Values.bucket.scratch | default (dict "emptyDir" dict) | merge (dict "name" "scratch") | toJson }}
+{{- include "rookery.roleVolume" . }}
+{{- end }}
+
+{{- define "rookery.roleVolume" -}}
 {{- if .Values.bucket.role }}
 - name: role
   projected:

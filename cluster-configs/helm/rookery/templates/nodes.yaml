@@ -1,4 +1,5 @@
 {{- if not .Values.restore }}
+{{- $usesBucket := .Values.bucket.attachments | default false }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -21,7 +22,7 @@ spec:
       {{- include "rookery.podLabels" (list . (include "rookery.nodeLabels" .)) | nindent 6 }}
       {{- include "rookery.podAnnotations" . | nindent 6 }}
     spec:
-      {{- include "rookery.pod" . | nindent 6 }}
+      {{- include (ternary "rookery.bucketPod" "rookery.pod" $usesBucket) . | nindent 6 }}
       {{- include "rookery.spread" (list . (include "rookery.nodeLabels" .)) | nindent 6 }}
       # 60 s for preStop, and 230 s in which a node moves 100,000 clients.
       terminationGracePeriodSeconds: 300
@@ -55,8 +56,17 @@ spec:
               [[ ! -e /var/lib/rookery/options ]] || read -ra options </var/lib/rookery/options
               rm --force /var/lib/rookery/options
               exec chatnode --config /etc/rookery/cluster.json5 --node "$$(</var/lib/rookery/id)" "$${options[@]}"
-          {{- with .Values.extraEnv }}
-          env: {{ toJson . }}
+          {{- if $usesBucket }}
+          {{- with .Values.bucket.secret }}
+          # Optional, because a node must start without the bucket.
+          envFrom:
+            - secretRef: { name: {{ quote . }}, optional: true }
+          {{- end }}
+          env:
+            {{- include "rookery.bucketVariables" . | indent 12 }}
+            {{- include "rookery.elements" .Values.extraEnv | indent 12 }}
+          {{- else if .Values.extraEnv }}
+          env: {{ toJson .Values.extraEnv }}
           {{- end }}
           ports:
             - { name: peer, containerPort: 7081 }
@@ -76,7 +86,9 @@ spec:
           volumeMounts:
             {{- include "rookery.mounts" . | nindent 12 }}
             - { name: data, mountPath: /var/lib/rookery }
+            {{- if $usesBucket }}{{ include "rookery.roleMount" . | indent 12 }}{{ end }}
       volumes: {{- include "rookery.volumes" . | nindent 8 }}
+        {{- if $usesBucket }}{{ include "rookery.roleVolume" . | indent 8 }}{{ end }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -64,8 +64,8 @@
 {{- end }}
 {{- $variables := list
   "ALLOW_ZONE_LOSS" "AWS_ENDPOINT_URL" "AWS_ENDPOINT_URL_STS" "AWS_REGION" "AWS_ROLE_ARN"
-  "AWS_WEB_IDENTITY_TOKEN_FILE" "CHANGE" "CLIENT_URL" "CLUSTER_DOMAIN" "DOMAIN" "INITIAL_NODES" "KEEP"
-  "NODES" "ORDINAL" "POD" "POD_IP" "RELEASE" "RESTORE" "ROOKERY_ADDRESS" "ROOKERY_TOKEN" "SECRET"
+  "AWS_WEB_IDENTITY_TOKEN_FILE" "CHANGE" "CLIENT_URL" "CLUSTER_DOMAIN" "DOMAIN" "FILES" "INITIAL_NODES"
+  "KEEP" "NODES" "ORDINAL" "POD" "POD_IP" "RELEASE" "RESTORE" "ROOKERY_ADDRESS" "ROOKERY_TOKEN" "SECRET"
   "SETTINGS" "SHARDS" "SHARE_WORKERS" "TO" "WAIT_SECONDS" "WORKER" "ZONE" }}
 {{- $volumes := list "configuration" "data" "role" "scratch" "secrets" }}
 {{- range $key, $taken := dict "extraEnv" $variables "extraVolumes" $volumes }}
@@ -85,12 +85,16 @@
 {{- if regexMatch "/[0-9]{8}T[0-9]{6}\\.[0-9]{3}Z(/manifest-[^/]+)?/?$" .Values.backup.to }}
 {{- fail "backup.to must not name a series, because each backup chooses its own." }}
 {{- end }}
-{{- range $key, $address := dict "backup.to" .Values.backup.to "restore" .Values.restore }}
+{{- $hasBucket := and (regexMatch "^https?://." .Values.bucket.endpoint) (or .Values.bucket.secret .Values.bucket.role) }}
+{{- if and .Values.bucket.attachments (not $hasBucket) }}
+{{- fail "bucket.attachments needs bucket.endpoint, such as https://s3.example, and bucket.secret or bucket.role." }}
+{{- end }}
+{{- range $key, $address := dict "backup.to" .Values.backup.to "restore" .Values.restore "restoreFiles" .Values.restoreFiles }}
 {{- if $address }}
 {{- if not (regexMatch "^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/.*)?$" $address) }}
 {{- fail (printf "%s must be like s3://backups/chat, with a valid name of a bucket." $key) }}
 {{- end }}
-{{- if not (and (regexMatch "^https?://." $.Values.bucket.endpoint) (or $.Values.bucket.secret $.Values.bucket.role)) }}
+{{- if not $hasBucket }}
 {{- fail (printf "%s needs bucket.endpoint, such as https://s3.example, and bucket.secret or bucket.role." $key) }}
 {{- end }}
 {{- end }}
