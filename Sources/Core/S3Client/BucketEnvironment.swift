@@ -10,11 +10,14 @@ public struct BucketEnvironment: Sendable {
 
     private static let bucketMarker = "{bucket}"
 
-    let bucket: String
-    let server: ServerAddress
-    /// `/BUCKET`, or nothing if the host names the bucket.
-    let bucketPath: String
+    private(set) var bucket: String
+    private(set) var server: ServerAddress
     let credentials: Credentials
+    /// The server's URL before and after the bucket's name; nil unless the host names the bucket.
+    private let hostPattern: (start: Substring, end: Substring)?
+
+    /// `/BUCKET`, or nothing if the host names the bucket.
+    var bucketPath: String { hostPattern == nil ? "/\(bucket)" : "" }
 
     /// The server that gets the token of a role; nil with an access key.
     public var tokenService: String? {
@@ -30,12 +33,21 @@ public struct BucketEnvironment: Sendable {
         let start = endpoint.prefix { $0 != "{" }
         let rest = endpoint.dropFirst(start.count)
         let isInHost = rest.hasPrefix(Self.bucketMarker)
-        let url =
-            isInHost ? "\(start)\(bucket)\(rest.dropFirst(Self.bucketMarker.count))" : endpoint
+        hostPattern = isInHost ? (start, rest.dropFirst(Self.bucketMarker.count)) : nil
+        let url = hostPattern.map { "\($0.start)\(bucket)\($0.end)" } ?? endpoint
         self.bucket = bucket
         server = try ServerAddress(url, from: "AWS_ENDPOINT_URL")
-        bucketPath = isInHost ? "" : "/\(bucket)"
         credentials = try Self.credentials(in: variables, for: server)
+    }
+
+    /// The same service and credentials for another bucket.
+    func with(bucket: String) throws(BucketFailure) -> BucketEnvironment {
+        var other = self
+        other.bucket = bucket
+        if let (start, end) = hostPattern {
+            other.server = try ServerAddress("\(start)\(bucket)\(end)", from: "AWS_ENDPOINT_URL")
+        }
+        return other
     }
 
     private static func credentials(

@@ -16,6 +16,7 @@ struct BucketRefusal: CustomStringConvertible {
     }
 
     var isMissingObject: Bool { status == 404 && code == "NoSuchKey" }
+    var isFailedCondition: Bool { status == 412 }
 
     /// Whether a temporary key may have expired.
     var isStaleKey: Bool {
@@ -27,7 +28,7 @@ struct BucketRefusal: CustomStringConvertible {
     var isTransient: Bool {
         let codes = [
             "RequestTimeout", "IncompleteBody", "XAmzContentSHA256Mismatch", "BadDigest",
-            "IDPCommunicationError", "Throttling",
+            "IDPCommunicationError", "Throttling", "ConditionalRequestConflict",
         ]
         return !isFull
             && ([408, 429, 500, 502, 503, 504].contains(status) || codes.contains(code ?? ""))

@@ -9,6 +9,8 @@ public enum BucketRequest: Sendable {
     case readRange(key: String, Range<Int>)
     case download(key: String, bytesMaximum: Int, path: String)
     case write(key: String, ObjectBody)
+    /// Writes unless the object exists. A repeat may find the object of its own first attempt.
+    case create(key: String, ObjectBody)
     case delete(key: String)
 
     /// A page has 1,000 keys.
@@ -23,7 +25,7 @@ public enum BucketRequest: Sendable {
         case .list, .read, .delete: 0
         case .readRange(_, let range): range.count
         case .download(_, let bytes, _): bytes
-        case .write(_, let body): body.bytes
+        case .write(_, let body), .create(_, let body): body.bytes
         }
     }
 
@@ -32,7 +34,7 @@ public enum BucketRequest: Sendable {
         switch self {
         case .list(let prefix, _, _): ("list", prefix)
         case .read(let key, _), .readRange(let key, _), .download(let key, _, _): ("read", key)
-        case .write(let key, _): ("write", key)
+        case .write(let key, _), .create(let key, _): ("write", key)
         case .delete(let key): ("delete", key)
         }
     }
@@ -40,7 +42,7 @@ public enum BucketRequest: Sendable {
     var method: HTTPTransfer.Method {
         switch self {
         case .list, .read, .readRange, .download: .get
-        case .write: .put
+        case .write, .create: .put
         case .delete: .delete
         }
     }
@@ -63,7 +65,8 @@ public enum BucketRequest: Sendable {
             query.removeAll { $0.value.isEmpty }
         case .readRange(_, let range):
             headers.append(("range", "bytes=\(range.lowerBound)-\(range.upperBound - 1)"))
-        case .write(_, let body):
+        case .write(_, let body), .create(_, let body):
+            if case .create = self { headers.append(("if-none-match", "*")) }
             headers.append(("content-md5", Base64.text(of: body.md5)))
             digest = body.sha256
         case .read, .download, .delete: break
@@ -86,7 +89,7 @@ public enum BucketRequest: Sendable {
             transfer.answerBytesMaximum = max(transfer.answerBytesMaximum, range.count)
         case .download(_, let bytes, let path):
             (transfer.answerBytesMaximum, transfer.destination) = (bytes, path)
-        case .write(_, let body): transfer.source = body.source
+        case .write(_, let body), .create(_, let body): transfer.source = body.source
         case .delete: break
         }
     }

@@ -60,6 +60,12 @@ struct SecretsReading {
         }
         if node.mail?.user != nil { mailPassword = readPassword(Secrets.mailFile) }
         if proxyUser != nil { proxyPassword = readPassword(Secrets.proxyFile) }
+        do throws(SecretsFailure) {
+            _ = try BucketSecret.variables(in: directory)
+        } catch {
+            // Only old attachments depend on the bucket, so the node must start without it.
+            warnings.append("\(error)")
+        }
     }
 
     private mutating func readClientSecret(of issuer: IssuerSettings) {

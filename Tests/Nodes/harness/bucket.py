@@ -49,6 +49,8 @@ class Requests(http.server.BaseHTTPRequestHandler):
             status, content = refusal(400, "XAmzContentSHA256Mismatch")
         elif bucket != "backups":
             status, content = refusal(404, "NoSuchBucket")
+        elif self.headers["If-None-Match"] == "*" and key in self.server.objects:
+            status, content = refusal(412, "PreconditionFailed")
         else:
             status, content = self.server.answer(self.command, key, query, body)
         if status == 200 and self.headers["Range"]:
