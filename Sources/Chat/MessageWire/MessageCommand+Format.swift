@@ -7,6 +7,7 @@ extension MessageCommand {
         if format >= .fifth { return true }
         if case .moveHook(_, _, let postponed) = self, !postponed.isEmpty { return false }
         if case .expiry(.purgeExpired) = self { return false }
+        if case .attachment(.bucket) = self { return false }
         if format >= .fourth { return true }
         if needsFourthFormat { return false }
         if format >= .third { return true }

@@ -12,6 +12,7 @@ internal import MessageWire
 // - The chat lists of users have exactly the chats in which they are members.
 // - The totals of the group equal what its chats add up to.
 // - The sizes and indexes of attachments agree with their records.
+// - No living part is doomed, and only sealed parts are copied or cold.
 extension MessageMachine {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {
@@ -34,6 +35,7 @@ extension MessageMachine {
         invariant(totals == counted, "\(group) counts \(totals) and has \(counted)")
         attachments.checkInvariants()
         uses.checkInvariants()
+        checkBucket()
     }
 }
 

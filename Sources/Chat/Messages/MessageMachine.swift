@@ -174,12 +174,14 @@ public struct MessageMachine: ReplicatedMachine {
         // A leader makes no lookups before the first seal.
         chats.erasures.wantsSeal || isRemovalDue(at: applied.time)
             || lastSeal.number == 0 && needsDates || openScans.justifySeal
+            || attachments.bucket?.isSealOrdered == true
     }
 
     public var sealedContents: SealedContents {
         var contents = SealedContents()
         contents.descent = descent
-        (contents.parts, contents.purge) = (attachments.parts(through: lastSeal.number), purge)
+        contents.purge = purge
+        listParts(in: &contents)
         return contents
     }
 
@@ -215,7 +217,8 @@ public struct MessageMachine: ReplicatedMachine {
             snapshot: snapshot, rowBytes: rows.bytesCount + table.appendix.bytesEstimate,
             released: released)
         adopted.wantsSnapshot =
-            !table.changes.removedParts.isEmpty
+            !table.changes.removedParts.isEmpty || !table.changes.cooledParts.isEmpty
+            || table.appendix.attachments.bucket?.returnSeal == table.seal.number
             || table.changes.purge?.generation == table.seal.number
         return adopted
     }
@@ -227,6 +230,7 @@ public struct MessageMachine: ReplicatedMachine {
         var changes = attachments.seal(seal.number)
         changes.removedParts = takeRemovedPartsIfDue()
         changes.purge = purge
+        sealBucket(seal.number, into: &changes)
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
         (totals.openMessages, totals.openBytes, openScans) = (0, 0, OpenScans())
         if isPlanted(.sealedIDsForgotten) { return MessageOutcome(.marked) }

@@ -9,7 +9,9 @@ struct Appendix: Sendable {
     var isEmpty: Bool { attachments.isEmpty && uses.isEmpty && erasures.isEmpty }
 
     /// About its size in a snapshot.
-    var bytesEstimate: Int { 144 * attachments.records.count + 32 * uses.count }
+    var bytesEstimate: Int {
+        144 * attachments.records.count + 32 * uses.count + (attachments.bucket?.bytesEstimate ?? 0)
+    }
 }
 
 /// The state of a message group at one log index, as references to its partitions.

@@ -74,6 +74,12 @@ public protocol ReplicatedMachine: Sendable {
     /// Takes time for each attachment.
     var sealedContents: SealedContents { get }
 
+    /// Detaches a backup's state from the bucket of its cluster, and returns whether that changed it.
+    ///
+    /// - Parameter address: a prefix without an owner, which gets the cold parts. With nil, all
+    ///   parts belong on the disks.
+    mutating func replaceBucket(with address: String?) -> Bool
+
     /// For a command that depends on sealed entries: the same command with what they say. It holds
     /// until the next seal. Nil for nearly all commands.
     func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse?
@@ -108,6 +114,7 @@ extension ReplicatedMachine {
     public var openBytes: Int { 0 }
     public var wantsSeal: Bool { false }
     public var sealedContents: SealedContents { SealedContents() }
+    public mutating func replaceBucket(with address: String?) -> Bool { false }
     public func sealCommand(stamp: UInt64) -> Bytes { unreachable("\(Self.self) has no history") }
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? { nil }
     public func chat(keepingOrderOf command: Bytes) -> ChatID? { nil }

@@ -160,6 +160,14 @@ public struct SealChanges: Sendable {
     public var addedParts: [(part: AttachmentPart, bytes: Bytes)] = []
     /// Of earlier seals.
     public var removedParts: [AttachmentPart] = []
+    /// Parts of earlier seals that are in the bucket, and need no file from now on. Ascending.
+    public var cooledParts: [AttachmentPart] = []
+    /// Cold parts that need their files again, because the group leaves the bucket. Ascending.
+    public var returnedParts: [AttachmentPart] = []
+    /// The address of the group's bucket after this seal.
+    public var bucket: String?
+    /// Whether this seal or an earlier one has returned the cold parts.
+    public var isLeavingBucket = false
     /// The newest one, also if it was ordered earlier.
     public var purge: (any HistoryPurge)?
 
@@ -172,6 +180,11 @@ public struct SealedContents: Sendable {
     public var descent: Descent?
     /// Ascending.
     public var parts: [AttachmentPart] = []
+    /// The cold ones among `parts`. There are none unless the group leaves the bucket.
+    public var returnedParts: [AttachmentPart] = []
+    /// The address of the group's bucket.
+    public var bucket: String?
+    public var isLeavingBucket = false
     public var purge: (any HistoryPurge)?
 
     public init() {}

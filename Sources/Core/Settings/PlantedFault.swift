@@ -66,6 +66,21 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     /// Each fetch begins with the same replica, even if that one stays silent.
     case silentSourceAskedAgain
 
+    // MARK: Attachments in a bucket
+
+    /// A part counts as copied as soon as the bucket has acknowledged the write.
+    case copyNotReadBack
+    /// A replica removes the file of a cold part before its durable snapshot has that seal.
+    case coldPartRemovedEarly
+    /// A leader writes and deletes objects whichever cluster owns the prefix.
+    case bucketOwnerIgnored
+    /// A leader forgets a doomed object without deleting it a second time.
+    case objectDeletedOnce
+    /// The bytes of a cold part are served without a check of their hash.
+    case coldBytesUnchecked
+    /// A failing bucket makes uploads fail.
+    case bucketFailureStopsUploads
+
     // MARK: Going back in time
 
     /// A recovered group goes on in its old timeline, so it gives ids again.

@@ -88,20 +88,21 @@ public enum AttachmentCommand: Hashable, Sendable {
     case withdraw(AttachmentHold)
     /// Ends the user's attachment, whatever uses it.
     case delete(AttachmentID, by: UserID)
+    case bucket(BucketCommand)
 
     public var attachment: AttachmentID? {
         switch self {
         case .create(let id, _, _), .append(let id, _, _, _, _), .delete(let id, _): id
         case .claim(let claim): claim.attachment
         case .hold(let hold), .withdraw(let hold): hold.claim.attachment
-        case .release: nil
+        case .release, .bucket: nil
         }
     }
 
     var needsThirdFormat: Bool {
         switch self {
         case .create, .append, .claim, .release: false
-        case .hold, .withdraw, .delete: true
+        case .hold, .withdraw, .delete, .bucket: true
         }
     }
 }
@@ -169,6 +170,7 @@ extension AttachmentCommand: ByteCodable {
         case .hold(let hold): writer.write(tag: 96, hold)
         case .withdraw(let hold): writer.write(tag: 97, hold)
         case .delete(let id, let user): writer.write(tag: 98, id, user)
+        case .bucket(let command): writer.write(tag: 240, command)
         }
     }
 
@@ -183,6 +185,7 @@ extension AttachmentCommand: ByteCodable {
         case 96: self = .hold(try reader.read())
         case 97: self = .withdraw(try reader.read())
         case 98: self = try reader.readCase(Self.delete)
+        case 240: self = .bucket(try reader.read())
         case let tag: throw reader.unknown("attachment command", tag: tag)
         }
     }

@@ -16,6 +16,7 @@ public enum AttachmentQuery: Hashable, Sendable {
     /// Answered like `isShown`, for the owner: a place shows the attachment unless it has expired
     /// there.
     case isUnexpired(AttachmentID, in: [AttachmentPlace])
+    indirect case bucket(BucketQuery)
 
     var chat: ChatID? {
         switch self {
@@ -23,7 +24,7 @@ public enum AttachmentQuery: Hashable, Sendable {
         case .isReadable(_, let chat, _): chat
         case .isShown(_, let places, _), .isUnexpired(_, let places): places.first?.chat
         case .uploads(let user, _): user.uploadsRoute
-        case .unused: nil
+        case .unused, .bucket: nil
         }
     }
 }
@@ -41,6 +42,7 @@ public enum AttachmentAnswer: Hashable, Sendable {
     /// No place of this group shows it. These belong to other groups.
     case notShown(elsewhere: [AttachmentPlace])
     case uploads(UploadList)
+    indirect case bucket(BucketAnswer)
 }
 
 extension AttachmentQuery: ByteCodable {
@@ -53,6 +55,7 @@ extension AttachmentQuery: ByteCodable {
         case .isShown(let id, let places, let user): writer.write(tag: 96, id, places, user)
         case .uploads(let user, let place): writer.write(tag: 97, user, place)
         case .isUnexpired(let id, let places): writer.write(tag: 98, id, places)
+        case .bucket(let query): writer.write(tag: 240, query)
         }
     }
 
@@ -65,6 +68,7 @@ extension AttachmentQuery: ByteCodable {
         case 96: self = try reader.readCase(Self.isShown)
         case 97: self = try reader.readCase(Self.uploads)
         case 98: self = try reader.readCase(Self.isUnexpired)
+        case 240: self = .bucket(try reader.read())
         case let tag: throw reader.unknown("attachment query", tag: tag)
         }
     }
@@ -82,6 +86,7 @@ extension AttachmentAnswer: ByteCodable {
         case .unused(let claims): writer.write(tag: 3, claims)
         case .notShown(let places): writer.write(tag: 96, places)
         case .uploads(let list): writer.write(tag: 97, list)
+        case .bucket(let answer): writer.write(tag: 240, answer)
         }
     }
 
@@ -93,6 +98,7 @@ extension AttachmentAnswer: ByteCodable {
         case 3: self = .unused(try reader.readList())
         case 96: self = .notShown(elsewhere: try reader.readList())
         case 97: self = .uploads(try reader.read())
+        case 240: self = .bucket(try reader.read())
         case let tag: throw reader.unknown("attachment answer", tag: tag)
         }
     }

@@ -17,6 +17,8 @@ struct AttachmentTable: Sendable {
     private static let partOverheadBytes = 16 << 10
     /// How long a hold keeps an expired file. It is longer than a request may take by default.
     private static let holdSeconds = 15
+    /// In the count of `removed`, so that a group without a bucket keeps the bytes of format 4.
+    private static let bucketBit: UInt32 = 1 << 31
 
     private(set) var records = AttachmentRecords()
     /// The bytes of the parts that are no files yet.
@@ -27,14 +29,27 @@ struct AttachmentTable: Sendable {
     private var owners = BucketedMap<UserID, Owner>()
     private(set) var storedBytes = 0
     private(set) var openBytes = 0
+    /// Empty until the first ledger, so that a group without a bucket stays small.
+    private var boxedBucket: [BucketLedger?] = []
 
     init() {}
 
-    var isEmpty: Bool { records.isEmpty && removed.isEmpty }
+    var isEmpty: Bool { records.isEmpty && removed.isEmpty && bucket == nil }
 
-    /// About the memory of the records and the owners' lists.
+    var bucket: BucketLedger? {
+        get { boxedBucket.first ?? nil }
+        _modify {
+            if boxedBucket.isEmpty { boxedBucket = [nil] }
+            yield &boxedBucket[0]
+        }
+    }
+
+    /// - Parameter part: a living one.
+    func isCold(_ part: AttachmentPart) -> Bool { bucket?.isCold(part) == true }
+
+    /// About the memory of the records, the ledger and the owners' lists.
     var memoryBytes: Int {
-        var bytes = records.memoryBytes
+        var bytes = records.memoryBytes + (bucket?.bytesEstimate ?? 0)
         owners.visitAll { bytes += 80 + $1.uploads.capacity * MemoryLayout<UploadPlace>.stride }
         return bytes
     }
@@ -74,6 +89,7 @@ struct AttachmentTable: Sendable {
             group: seal.group, seal: seal.number, attachment: id, offset: UInt32(chunk.offset),
             bytesCount: UInt32(bytes.count), hash: XXH64.hash(bytes))
         add(part, bytes, at: time)
+        if bucket != nil { bucket?.local.insert(part, at: record.created ?? .zero) }
         return .stored(bytesCount: UInt64(part.range.upperBound))
     }
 
@@ -195,6 +211,7 @@ struct AttachmentTable: Sendable {
         if wasLast == true { owners[record.upload.owner] = nil }
         storedBytes -= record.storedBytes
         for part in record.parts {
+            if bucket != nil { bucket?.noteEnd(of: part, nextSeal: seal) }
             if part.seal < seal {
                 removed.append(part)
             } else {
@@ -221,6 +238,7 @@ struct AttachmentTable: Sendable {
         }
         for (part, bytes) in unwritten where isKept(part.attachment) { kept.hold(bytes, of: part) }
         kept.removed = removed.filter { isKept($0.attachment) }
+        if let bucket { kept.bucket = bucket.keeping(partitions) }
         return kept
     }
 
@@ -257,9 +275,11 @@ struct AttachmentTable: Sendable {
     }
 
     /// Ascending.
-    func parts(through seal: UInt64) -> [AttachmentPart] {
+    func parts(where isWanted: (AttachmentPart) -> Bool) -> [AttachmentPart] {
         var parts: [AttachmentPart] = []
-        records.visitAll { _, record in parts += record.parts.lazy.filter { $0.seal <= seal } }
+        records.visitAll { _, record in
+            for part in record.parts where isWanted(part) { parts.append(part) }
+        }
         return parts.sorted()
     }
 
@@ -277,7 +297,9 @@ struct AttachmentTable: Sendable {
                 writer.writeRaw(bytes)
             }
         }
-        writer.write(list: removed)
+        writer.write(UInt32(removed.count) | (bucket == nil ? 0 : Self.bucketBit))
+        for part in removed { writer.write(part) }
+        if let bucket { writer.write(bucket) }
     }
 
     init(sealedThrough seal: UInt64, from reader: inout ByteReader) throws(DecodeFailure) {
@@ -303,7 +325,9 @@ struct AttachmentTable: Sendable {
         for place in places.sorted() {
             if let record = records[place.attachment] { count(record, as: place.attachment) }
         }
-        removed = try reader.readList()
+        let word = try reader.read(UInt32.self)
+        for _ in 0..<word & ~Self.bucketBit { removed.append(try reader.read()) }
+        if word & Self.bucketBit != 0 { bucket = try BucketLedger(from: &reader) }
     }
 }
 

@@ -63,6 +63,7 @@ extension MessageMachine {
                 bytes, to: id, by: user, chunk: (offset, chunkEnd), seal: (group, seal), at: time)
         case .claim(let claim): return attachments.claim(claim, at: time)
         case .hold(let hold): return attachments.add(hold, at: time)
+        case .bucket(let command): return changeBucket(by: command)
         case .withdraw(let hold): attachments.withdraw(hold)
         case .release(let claims, let end): attachments.release(claims, madeBefore: end, seal: seal)
         case .delete(let id, let user):
@@ -98,6 +99,7 @@ extension MessageMachine {
             return response(about: places) { isUnexpired(AttachmentClaim(id, for: $0)) }
         case .uploads(let user, let place):
             return .now(.attachment(.uploads(attachments.uploads(of: user, before: place))))
+        case .bucket(let query): return .now(.attachment(.bucket(bucketAnswer(to: query))))
         case .unused(let claims): return .now(.attachment(.unused(claims.filter(isUnused))))
         }
         return .now(.refused(.attachmentMissing))

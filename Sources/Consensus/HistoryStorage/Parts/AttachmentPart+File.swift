@@ -2,32 +2,14 @@ public import Base
 public import LogStorage
 
 /// The file of a part has its bytes and nothing else. Its name says how to check them.
-///
-///     attachment-<group>-<seal>-<id>-<offset>-<bytes>-<hash>
 extension AttachmentPart {
-    private static let prefix = "attachment-"
-
     /// Whether the file is a part, finished or not.
-    public static func isPart(_ file: FileName) -> Bool { file.text.hasPrefix(prefix) }
+    public static func isPart(_ file: FileName) -> Bool { file.text.hasPrefix(namePrefix) }
 
     /// Nil for all other files, unfinished parts included.
-    public init?(_ file: FileName) {
-        let words = file.text.utf8.split(separator: UInt8(ascii: "-")).map { Substring($0) }
-        guard words.count == 7, let group = UInt32(words[1]), let seal = UInt64(words[2]),
-            let id = UInt64(words[3], radix: 16), let offset = UInt32(words[4]),
-            let count = UInt32(words[5]), let hash = UInt64(words[6], radix: 16)
-        else { return nil }
-        self.init(
-            group: ReplicaGroupID(group), seal: seal, attachment: AttachmentID(id), offset: offset,
-            bytesCount: count, hash: hash)
-        guard self.file == file else { return nil }
-    }
+    public init?(_ file: FileName) { self.init(name: file.text) }
 
-    public var file: FileName {
-        FileName(
-            made: "\(Self.prefix)\(group.digits)-\(seal)-\(HexDigits.encode(attachment.rawValue))"
-                + "-\(offset)-\(bytesCount)-\(HexDigits.encode(hash))")
-    }
+    public var file: FileName { FileName(made: name) }
 
     var unfinishedFile: FileName { FileName(made: file.text + RunName.unfinishedSuffix) }
 

@@ -67,6 +67,40 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
     }
 }
 
+/// The name of a part's file, which is also that of its object in the folder of its partition.
+///
+///     attachment-<group>-<seal>-<id>-<offset>-<bytes>-<hash>
+extension AttachmentPart {
+    public static let namePrefix = "attachment-"
+
+    public init?(name: String) {
+        let words = name.utf8.split(separator: UInt8(ascii: "-")).map { Substring($0) }
+        guard words.count == 7, let group = UInt32(words[1]), let seal = UInt64(words[2]),
+            let id = UInt64(words[3], radix: 16), let offset = UInt32(words[4]),
+            let count = UInt32(words[5]), let hash = UInt64(words[6], radix: 16)
+        else { return nil }
+        self.init(
+            group: ReplicaGroupID(group), seal: seal, attachment: AttachmentID(id), offset: offset,
+            bytesCount: count, hash: hash)
+        guard self.name == name else { return nil }
+    }
+
+    /// Nil for any key that no node would write.
+    public init?(objectKey: String) {
+        self.init(name: String(objectKey.drop { $0 != "/" }.dropFirst()))
+        guard self.objectKey == objectKey, (1...Self.bytesMaximum).contains(range.count) else {
+            return nil
+        }
+    }
+
+    public var name: String {
+        "\(Self.namePrefix)\(group.digits)-\(seal)-\(HexDigits.encode(attachment.rawValue))"
+            + "-\(offset)-\(bytesCount)-\(HexDigits.encode(hash))"
+    }
+
+    public var objectKey: String { "\(PartitionID.of(chat: attachment.route).rawValue)/\(name)" }
+}
+
 extension AttachmentPart: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(group.rawValue)

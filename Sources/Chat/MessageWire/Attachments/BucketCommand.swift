@@ -1,0 +1,85 @@
+public import Base
+
+/// Changes what a message group knows of the bucket. Each may be repeated. Since format 5.
+public enum BucketCommand: Hashable, Sendable {
+    /// A step ignores the parts to which it does not apply.
+    public enum Step: Hashable, Sendable {
+        /// The restored cluster has become the owner of its prefix.
+        case claimed
+        /// The leader has written these parts and read them back.
+        case copied([AttachmentPart])
+        /// Orders a seal, which makes the copied parts cold.
+        case cool
+        /// The leader has deleted these objects for the first time.
+        case deleted([AttachmentPart])
+        /// The leader has deleted these objects for the second time.
+        case forget([AttachmentPart])
+        /// After `turnOff`, this replica has all cold parts on its disk again.
+        case returned(ReplicaID)
+        /// After `turnOff`, orders the seal at which the group forgets the bucket.
+        case finish
+        /// Ends the attachments of these cold parts, whose objects are lost.
+        case lose([AttachmentPart])
+        /// Has the leader delete these stray objects.
+        case doom([AttachmentPart])
+    }
+
+    /// The most parts that a sender puts into one command, query or answer.
+    public static let partsMaximum = 1_024
+
+    /// Refused while the group has another address, or is leaving this one.
+    case turnOn(address: String)
+    case turnOff
+    /// Refused unless the group has this `BucketSummary.epoch`.
+    case step(Step, epoch: UInt64)
+}
+
+extension BucketCommand: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .turnOn(let address): writer.write(tag: 0, address)
+        case .turnOff: writer.write(tag: 1)
+        case .step(let step, let epoch): writer.write(tag: 2, step, epoch)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .turnOn(address: try reader.readCountedText())
+        case 1: self = .turnOff
+        case 2: self = try reader.readCase(Self.step)
+        case let tag: throw reader.unknown("bucket command", tag: tag)
+        }
+    }
+}
+
+extension BucketCommand.Step: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        switch self {
+        case .claimed: writer.write(tag: 0)
+        case .copied(let parts): writer.write(tag: 1, parts)
+        case .cool: writer.write(tag: 2)
+        case .deleted(let parts): writer.write(tag: 3, parts)
+        case .forget(let parts): writer.write(tag: 4, parts)
+        case .returned(let replica): writer.write(tag: 5, replica.rawValue)
+        case .finish: writer.write(tag: 6)
+        case .lose(let parts): writer.write(tag: 7, parts)
+        case .doom(let parts): writer.write(tag: 8, parts)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        switch try reader.read(UInt8.self) {
+        case 0: self = .claimed
+        case 1: self = .copied(try reader.readList())
+        case 2: self = .cool
+        case 3: self = .deleted(try reader.readList())
+        case 4: self = .forget(try reader.readList())
+        case 5: self = .returned(ReplicaID(try reader.read(UInt64.self)))
+        case 6: self = .finish
+        case 7: self = .lose(try reader.readList())
+        case 8: self = .doom(try reader.readList())
+        case let tag: throw reader.unknown("bucket step", tag: tag)
+        }
+    }
+}

@@ -1,0 +1,203 @@
+public import Base
+public import MessageWire
+
+/// The commands and queries about the bucket. What the disks need changes only at seals.
+extension MessageMachine {
+    /// Do not keep it, or the next change copies it.
+    public var bucketLedger: BucketLedger? { attachments.bucket }
+
+    public var bucket: BucketSummary? {
+        guard let ledger = attachments.bucket else { return nil }
+        var summary = BucketSummary(address: ledger.address, epoch: ledger.epoch)
+        (summary.isLeaving, summary.isClaimed) = (ledger.isLeaving, ledger.isClaimed)
+        summary.localBytes = ledger.localBytes
+        summary.coldBytes = attachments.storedBytes - ledger.localBytes
+        (summary.doomedCount, summary.deletedCount) = (ledger.doomed.count, ledger.deleted.count)
+        return summary
+    }
+
+    /// The share of `attachmentBytes` that needs no disk.
+    public var coldBytes: Int {
+        guard let ledger = attachments.bucket, !ledger.isReturning else { return 0 }
+        return attachments.storedBytes - ledger.localBytes
+    }
+
+    /// All living parts that are sealed, cold or not. Ascending and slow, like the next two.
+    public var sealedParts: [AttachmentPart] { attachments.parts { $0.seal <= lastSeal.number } }
+
+    public var coldParts: [AttachmentPart] {
+        attachments.bucket.map { attachments.parts(where: $0.isCold) } ?? []
+    }
+
+    /// The objects that wait for their first or second deletion.
+    public var doomedParts: [AttachmentPart] {
+        attachments.bucket.map { ($0.doomed.all + $0.deleted.all).sorted() } ?? []
+    }
+
+    /// - Parameter part: a living one.
+    public func isCold(_ part: AttachmentPart) -> Bool { attachments.isCold(part) }
+
+    public func standing(of part: AttachmentPart) -> PartStanding {
+        guard let ledger = attachments.bucket, isHere(part.attachment.route) else {
+            return .unknown
+        }
+        if !ledger.isCold(part) { return .local }
+        if ledger.doomed.contains(part) || ledger.deleted.contains(part) { return .doomed }
+        if attachments.records[part.attachment]?.parts.contains(part) == true { return .cold }
+        return part.seal <= lastSeal.number ? .stray : .unknown
+    }
+
+    /// The cold ones among the next parts, and where to go on; nil after the last.
+    public func coldPage(from start: PartCursor) -> (parts: [AttachmentPart], next: PartCursor?) {
+        guard let ledger = attachments.bucket else { return ([], nil) }
+        var (parts, left, offset) = ([AttachmentPart](), BucketCommand.partsMaximum, UInt32(0))
+        let next = attachments.records.visit(from: start.attachment) { id, record in
+            guard left > 0 else { return false }
+            let rest = record.parts.drop { id == start.attachment && $0.offset < start.offset }
+            parts += rest.prefix(left).filter(ledger.isCold)
+            if let first = rest.dropFirst(left).first {
+                offset = first.offset
+                return false
+            }
+            left -= max(1, rest.count)
+            return true
+        }
+        return (parts, next.map { PartCursor(attachment: $0, offset: offset) })
+    }
+
+    func bucketAnswer(to query: BucketQuery) -> BucketAnswer {
+        switch query {
+        case .summary(let time):
+            let bytes = attachments.bucket?.waitingBytes(dueBy: time) ?? 0
+            return .summary(bucket, waitingBytes: UInt64(bytes))
+        case .coldParts(let start):
+            let page = coldPage(from: start)
+            return .coldParts(page.parts, next: page.next)
+        case .standings(let parts): return .standings(parts.map(standing(of:)))
+        }
+    }
+
+    // MARK: Commands
+
+    mutating func changeBucket(by command: BucketCommand) -> MessageReply {
+        switch command {
+        case .turnOn(let address):
+            guard (1...ObjectRequest.addressBytesMaximum).contains(address.utf8.count) else {
+                return .refused(.invalidField("address"))
+            }
+            if let ledger = attachments.bucket {
+                let isRepeat = ledger.address.utf8.elementsEqual(address.utf8) && !ledger.isLeaving
+                return isRepeat ? .marked : .refused(.notAllowed)
+            }
+            attachments.bucket = newLedger(for: address)
+        case .turnOff:
+            guard attachments.bucket?.isLeaving == false else { break }
+            attachments.bucket?.isLeaving = true
+            attachments.bucket?.isSealOrdered = true
+        case .step(let step, let epoch):
+            guard attachments.bucket?.epoch == epoch else { return .refused(.notAllowed) }
+            take(step)
+        }
+        return .marked
+    }
+
+    private mutating func take(_ step: BucketCommand.Step) {
+        let (seal, time) = (lastSeal.number, applied.time)
+        switch step {
+        case .claimed: attachments.bucket?.isClaimed = true
+        case .copied(let parts):
+            for part in parts where part.seal <= seal {
+                guard let created = attachments.bucket?.local.remove(part) else { continue }
+                attachments.bucket?.copied.insert(part, at: created)
+            }
+        case .cool:
+            if attachments.bucket?.isLeaving == false { attachments.bucket?.isSealOrdered = true }
+        case .deleted(let parts):
+            for part in parts where attachments.bucket?.doomed.remove(part) != nil {
+                attachments.bucket?.deleted.insert(part, at: time)
+            }
+        case .forget(let parts): for part in parts { attachments.bucket?.deleted.remove(part) }
+        case .returned(let replica):
+            guard let ledger = attachments.bucket, ledger.isReturning else { return }
+            attachments.bucket?.returned = ledger.returned.filter { $0 != replica } + [replica]
+        case .finish:
+            if attachments.bucket?.isReturning == true { attachments.bucket?.isSealOrdered = true }
+        case .lose(let parts):
+            for part in parts where standing(of: part) == .cold {
+                attachments.remove(part.attachment, seal: seal + 1)
+            }
+        case .doom(let parts):
+            for part in parts where standing(of: part) == .stray {
+                attachments.bucket?.doomed.insert(part, at: .zero)
+            }
+        }
+    }
+
+    /// A ledger in which the same parts are cold as now. It takes time for each attachment.
+    private func newLedger(for address: String) -> BucketLedger {
+        var local: [(part: AttachmentPart, created: WallTime)] = []
+        attachments.records.visitAll { _, record in
+            for part in record.parts where !isCold(part) {
+                local.append((part, record.created ?? .zero))
+            }
+        }
+        local.sort { $0.part < $1.part }
+        var ledger = BucketLedger(address: address, at: applied)
+        for (part, created) in local { ledger.local.insert(part, at: created) }
+        return ledger
+    }
+
+    @discardableResult
+    public mutating func replaceBucket(with address: String?) -> Bool {
+        guard address != nil || attachments.bucket != nil else { return false }
+        let ledger = address.map { newLedger(for: $0) }
+        attachments.bucket = ledger
+        attachments.bucket?.isClaimed = false
+        return true
+    }
+
+    // MARK: Seals
+
+    /// Call it for each seal.
+    mutating func sealBucket(_ seal: UInt64, into changes: inout SealChanges) {
+        guard var ledger = attachments.bucket else { return }
+        if ledger.isSealOrdered {
+            ledger.isSealOrdered = false
+            if ledger.isReturning {
+                attachments.bucket = nil
+                return
+            } else if ledger.isLeaving {
+                (changes.returnedParts, ledger.returnSeal) = (coldParts, seal)
+            } else {
+                (changes.cooledParts, ledger.copied) = (ledger.copied.all, TimedParts())
+            }
+            attachments.bucket = ledger
+        }
+        (changes.bucket, changes.isLeavingBucket) = (ledger.address, ledger.isReturning)
+    }
+
+    /// Fills in the parts that the disks need.
+    func listParts(in contents: inout SealedContents) {
+        contents.bucket = attachments.bucket?.address
+        contents.isLeavingBucket = attachments.bucket?.isReturning == true
+        guard let ledger = attachments.bucket, !ledger.isReturning else {
+            contents.parts = sealedParts
+            contents.returnedParts = contents.parts.filter(isCold)
+            return
+        }
+        let parts = ledger.local.all + ledger.copied.all
+        contents.parts = parts.filter { $0.seal <= lastSeal.number }.sorted()
+    }
+
+    /// Stops the process unless the ledger agrees with the records.
+    func checkBucket() {
+        guard let ledger = attachments.bucket else { return }
+        let listed = (ledger.local.all + ledger.copied.all).sorted()
+        invariant(listed == attachments.parts { !isCold($0) }, "a local part has no record")
+        let wrong = attachments.parts { part in
+            ledger.doomed.contains(part) || ledger.deleted.contains(part)
+                || part.seal > lastSeal.number && !ledger.local.contains(part)
+        }
+        invariant(wrong.isEmpty, "\(wrong) are doomed while they live, or copied before their seal")
+    }
+}

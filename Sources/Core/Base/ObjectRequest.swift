@@ -1,0 +1,53 @@
+/// One request to the bucket that has a cluster's old attachments. It may be repeated.
+public struct ObjectRequest: Hashable, Sendable {
+    /// Keys are relative to the address.
+    public enum Action: Hashable, Sendable {
+        /// Reads an object of at most `AttachmentPart.bytesMaximum`.
+        case read(key: String)
+        case write(key: String, Bytes)
+        case writeIfAbsent(key: String, Bytes)
+        case delete(key: String)
+        /// Lists one page of all objects. The token comes from the page before.
+        case list(token: String?)
+    }
+
+    /// The object that names the only cluster which may change the prefix.
+    public static let ownerKey = "owner"
+    public static let addressBytesMaximum = 512
+
+    /// `s3://BUCKET/PREFIX`
+    public let address: String
+    public let action: Action
+
+    public init(_ action: Action, at address: String) {
+        self.address = address
+        self.action = action
+    }
+}
+
+public enum ObjectResult: Hashable, Sendable {
+    case bytes(Bytes)
+    case done
+    /// The bucket exists, and has no such object.
+    case missing
+    /// `writeIfAbsent` has found an object.
+    case exists
+    case page([ListedObject], next: String?)
+    /// The cause, for operators. A write or a deletion may still take effect, even much later.
+    case failure(String)
+}
+
+public struct ListedObject: Hashable, Sendable {
+    public let key: String
+    public let bytesCount: Int
+
+    public init(key: String, bytesCount: Int) {
+        self.key = key
+        self.bytesCount = bytesCount
+    }
+}
+
+extension ClusterID {
+    /// The content of `ObjectRequest.ownerKey`; nil until both halves of the id are known.
+    public var ownerObject: Bytes? { life == nil ? nil : Bytes(description + "\n") }
+}
