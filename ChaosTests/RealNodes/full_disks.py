@@ -4,6 +4,7 @@ usage: python3 ChaosTests/RealNodes/full_disks.py
 """
 
 import errno
+import os
 import pathlib
 import shutil
 import subprocess
@@ -29,7 +30,7 @@ def mount_disks(cluster):
     disks = [cluster.folder / f"disk{node + 1}" for node in NODES]
     for disk, settings in zip(disks, cluster.nodes):
         disk.mkdir()
-        options = f"size={DISK_BYTES},mode=700"
+        options = f"size={DISK_BYTES},nr_inodes=5000,mode=700"
         subprocess.run(["mount", "-t", "tmpfs", "-o", options, "tmpfs", disk], check=True)
         cluster.callback(subprocess.run, ["umount", disk], check=True)
         (disk / "ballast").write_bytes(bytes(BALLAST_BYTES))
@@ -94,6 +95,16 @@ def check(cluster, chats, disks, what):
     print(f"{what}: all nodes live and return all {count} messages; {free} KiB free", flush=True)
 
 
+def restart_without_inodes(cluster, chats, disks):
+    for restart in range(5):
+        cluster.kill(0)
+        for number in range(os.statvfs(disks[0]).f_ffree):
+            (disks[0] / f"ballast-{restart}-{number}").touch()
+        cluster.launch()
+        await_reads(cluster, chats[0])
+    check(cluster, chats, disks, "n1 started five times without inodes")
+
+
 def run(cluster):
     disks = mount_disks(cluster)
     cluster.start()
@@ -127,6 +138,7 @@ def run(cluster):
     for node in NODES:
         cluster.lead(node)
         check(cluster, chats, disks, f"with space, and n{node + 1} leading")
+    restart_without_inodes(cluster, chats, disks)
 
 
 def main():

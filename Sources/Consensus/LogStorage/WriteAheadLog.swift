@@ -311,10 +311,11 @@ public struct WriteAheadLog: Sendable {
         if hasUnsyncedFrame {
             directives.append(.synchronize(segments[segments.count - 1].name))
         }
-        // A spare was there before the disk became full.
-        let size: SegmentSize = isShortOfSpace && spares.isEmpty ? .scarce : .ordinary
+        // On a full disk, a mere change of the header must not take the rest of the reserve.
+        let isHeaderNew = segmentFormat != format || segmentClusterID != clusterID
+        let isScarce = isReserveInUse && (spares.isEmpty || isHeaderNew)
         let (header, headerBytes) = nextHeader(
-            framesBornWith: 1, bytes: bytes, groups: summaries, size)
+            framesBornWith: 1, bytes: bytes, groups: summaries, isScarce ? .scarce : .ordinary)
         let spare = takeSpare(bytes: header.capacity, into: &directives)
         goOn(in: header)
         var writer = ByteWriter(reserving: headerBytes.count + bytes)

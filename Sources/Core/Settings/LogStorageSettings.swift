@@ -10,6 +10,9 @@ public struct LogStorageSettings: Hashable, Sendable {
     /// Damaged segments that are kept for inspection. Older ones are removed.
     public var damagedSegmentsKept = 4
 
+    /// How many files the log can still create on a disk that has no free inodes.
+    public static let reservedInodes = 16
+
     public init() {}
 
     /// Checks relations between settings. Throws for the first one that does not hold.

@@ -52,7 +52,10 @@ extension SimulatedCluster {
     private func lacksSpace(
         for directive: StorageDirective, _ lane: StorageLane, _ node: Int, freed: Int
     ) -> Bool {
-        if case .create = directive, freed == 0, nodes[node].space.freeInodes == 0 { return true }
+        if case .create = directive, let inodes = nodes[node].capacityFiles {
+            let reserved = lane == .bulk ? 0 : LogStorageSettings.reservedInodes
+            if nodes[node].disk.filesCount >= inodes + reserved { return true }
+        }
         guard nodes[node].capacityBytes != nil else { return false }
         let free = nodes[node].space.freeBytes + freed
         return switch directive {

@@ -135,7 +135,7 @@ public struct DiskLane: ~Copyable {
         switch directive {
         case .create(let name, let zeroFilledBytes):
             closeFile()
-            let created = try OpenFile(folder.path(of: name.text), .replace)
+            let created = try create(name)
             try created.writeZeros(zeroFilledBytes, afterPiece: afterPiece)
             try created.synchronize()
             keep(created, as: name)
@@ -162,6 +162,11 @@ public struct DiskLane: ~Copyable {
             return token
         }
         return nil
+    }
+
+    private func create(_ name: FileName) throws(SystemCallFailure) -> OpenFile {
+        if SegmentNames.isSpare(name) { return try InodeReserve(folder: folder).create(name.text) }
+        return try OpenFile(folder.path(of: name.text), .replace)
     }
 
     private mutating func open(_ name: FileName) throws(SystemCallFailure) {

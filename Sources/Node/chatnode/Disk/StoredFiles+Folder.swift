@@ -11,8 +11,9 @@ extension StoredFiles {
     /// - Throws: if the folder cannot be read, or a file for another reason than its disk.
     public init(in folder: Folder, keptLog: UInt64? = nil) throws(SystemCallFailure) {
         self.init(freeBytes: try DiskSpace(of: folder).usableBytes)
+        let ignored = Set(["lock"] + InodeReserve.names)
         for text in try folder.names() {
-            guard text != "lock", let name = FileName(text) else { continue }
+            guard !ignored.contains(text), let name = FileName(text) else { continue }
             let returns = keptLog.map { LeftFiles.contains(name, under: $0) } ?? false
             // The name of a part has its size.
             if SegmentNames.isSetAside(name) && !returns || AttachmentPart.isPart(name) {

@@ -166,6 +166,7 @@ final class NodeShell {
             throw .dataDirectory(error)
         }
         node = try Self.recover(plan, files, in: settings.dataDirectory, into: &directives)
+        try Self.reserveInodes(in: settings.dataDirectory)
         node.serve(ServedPages.forClients)
         // Last: clients should not wait on an open port during a long recovery, and peers conclude
         // from a closed one that the node is down.
@@ -206,6 +207,14 @@ final class NodeShell {
             throw .dataDirectory(error)
         }
         throw .dataDirectoryInUse(folder)
+    }
+
+    private static func reserveInodes(in folder: Folder) throws(ShellFailure) {
+        do throws(SystemCallFailure) {
+            try InodeReserve(folder: folder).fill()
+        } catch {
+            throw .dataDirectory(error)
+        }
     }
 
     private static func recover(

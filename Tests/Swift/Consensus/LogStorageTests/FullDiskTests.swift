@@ -68,6 +68,21 @@ struct FullDiskTests {
         #expect(created(by: steps).isEmpty)
     }
 
+    @Test("keeps some of the reserve for restarts when new formats begin segments")
+    func changesHeader() throws {
+        var log = try full()
+        var steps: [StorageDirective] = []
+        for format in [ClusterFormat.fourth, .fifth] {
+            log.raiseFormat(to: format)
+            log.requestBatch()
+            let token = log.flush(into: &steps)
+            log.didComplete(try #require(token))
+        }
+        // The second spare has become a file for later starts, and a small segment.
+        let sizes = created(by: steps)
+        #expect(sizes.count == 2 && sizes.first == settings().segmentBytes / 2)
+    }
+
     @Test("gives back what a spare segment took that found no space")
     func givesBack() throws {
         let recovery = try recovery(freeBytes: 1 << 30)
