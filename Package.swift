@@ -227,7 +227,7 @@ let modules: [Module] = [
         uses: [
             "ClusterNode", "Configuration", "Hooks", "Gateway", "HTTPWire", "HistoryStorage",
             "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
-            "CSystem", "ChatSchema", "ChatWire", "Peering", "Base", "Settings",
+            "CSystem", "ChatSchema", "ChatWire", "Peering", "S3Client", "Base", "Settings",
         ], isProgram: true,
         testUses: ["NodeRoster", "Raft", "Controller", "CoordinationService", "ZooKeeperWire"]),
 

@@ -89,6 +89,7 @@ final class NodeProcess {
         case .history(let work): .history(worker.run(work, on: disk))
         case .push: .pushed(PushAnswer(.delivered, reason: ""))
         case .post, .mail, .check, .checkMessage: .failed
+        case .bucket: .bucket(.failure("there is no bucket"))
         }
     }
 }

@@ -84,6 +84,8 @@ public enum WorkRequest: Sendable {
     case check(IssuerTask)
     /// For the hook that checks messages. The result must come within that hook's timeout.
     case checkMessage(HookPost)
+    /// The result must come within `BucketSettings.requestTimeout`.
+    case bucket(ObjectRequest)
 }
 
 public enum WorkResult: Sendable {
@@ -99,6 +101,7 @@ public enum WorkResult: Sendable {
     case mailed(DeliveryFailure?)
     case checked(IssuerAnswer)
     case messageChecked(CheckResponse)
+    case bucket(ObjectResult)
     case failed
 }
 

@@ -25,7 +25,7 @@ extension GatewayWorkResult {
         case .posted(let answer): self = .posted(failure: DeliveryFailure(reason: "\(answer)"))
         case .mailed(let failure): self = .posted(failure: failure)
         case .messageChecked(let response): self = .messageChecked(response)
-        case .encoded, .restored, .released, .history, .pushed, .failed: self = .failed
+        case .encoded, .restored, .released, .history, .pushed, .bucket, .failed: self = .failed
         }
     }
 }

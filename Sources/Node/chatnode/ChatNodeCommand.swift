@@ -35,7 +35,7 @@ enum ChatNodeCommand {
                              cluster that has given way to an older one
 
         The log goes to standard error. After SIGHUP the node reads FILE again and goes on: the
-        limits in "gateway" count at once, other settings at the next start.
+        limits in "gateway" and the secret "bucket" count at once, all else at the next start.
 
         When a majority of the coordination group (g0) is lost for good, no node serves clients.
         Compare g0 on the nodes that are left ("clusterctl groups --json": highest last_term, then

@@ -20,7 +20,8 @@ public struct DescriptorBudget: Hashable, Sendable {
     /// - Parameter mailboxesCount: of the connection threads, whose number depends on the machine.
     public init(
         limit: Int, otherNodes: Int, hooks: [HookSettings] = [], providersCount: Int = 0,
-        issuersCount: Int = 0, mailServersCount: Int = 0, mailboxesCount: Int = 0
+        issuersCount: Int = 0, mailServersCount: Int = 0, mailboxesCount: Int = 0,
+        bucketsCount: Int = 0
     ) {
         self.limit = limit
         pushConnectionsMaximum = min(256, max(4, limit / 64))
@@ -32,7 +33,8 @@ public struct DescriptorBudget: Hashable, Sendable {
             $0 + ($1.check == nil ? HookWorker.descriptorsMaximum : CheckWorker.descriptorsMaximum)
         }
         let checking = issuersCount * IssuerWorker.descriptorsMaximum
-        let process = Self.processMaximum + mailboxesCount
+        let process =
+            Self.processMaximum + mailboxesCount + bucketsCount * BucketWorker.descriptorsMaximum
         let connections = max(0, limit - process - pushing - posting - checking)
         peersMaximum = 4 * otherNodes + 8
         adminsMaximum = min(128, max(8, connections / 8))

@@ -45,6 +45,7 @@ extension NodeShell {
             case .encode, .restore, .release: encoding.tasks.post(task)
             case .makeSuccessor: splitting.tasks.post(task)
             case .history(let step): history.begin(work, step)
+            case .bucket(let request): askBucket(request, for: work)
             case .post(let post): hooks[post.hook.name]?.tasks.post((work, post))
             case .checkMessage(let post):
                 guard let checkWorker else { unreachable("no hook checks messages") }

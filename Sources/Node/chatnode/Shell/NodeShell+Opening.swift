@@ -93,12 +93,16 @@ extension NodeShell {
     /// Each node of the roster takes some descriptors from the clients.
     func locatePeers(_ addresses: SortedMap<NodeID, String>) {
         peers.follow(addresses)
-        descriptors = DescriptorBudget(
+        descriptors = descriptorBudget(bucketsCount: bucketWorker == nil ? 0 : 1)
+    }
+
+    func descriptorBudget(bucketsCount: Int) -> DescriptorBudget {
+        DescriptorBudget(
             limit: descriptors.limit, otherNodes: peers.nodesCount - 1,
             hooks: configuration.settings.node.hooks,
             providersCount: pushWorkers.count, issuersCount: issuers.count,
             mailServersCount: mailWorker == nil ? 0 : 1,
-            mailboxesCount: settings.threads.descriptorsCount)
+            mailboxesCount: settings.threads.descriptorsCount, bucketsCount: bucketsCount)
     }
 
     /// Without a thread or a descriptor to spare, the names wait for the next turn.

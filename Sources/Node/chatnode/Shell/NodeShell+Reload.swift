@@ -16,8 +16,9 @@ extension NodeShell {
     }
 
     /// After SIGHUP. Clients' limits (`gateway`) count at once, and so do the addresses at which
-    /// other nodes are dialled. Everything else counts at the next start.
+    /// other nodes are dialled, and the bucket's key. Everything else counts at the next start.
     func readConfigurationAgain() {
+        bucketWorker?.tasks.post(.readKeyAgain)
         let path = settings.configurationFile
         let next: ClusterConfiguration
         do throws(ConfigurationFailure) {

@@ -69,6 +69,8 @@ final class NodeShell {
     /// By the names of their providers.
     var pushWorkers = SortedMap<String, PushWorker>()
     var mailWorker: MailWorker?
+    /// Nil until the first request to a bucket.
+    var bucketWorker: BucketWorker?
     /// By the names of their issuers.
     var issuers = SortedMap<String, IssuerWorker>()
     private let lock: LockFile

@@ -48,7 +48,7 @@ final class ComputeWorker: ThreadBody {
         case .restore(let restoration), .makeSuccessor(let restoration):
             return .restored(restoration.restore())
         case .release: return .released
-        case .history, .post, .push, .mail, .check, .checkMessage:
+        case .history, .post, .push, .mail, .check, .checkMessage, .bucket:
             unreachable("this work has its own workers")
         }
     }

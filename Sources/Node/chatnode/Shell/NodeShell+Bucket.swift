@@ -1,0 +1,37 @@
+import Base
+import ClusterNode
+import Configuration
+import Settings
+import SystemIO
+
+/// Requests to the bucket for attachments.
+extension NodeShell {
+    /// The first request starts the thread, so a cluster without a bucket has none.
+    func askBucket(_ request: ObjectRequest, for work: WorkID) {
+        if bucketWorker == nil, let obstacle = startBucketWorker() {
+            messages.post(.workCompleted(work, .bucket(.failure(obstacle))))
+        }
+        bucketWorker?.tasks.post(.perform(work, request))
+    }
+
+    /// Returns why the thread cannot start; nil if it has started.
+    private func startBucketWorker() -> String? {
+        let budget = descriptorBudget(bucketsCount: 1)
+        // The bucket's connections must not take the descriptors that files need.
+        guard counts.hasRoom(on: .client, for: "", in: budget) else {
+            return "the node has no descriptors left for the bucket: raise the limit of"
+                + " \(budget.limit) (ulimit -n, LimitNOFILE)"
+        }
+        do throws(SystemCallFailure) {
+            let worker = try BucketWorker(
+                secretDirectory: configuration.secretDirectory,
+                timeout: configuration.settings.node.bucket.requestTimeout, proxy: settings.proxy,
+                results: messages)
+            _ = try WorkerThread.start(name: "bucket", worker)
+            (bucketWorker, descriptors) = (worker, budget)
+            return nil
+        } catch {
+            return "the node cannot start its thread for the bucket: \(error)"
+        }
+    }
+}

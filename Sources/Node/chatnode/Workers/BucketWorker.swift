@@ -1,0 +1,126 @@
+import Base
+import ClusterNode
+import Configuration
+import Glibc
+import S3Client
+import SystemIO
+
+/// The thread that makes all of a node's requests to the bucket. The node bounds their number, and
+/// does not wait for them when it stops.
+final class BucketWorker: ThreadBody {
+    enum Task: Sendable {
+        case perform(WorkID, ObjectRequest)
+        case readKeyAgain
+    }
+
+    /// A connection takes two while it looks for an address. The mailbox and libcurl's own wake-up
+    /// take three.
+    static let descriptorsMaximum = 2 * BucketClient.connectionsMaximum + 3
+
+    let tasks: Mailbox<Task>
+    private let secretDirectory: String
+    private let timeout: Duration
+    private let proxy: HTTPProxy?
+    private let results: Mailbox<ShellMessage>
+
+    init(
+        secretDirectory: String, timeout: Duration, proxy: HTTPProxy?,
+        results: Mailbox<ShellMessage>
+    ) throws(SystemCallFailure) {
+        tasks = try Mailbox()
+        self.secretDirectory = secretDirectory
+        self.timeout = timeout
+        self.proxy = proxy
+        self.results = results
+    }
+
+    func run() {
+        var state = State(worker: self)
+        var batch = ContiguousArray<Task>()
+        while true {
+            if state.running.isEmpty {
+                tasks.receive(into: &batch)
+            } else {
+                state.advance()
+                tasks.drain(into: &batch)
+            }
+            for task in batch {
+                switch task {
+                case .perform(let work, let request): state.start(request, for: work)
+                case .readKeyAgain: state.isKeyCurrent = false
+                }
+            }
+        }
+    }
+
+    private struct State {
+        let worker: BucketWorker
+        var running: [HTTPTransfer.ID: (work: WorkID, call: ObjectCall)] = [:]
+        var isKeyCurrent = false
+        var client: BucketClient?
+        /// The content of the secret that `client` uses; nil if it uses the environment.
+        var variables: [String: String]?
+
+        mutating func start(_ request: ObjectRequest, for work: WorkID) {
+            do {
+                let call = try ObjectCall(request)
+                let id = try currentClient(for: call.bucket).start(call.request, in: call.bucket)
+                running[id] = (work, call)
+            } catch {
+                report(.failure("\(error)"), of: work)
+            }
+        }
+
+        mutating func advance() {
+            let end = SystemClock.instant() + worker.timeout
+            for ended in client?.wait(until: end, or: worker.tasks.wakeUp) ?? [] {
+                guard let (work, call) = running.removeValue(forKey: ended.id) else {
+                    unreachable("a request to the bucket has ended twice")
+                }
+                report(call.result(of: ended.result), of: work)
+            }
+        }
+
+        /// After a failure, an operator may correct the secret and send no signal.
+        private mutating func report(_ result: ObjectResult, of work: WorkID) {
+            if case .failure = result { isKeyCurrent = false }
+            worker.results.post(.workCompleted(work, .bucket(result)))
+        }
+
+        private mutating func currentClient(for bucket: String) throws -> BucketClient {
+            if let client, isKeyCurrent { return client }
+            let found = try BucketSecret.variables(in: worker.secretDirectory)
+            let environment = try worker.environment(of: bucket, with: found)
+            if found != variables { client?.replaceEnvironment(by: environment) }
+            let current =
+                try client
+                ?? BucketClient(
+                    for: environment, Curl(), proxy: worker.proxy, totalMaximum: worker.timeout)
+            (client, variables, isKeyCurrent) = (current, found, true)
+            return current
+        }
+    }
+
+    private struct KeyFailure: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    /// The secret and the environment are never mixed, so no key goes to the other's server.
+    private func environment(
+        of bucket: String, with variables: [String: String]?
+    ) throws(KeyFailure) -> BucketEnvironment {
+        do throws(BucketFailure) {
+            return try BucketEnvironment(bucket: bucket) { name in
+                if let variables {
+                    variables[name]
+                } else {
+                    getenv(name).map { String(cString: $0) }
+                }
+            }
+        } catch {
+            let path = BucketSecret.path(in: secretDirectory)
+            let place = variables == nil ? "in the node's environment, or a new file" : "in"
+            throw KeyFailure(description: "\(place) \(path): \(error)")
+        }
+    }
+}
