@@ -229,7 +229,10 @@ let modules: [Module] = [
             "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
             "CSystem", "ChatSchema", "ChatWire", "Peering", "S3Client", "Base", "Settings",
         ], isProgram: true,
-        testUses: ["NodeRoster", "Raft", "Controller", "CoordinationService", "ZooKeeperWire"]),
+        testUses: [
+            "NodeRoster", "Raft", "Controller", "CoordinationService", "ZooKeeperWire",
+            "CrossGroup",
+        ]),
 
     Module(
         name: "Backup", subject: .tools, kind: .pure,

@@ -52,6 +52,8 @@ extension NodeInstance {
                 carryOutController(at: moment)
             } else if backup.hasDirectives {
                 carryOutBackup(at: moment, into: &directives)
+            } else if !bucketDirectives.isEmpty {
+                carryOutBucket(at: moment, into: &directives)
             } else if rebuilder.hasDirectives {
                 carryOutRebuilder(at: moment, into: &directives)
             } else if admin.hasWork {
@@ -144,6 +146,11 @@ extension NodeInstance {
             rebuilder.handle(.made(rebuild, outcome), at: moment.monotonic)
         case (.history(let job), .history(let result)):
             history.completed(job, with: result, at: moment.monotonic)
+        case (.upkeep(let ticket), let result):
+            guard case .bucket(let answer) = result else {
+                unreachable("the bucket gave \(result)")
+            }
+            continueBucket(ticket, with: .answered(answer), at: moment)
         case (.hook(let request), .posted(let answer)):
             hooks.handle(.posted(answer), for: request, at: agreed(moment))
         case (.hook(let request), .pushed(let answer)):

@@ -6,6 +6,7 @@ import Gateway
 public import HistoryStorage
 import LogStorage
 import Membership
+public import MessageWire
 import Messages
 import NodeReplicas
 public import Placement
@@ -88,8 +89,26 @@ extension NodeInstance {
         history.missingSeals(of: group)
     }
 
-    /// The sealed parts that the replica's state has. Slow.
+    /// The sealed parts that the replica needs on its disk. Slow.
     public func parts(of group: ReplicaGroupID) -> [AttachmentPart] {
         replicas.withMachine(of: group) { $0.sealedContents.parts } ?? []
+    }
+
+    /// Nil if the replica's state has no bucket.
+    public func bucketState(of group: ReplicaGroupID) -> BucketSummary? {
+        replicas.withMachine(of: group) { $0.bucket } ?? nil
+    }
+
+    /// Slow, like `doomedParts`.
+    public func coldParts(of group: ReplicaGroupID) -> [AttachmentPart] {
+        replicas.withMachine(of: group) { $0.coldParts } ?? []
+    }
+
+    public func doomedParts(of group: ReplicaGroupID) -> [AttachmentPart] {
+        replicas.withMachine(of: group) { $0.doomedParts } ?? []
+    }
+
+    public func standing(of part: AttachmentPart, in group: ReplicaGroupID) -> PartStanding? {
+        replicas.withMachine(of: group) { $0.standing(of: part) }
     }
 }

@@ -236,6 +236,9 @@ extension NodeInstance {
         case .admin(let connection): continueOperation(of: connection, with: response, at: moment)
         case .sweep:
             carryOut(sweeps.value.answered(response, replicas, tables.partitions), at: moment)
+        case .upkeep(let ticket):
+            continueBucket(
+                ticket, with: .proposed(isApplied: response == .message(.marked)), at: moment)
         case .reconciliation(let group):
             let next = chatReconciler.answered(response, for: group, replicas, tables.forReconciler)
             if let next { submit(next, for: purpose, at: moment) }

@@ -54,6 +54,12 @@ public struct NodeInstance: Sendable {
     var blockChecks = BlockChecks()
     var hooks: HookDispatcher
     var sweeps = Boxed(SweepRound())
+    var boxedUpkeep = Boxed(BucketUpkeep())
+    var bucketUpkeep: BucketUpkeep {
+        get { boxedUpkeep.value }
+        _modify { yield &boxedUpkeep.value }
+    }
+    var bucketDirectives: [BucketUpkeep.Directive] = []
     var chatReconciler = ChatReconciler()
     var boxedReconciler: Boxed<GroupReconciler>
     var reconciler: GroupReconciler {
@@ -152,6 +158,7 @@ public struct NodeInstance: Sendable {
             storage.measured(space, at: moment.monotonic)
             tendHistory(at: moment.monotonic)
             removeLeftovers(at: moment)
+            tendBucket(at: moment)
         case .diskProgressed(let progress): storage.watch.progressed(progress)
         case .workCompleted(let work, let result):
             storage.watch.ended(work)

@@ -1,6 +1,7 @@
 public import Base
 public import Controller
 public import CoordinationService
+public import CrossGroup
 public import Gateway
 public import HistoryStorage
 public import Hooks
@@ -48,6 +49,7 @@ public enum Observation: Hashable, Sendable {
     case clockOff(milliseconds: Int64)
     /// A chat's message group rejects a change of its members. The change is tried again.
     case outboxStuck(ChatID, version: UInt64, what: String)
+    case bucket(ReplicaGroupID, BucketEvent)
     /// This node has a new, empty replica.
     case replicaCreated(ReplicaGroupID, ReplicaID)
     /// The group goes on without this node.
@@ -106,6 +108,7 @@ extension Observation: Loggable {
         case .controllerChanges(let reason): reason.logLine.of("controller")
         case .hook(let name, let group, let observation):
             observation.logLine(ofHook: name).of(group)
+        case .bucket(let group, let event): event.logLine.of(group)
         case .audit(let change): change.logLine
         case .started(let node, let incarnation, let id):
             .info(

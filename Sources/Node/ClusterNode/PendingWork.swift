@@ -1,5 +1,6 @@
 import Base
 import ClusterRequests
+import CrossGroup
 import HistoryStorage
 import MessageWire
 import Raft
@@ -16,6 +17,8 @@ struct PendingWork: Sendable {
         case successor(of: ReplicaGroupID, ReplicaID)
         case rebuild(UInt64)
         case release
+        /// A request to the bucket, or the reading of a part for it.
+        case upkeep(BucketUpkeep.Ticket)
         case reading(ReplicaGroupID, any HistoryReading, for: Requester)
         /// A part of an attachment for this node's gateway.
         case download(RequestID, ReplicaGroupID, MessageQuery)

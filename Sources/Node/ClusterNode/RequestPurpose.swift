@@ -47,6 +47,8 @@ enum RequestPurpose: Sendable {
     case renewal(sentAt: Instant, epoch: Int)
     /// A question of the `AttachmentSweep`.
     case sweep
+    /// The command that ends a batch of the `BucketUpkeep`.
+    indirect case upkeep(BucketUpkeep.Ticket)
     /// A step of the `ChatReconciler` for this membership group.
     case reconciliation(ReplicaGroupID)
     /// Nobody waits. If the command fails, a later one makes up for it.
@@ -58,7 +60,7 @@ enum RequestPurpose: Sendable {
         case .deferrable, .marks: true
         case .gateway, .post, .hook, .subrequest, .step, .notes, .blocks, .list, .heads,
             .applyChange, .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead,
-            .backup, .barrier, .renewal, .sweep, .reconciliation, .unawaited:
+            .backup, .barrier, .renewal, .sweep, .upkeep, .reconciliation, .unawaited:
             false
         }
     }

@@ -8,6 +8,8 @@ public enum BucketCommand: Hashable, Sendable {
         case claimed
         /// The leader has written these parts and read them back.
         case copied([AttachmentPart])
+        /// The prefix may have been emptied, so the copied parts count as local again.
+        case recopy
         /// Orders a seal, which makes the copied parts cold.
         case cool
         /// The leader has deleted these objects for the first time.
@@ -65,6 +67,7 @@ extension BucketCommand.Step: ByteCodable {
         case .finish: writer.write(tag: 6)
         case .lose(let parts): writer.write(tag: 7, parts)
         case .doom(let parts): writer.write(tag: 8, parts)
+        case .recopy: writer.write(tag: 9)
         }
     }
 
@@ -79,6 +82,7 @@ extension BucketCommand.Step: ByteCodable {
         case 6: self = .finish
         case 7: self = .lose(try reader.readList())
         case 8: self = .doom(try reader.readList())
+        case 9: self = .recopy
         case let tag: throw reader.unknown("bucket step", tag: tag)
         }
     }

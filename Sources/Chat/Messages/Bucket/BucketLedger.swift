@@ -48,7 +48,7 @@ public struct BucketLedger: Sendable {
 
     /// The size of the parts that were created by this time, and still have to become cold.
     public func waitingBytes(dueBy time: WallTime) -> Int {
-        isLeaving ? 0 : copied.bytesCount + local.bytesCount(dueBy: time)
+        isLeaving ? 0 : copied.bytesCount(dueBy: time) + local.bytesCount(dueBy: time)
     }
 
     /// A local part is doomed too, because a leader may be copying it.
@@ -56,6 +56,12 @@ public struct BucketLedger: Sendable {
         local.remove(part)
         copied.remove(part)
         if part.seal < nextSeal { doomed.insert(part, at: .zero) }
+    }
+
+    mutating func distrustCopies() {
+        let doubted = copied
+        copied = TimedParts()
+        doubted.visitAll { local.insert($0, at: $1) }
     }
 
     func keeping(_ partitions: PartitionRange) -> BucketLedger {

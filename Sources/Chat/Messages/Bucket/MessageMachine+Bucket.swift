@@ -110,6 +110,7 @@ extension MessageMachine {
                 guard let created = attachments.bucket?.local.remove(part) else { continue }
                 attachments.bucket?.copied.insert(part, at: created)
             }
+        case .recopy: attachments.bucket?.distrustCopies()
         case .cool:
             if attachments.bucket?.isLeaving == false { attachments.bucket?.isSealOrdered = true }
         case .deleted(let parts):

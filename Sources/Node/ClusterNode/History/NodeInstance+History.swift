@@ -101,6 +101,7 @@ extension NodeInstance {
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)
             replicas.isAsked = true
+        case .upkeep(let ticket): continueBucket(ticket, with: .loaded(bytes), at: moment)
         case nil: break  // It was given up while the disk hung.
         case let other?: unreachable("a reading ended for \(other)")
         }

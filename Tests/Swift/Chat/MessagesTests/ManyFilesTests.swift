@@ -62,6 +62,19 @@ struct ManyFilesTests {
         #expect(try group.restored().machine.attachmentMemoryBytes <= 250 * ids.count)
     }
 
+    @Test mutating func `takes no more memory once they are cold`() throws {
+        let before = group.machine.attachmentMemoryBytes
+        group.beginFifthFormat()
+        _ = try group.apply(.attachment(.bucket(.turnOn(address: "s3://files/chat"))))
+        let epoch = try #require(group.machine.bucket?.epoch)
+        for step: BucketCommand.Step in [.copied(group.machine.sealedParts), .cool] {
+            _ = try group.apply(.attachment(.bucket(.step(step, epoch: epoch))))
+        }
+        group.seal()
+        #expect(group.machine.sealedContents.parts.isEmpty)
+        #expect(group.machine.attachmentMemoryBytes == before)
+    }
+
     @Test mutating func `keeps them in the order of its snapshots while most go`() throws {
         try delete(10..<ids.count)
         let left = ids[..<10].sorted { ($0.rawValue & 255, $0) < ($1.rawValue & 255, $1) }

@@ -3,6 +3,7 @@ import ClusterNode
 import Configuration
 import Controller
 import CoordinationService
+import CrossGroup
 import Foundation
 import Gateway
 import HistoryStorage
@@ -108,6 +109,8 @@ struct LogEventTests {
             .limitIgnored("chats.membersMaximum", file: 50, 500),
             .logTimeCorrected(group, milliseconds: 90_000),
             .outboxStuck(ChatID(12), version: 4, what: "refused"),
+            .bucket(group, .cooled(partsCount: 2)), .bucket(group, .failing("x")),
+            .bucket(group, .recovered), .bucket(group, .left),
             .nonsense(from: peer, what: "request: truncated"),
             .replicaCreated(group, ReplicaID(1)), .replicaRemoved(group, ReplicaID(1)),
             .successorBegan(group, at: LogIndex(9)),

@@ -344,6 +344,11 @@ enum LargestSamples {
 
     private static let file = AttachmentID(.max)
     private static let part = bytes(AttachmentPart.bytesMaximum)
+    private static let parts = [AttachmentPart](
+        repeating: AttachmentPart(
+            group: ReplicaGroupID(100), seal: 1, attachment: file, offset: 0, bytesCount: 1, hash: 0
+        ),
+        count: BucketCommand.partsMaximum)
     private static let claims = [AttachmentClaim](
         repeating: AttachmentClaim(file, for: .messages(of: chat)), count: 768)
 
@@ -370,6 +375,7 @@ enum LargestSamples {
             }),
         .change(MembershipChange(chat: chat, version: .max, actor: user, action: .repair(image))),
         .attachment(.append(file, by: user, offset: .max, part, chunkEnd: .max)),
+        .attachment(.bucket(.step(.doom(parts), epoch: .max))),
         .attachment(.release(claims, madeBefore: WallTime(milliseconds: .max))), .erase(user),
         .purge,
         post(after: entry.clientID, extras: extras),

@@ -1,0 +1,159 @@
+import Base
+import MessageWire
+import Messages
+import Settings
+
+/// One chore for some parts of one group.
+///
+///     read the owner ──▶ requests for each part, several at a time ──▶ propose what has succeeded
+///
+/// After a failed request it begins no further part. It never cleans up, because a write whose
+/// outcome is unknown may be one on which another leader relies.
+struct BucketBatch: Sendable {
+    typealias Directive = BucketUpkeep.Directive
+
+    enum Chore: Int, CaseIterable, Sendable {
+        case claim, delete, deleteAgain, copy, cool, probe
+
+        var deletes: Bool { self == .delete || self == .deleteAgain }
+    }
+
+    typealias Work = (chore: Chore, parts: [AttachmentPart])
+
+    let number: UInt64
+    let work: Work
+    let group: ReplicaGroupID
+    let epoch: UInt64
+    /// How many parts waited for a seal when the batch began.
+    let copiedCount: Int
+    private let address: String
+    private let owner: Bytes
+    private var startedCount = 0
+    private var runningCount = 0
+    private var done: [AttachmentPart] = []
+    private var isStopped = false
+    private(set) var hasEnded = false
+    private(set) var ownerFailure: String?
+    private(set) var failure: String?
+    /// A part that no replica has supplied. It does not stop the others.
+    private(set) var unreadable: AttachmentPart?
+
+    init(
+        _ number: UInt64, _ work: Work, of group: ReplicaGroupID, _ ledger: BucketLedger,
+        owner: Bytes
+    ) {
+        (self.number, self.work, self.group, self.owner) = (number, work, group, owner)
+        (address, epoch, copiedCount) = (ledger.address, ledger.epoch, ledger.copied.count)
+    }
+
+    var hasSucceeded: Bool { hasEnded && !isStopped }
+    var lastStarted: AttachmentPart? { work.parts[..<startedCount].last }
+
+    var firstRequest: Directive {
+        let key = ObjectRequest.ownerKey
+        return request(work.chore == .claim ? .writeIfAbsent(key: key, owner) : .read(key: key))
+    }
+
+    mutating func stop() { isStopped = true }
+
+    mutating func handle(_ event: BucketUpkeep.Event, at place: Int?) -> [Directive] {
+        switch (event, place) {
+        case (.answered(let result), nil): return checkOwner(result)
+        case (.answered(let result), let place?):
+            if result == .done, work.chore == .copy, !isPlanted(.copyNotReadBack) {
+                return [request(.read(key: work.parts[place].objectKey), for: place)]
+            }
+            if let flaw = flaw(of: result, for: work.parts[place]) {
+                (failure, isStopped) = (failure ?? flaw, true)
+            } else {
+                done.append(work.parts[place])
+            }
+        case (.loaded(let bytes), let place?):
+            let part = work.parts[place]
+            if part.matches(bytes) {
+                return [request(.write(key: part.objectKey, bytes), for: place)]
+            }
+            unreadable = part
+        case (.loaded, nil): unreachable("a batch of \(group) has loaded no part")
+        case (.proposed(let isApplied), _):
+            (hasEnded, isStopped) = (true, isStopped || !isApplied)
+            return []
+        }
+        runningCount -= 1
+        return proceed()
+    }
+
+    private mutating func checkOwner(_ result: ObjectResult) -> [Directive] {
+        let key = ObjectRequest.ownerKey
+        switch result {
+        case .done, .exists: return [request(.read(key: key))]
+        case .bytes(let found) where found == owner: break
+        case .bytes, .page: ownerFailure = "\(address)/\(key) names another cluster"
+        case .missing: ownerFailure = "\(address)/\(key) is missing"
+        case .failure(let cause): ownerFailure = cause
+        }
+        if isPlanted(.bucketOwnerIgnored) { ownerFailure = nil }
+        if ownerFailure != nil { isStopped = true }
+        if result == .missing, copiedCount > 0 { return [propose(.recopy)] }
+        if isPlanted(.objectDeletedOnce), work.chore == .deleteAgain {
+            (done, startedCount) = (work.parts, work.parts.count)
+        }
+        return proceed()
+    }
+
+    /// Judges the last request for a part.
+    private func flaw(of result: ObjectResult, for part: AttachmentPart) -> String? {
+        var object: String { "\(address)/\(part.objectKey)" }
+        let when = work.chore == .copy ? " right after it was written" : ""
+        switch result {
+        case .done: return nil
+        case .bytes(let bytes) where part.matches(bytes): return nil
+        case .missing: return work.chore.deletes ? nil : "\(object) is missing\(when)"
+        case .bytes, .exists, .page: return "\(object) has wrong bytes\(when)"
+        case .failure(let cause): return cause
+        }
+    }
+
+    private mutating func proceed() -> [Directive] {
+        var directives: [Directive] = []
+        while !isStopped, startedCount < work.parts.count,
+            runningCount < BucketSettings.upkeepMaximum
+        {
+            directives.append(start(startedCount))
+            startedCount += 1
+            runningCount += 1
+        }
+        guard runningCount == 0 else { return directives }
+        if let conclusion { return [propose(conclusion)] }
+        hasEnded = true
+        return []
+    }
+
+    private func start(_ place: Int) -> Directive {
+        let part = work.parts[place]
+        if work.chore == .copy { return .load(part, group, ticket(place)) }
+        let key = part.objectKey
+        return request(work.chore.deletes ? .delete(key: key) : .read(key: key), for: place)
+    }
+
+    private var conclusion: BucketCommand.Step? {
+        switch work.chore {
+        case .claim: isStopped ? nil : .claimed
+        case .delete: done.isEmpty ? nil : .deleted(done)
+        case .deleteAgain: done.isEmpty ? nil : .forget(done)
+        case .copy: done.isEmpty ? nil : .copied(done)
+        case .cool: isStopped ? nil : .cool
+        case .probe: nil
+        }
+    }
+
+    private func request(_ action: ObjectRequest.Action, for place: Int? = nil) -> Directive {
+        .request(ObjectRequest(action, at: address), ticket(place))
+    }
+
+    private func propose(_ step: BucketCommand.Step) -> Directive {
+        .propose(.step(step, epoch: epoch), group, ticket(nil))
+    }
+
+    private func ticket(_ place: Int?) -> BucketUpkeep.Ticket { .init(batch: number, place: place) }
+}

@@ -1,0 +1,211 @@
+import Base
+import MessageWire
+import Messages
+import Settings
+
+/// Chooses the next batch of one led group, and remembers what has failed.
+///
+/// The chores take turns, and each waits on its own after a failure. So a full bucket does not stop
+/// deletions. A chore goes through its list in passes, so a part that always fails delays no other.
+struct BucketSchedule: Sendable {
+    private typealias Chore = BucketBatch.Chore
+
+    private struct Pass: Sendable {
+        var notBefore: Instant
+        /// The last part that this pass has tried.
+        var cursor: AttachmentPart?
+        /// Whether a failed batch has left parts for the next pass.
+        var hasGaps = false
+        var failure: String?
+    }
+
+    private static let batchPartsMaximum = 64
+    /// So many copied parts are cooled at once, which bounds the work of one seal.
+    private static let cooledPartsMaximum = 8_192
+    private static let standstillMaximum: Duration = .seconds(24 * 60 * 60)
+
+    let epoch: UInt64
+    private(set) var report: BucketReport
+    private let settings: BucketSettings
+    /// One for each chore.
+    private var passes: [Pass]
+    private var lastChore = Chore.probe
+    private var wantsSeal = false
+    /// When the copied parts are cooled even if the pass has not ended.
+    private var coolingDeadline: Instant
+    /// From then on a seal may be ordered for old parts that have none yet.
+    private var nextQuietSeal: Instant
+    private var nextCount: Instant
+    private var lastProgress: Instant
+    private var ownerFailure: String?
+    private var unreadable: AttachmentPart?
+    /// The part whose probe has failed. It is probed until it is intact or has ended.
+    private var suspect: AttachmentPart?
+
+    init(
+        of group: ReplicaGroupID, _ ledger: BucketLedger, _ settings: BucketSettings,
+        at now: Instant
+    ) {
+        (epoch, self.settings) = (ledger.epoch, settings)
+        report = BucketReport(group: group, address: ledger.address)
+        passes = Chore.allCases.map { _ in Pass(notBefore: now) }
+        coolingDeadline = now + settings.coolingInterval
+        (nextQuietSeal, nextCount, lastProgress) = (now, now, now)
+    }
+
+    private var retryDelay: Duration {
+        min(.seconds(5), max(settings.coolingInterval, .milliseconds(100)))
+    }
+    /// The wait after a pass that has found nothing.
+    private var idleDelay: Duration { min(.seconds(60), settings.coolingInterval) }
+
+    private subscript(chore: Chore) -> Pass {
+        get { passes[chore.rawValue] }
+        set { passes[chore.rawValue] = newValue }
+    }
+
+    // MARK: Choosing
+
+    mutating func next(in machine: MessageMachine, mayDelete: Bool, at now: Moment) -> BucketBatch
+        .Work?
+    {
+        guard let ledger = machine.bucketLedger else { return nil }
+        for turn in 1...passes.count {
+            let chore = Chore.allCases[(lastChore.rawValue + turn) % passes.count]
+            guard self[chore].notBefore <= now.monotonic, (chore == .claim) != ledger.isClaimed,
+                mayDelete || !chore.deletes, let parts = parts(for: chore, ledger, machine, at: now)
+            else { continue }
+            lastChore = chore
+            return (chore, parts)
+        }
+        return nil
+    }
+
+    /// Nil if the chore has nothing to do.
+    private mutating func parts(
+        for chore: Chore, _ ledger: BucketLedger, _ machine: MessageMachine, at now: Moment
+    ) -> [AttachmentPart]? {
+        let mayCopy = !ledger.isLeaving && !ledger.isSealOrdered
+        switch chore {
+        case .claim: return []
+        case .delete:
+            return continuePass(of: chore, ledger.doomed, restingUntil: now.monotonic) { _, _ in
+                true
+            }
+        case .deleteAgain:
+            let end = now.wall.earlier(by: settings.secondDeletionDelay)
+            let rest = now.monotonic + min(idleDelay, settings.secondDeletionDelay)
+            return continuePass(of: chore, ledger.deleted, restingUntil: rest) { $1 <= end }
+        case .copy:
+            guard mayCopy, !wantsSeal else { return nil }
+            return partsToCopy(ledger, through: machine.lastSeal.number, at: now)
+        case .cool:
+            let isOverdue = !ledger.copied.isEmpty && coolingDeadline <= now.monotonic
+            let isDue = wantsSeal || isOverdue || ledger.copied.count >= Self.cooledPartsMaximum
+            return mayCopy && isDue ? [] : nil
+        case .probe:
+            if let suspect, machine.standing(of: suspect) == .cold { return [suspect] }
+            return machine.coldPart(seed: epoch ^ UInt64(bitPattern: now.wall.milliseconds)).map {
+                [$0]
+            } ?? []
+        }
+    }
+
+    private mutating func partsToCopy(_ ledger: BucketLedger, through seal: UInt64, at now: Moment)
+        -> [AttachmentPart]?
+    {
+        let (end, pass) = (now.wall.earlier(by: settings.after), self[.copy])
+        // A quiet group would never seal its last uploads by itself.
+        if pass.cursor == nil, nextQuietSeal <= now.monotonic,
+            ledger.local.bytesCount(dueBy: end, fromSeal: seal + 1) > 0
+        {
+            (wantsSeal, nextQuietSeal) = (true, now.monotonic + settings.coolingInterval)
+            return nil
+        }
+        let rest = now.monotonic + (pass.cursor == nil ? idleDelay : settings.coolingInterval)
+        let parts = continuePass(of: .copy, ledger.local, restingUntil: rest) {
+            $0.seal <= seal && $1 <= end
+        }
+        if parts == nil, !pass.hasGaps { wantsSeal = !ledger.copied.isEmpty }
+        return parts
+    }
+
+    /// Returns the next parts that are due, or ends the pass. One with gaps is repeated at once.
+    private mutating func continuePass(
+        of chore: Chore, _ list: TimedParts, restingUntil rest: Instant,
+        isDue: (AttachmentPart, WallTime) -> Bool
+    ) -> [AttachmentPart]? {
+        var parts: [AttachmentPart] = []
+        list.visit(after: self[chore].cursor) { part, time in
+            if isDue(part, time) { parts.append(part) }
+            return parts.count < Self.batchPartsMaximum
+        }
+        guard parts.isEmpty else { return parts }
+        let ended = self[chore]
+        self[chore] =
+            ended.hasGaps
+            ? Pass(notBefore: ended.notBefore, failure: ended.failure) : Pass(notBefore: rest)
+        return nil
+    }
+
+    // MARK: Results
+
+    mutating func note(_ batch: BucketBatch, at now: Instant) {
+        let chore = batch.work.chore
+        ownerFailure = batch.ownerFailure
+        unreadable = batch.unreadable ?? unreadable
+        var pass = self[chore]
+        if ownerFailure == nil { pass.failure = batch.failure }
+        if let last = batch.lastStarted {
+            (pass.cursor, pass.hasGaps) = (last, pass.hasGaps || !batch.hasSucceeded)
+        }
+        if !batch.hasSucceeded {
+            pass.notBefore = now + retryDelay
+        } else if chore == .probe {
+            pass.notBefore = now + settings.probeInterval
+        } else if chore == .cool {
+            wantsSeal = false
+            if batch.copiedCount > 0 { lastProgress = now }
+        }
+        self[chore] = pass
+        if chore == .probe { suspect = batch.hasSucceeded ? nil : batch.work.parts.first }
+    }
+
+    /// Brings the report up to date, and returns an event if a failure has begun or ended.
+    mutating func review(_ ledger: BucketLedger, at moment: Moment) -> BucketEvent? {
+        let now = moment.monotonic
+        if nextCount <= now {
+            report.waitingBytes = ledger.waitingBytes(
+                dueBy: moment.wall.earlier(by: settings.after))
+            nextCount = now + retryDelay
+        }
+        if report.waitingBytes == 0 { lastProgress = now }
+        if ledger.copied.isEmpty { coolingDeadline = now + settings.coolingInterval }
+        if ledger.isLeaving { self[.copy].failure = nil }
+        if ledger.isLeaving || unreadable.map(ledger.local.contains) == false { unreadable = nil }
+        report.failure = failure(at: now)
+        guard (report.failure == nil) != (report.failingSince == nil) else { return nil }
+        report.failingSince = report.failure == nil ? nil : now
+        return report.failure.map { .failing($0) } ?? .recovered
+    }
+
+    private func failure(at now: Instant) -> String? {
+        if let cause = ownerFailure ?? passes.compactMap(\.failure).first { return cause }
+        if let unreadable {
+            return "no replica has supplied \(unreadable.name), so it is not copied"
+        }
+        let isStalled = now - lastProgress > Self.standstillMaximum + settings.coolingInterval
+        return isStalled ? "no part has moved into the bucket for a day" : nil
+    }
+}
+
+extension MessageMachine {
+    /// A random cold part. It may be nil if only a few parts are cold.
+    fileprivate func coldPart(seed: UInt64) -> AttachmentPart? {
+        var random = SeededRandom(seed: seed)
+        var parts = coldPage(from: PartCursor(attachment: AttachmentID(random.next()), offset: 0))
+            .parts
+        if parts.isEmpty { parts = coldPage(from: .start).parts }
+        return parts.isEmpty ? nil : parts[random.below(parts.count)]
+    }
+}

@@ -1,0 +1,48 @@
+public import Base
+import MessageWire
+public import Messages
+public import NodeReplicas
+import Raft
+
+extension BucketUpkeep {
+    /// Whether this node's durable snapshot of the group has the seal, and its disk lacks no part
+    /// for which the last argument is true.
+    public typealias DiskCheck = (ReplicaGroupID, UInt64, (AttachmentPart) -> Bool) -> Bool
+
+    /// The states of the led groups that have a bucket, for `advance`.
+    public static func led(among replicas: ReplicaSet) -> [MessageMachine] {
+        replicas.servedGroups.compactMap { group in
+            guard replicas.withMachine(of: group, { $0.bucketLedger != nil }) == true,
+                replicas.isCaughtUpLeader(of: group), !replicas.hasEnded(group)
+            else { return nil }
+            return replicas.withMachine(of: group) { (machine: borrowing MessageMachine) in
+                copy machine
+            }
+        }
+    }
+
+    /// Takes the groups through `bucket off`. Call it about once a second, also on followers.
+    ///
+    /// Each replica says through the log that it has the cold parts again. The leader ends the
+    /// ledger when all present members have done so, because the operator then deletes the objects.
+    public func leave(_ replicas: ReplicaSet, hasAllParts: DiskCheck) -> [Directive] {
+        var directives: [Directive] = []
+        for group in replicas.groups {
+            guard case let ledger?? = replicas.withMachine(of: group, { $0.bucketLedger }),
+                let seal = ledger.returnSeal, !ledger.isSealOrdered, !replicas.hasEnded(group),
+                let raft = replicas.raft(of: group)
+            else { continue }
+            let own = raft.identity.replica
+            if !ledger.returned.contains(own) {
+                guard hasAllParts(group, seal, ledger.isCold) else { continue }
+                directives.append(.propose(.step(.returned(own), epoch: ledger.epoch), group, nil))
+            } else if replicas.isCaughtUpLeader(of: group), !isDeletingPaused,
+                raft.configuration.members.allSatisfy({ ledger.returned.contains($0.replica) })
+            {
+                directives.append(.propose(.step(.finish, epoch: ledger.epoch), group, nil))
+                directives.append(.observe(group, .left))
+            }
+        }
+        return directives
+    }
+}

@@ -1,0 +1,205 @@
+import Base
+import MessageWire
+import Messages
+import TestSupport
+import Testing
+
+/// Each test begins with four sealed files of three bytes, and a bucket that has none of them.
+@Suite("A group with a bucket")
+struct ColdPartTests {
+    private static let address = "s3://files/chat"
+    private var group: TestGroup
+    private let parts: [AttachmentPart]
+
+    init() throws {
+        var group = try TestGroup.current()
+        group.beginFifthFormat()
+        for number: UInt64 in 1...4 { try group.upload(AttachmentID(number), by: 1) }
+        try group.restart(isSealed: true)
+        (self.group, parts) = (group, group.machine.sealedParts)
+        try order(.turnOn(address: Self.address))
+    }
+
+    @discardableResult
+    private mutating func order(_ command: BucketCommand) throws -> MessageReply {
+        try group.apply(.attachment(.bucket(command)))
+    }
+
+    /// Restarts after each step, so all states pass through a snapshot.
+    private mutating func take(_ steps: BucketCommand.Step...) throws {
+        for step in steps {
+            let epoch = try #require(group.machine.bucket?.epoch)
+            try order(.step(step, epoch: epoch))
+            try group.restart(isSealed: false)
+            group.machine.checkInvariants()
+        }
+    }
+
+    @discardableResult
+    private mutating func seal() throws -> (changes: SealChanges, wantsSnapshot: Bool) {
+        group.seal()
+        let sealing = try #require(group.machine.sealing)
+        return (sealing.changes, group.machine.adopt(rows: sealing.packRows()).wantsSnapshot)
+    }
+
+    private mutating func cool(_ parts: [AttachmentPart]) throws {
+        try take(.copied(parts), .cool)
+        try seal()
+    }
+
+    private mutating func delete(_ part: AttachmentPart) throws {
+        _ = try group.apply(.attachment(.delete(part.attachment, by: UserID(1))))
+    }
+
+    private var standings: [PartStanding] { parts.map(group.machine.standing(of:)) }
+
+    @Test mutating func `cools copied parts only at the seal that was ordered`() throws {
+        try take(.copied([parts[0], parts[2]]))
+        let unordered = try seal()
+        #expect(unordered.changes.cooledParts.isEmpty && !group.machine.wantsSeal)
+        try take(.cool)
+        #expect(group.machine.wantsSeal && group.machine.sealedContents.parts == parts)
+        let ordered = try seal()
+        #expect(ordered.changes.cooledParts == [parts[0], parts[2]] && ordered.wantsSnapshot)
+        #expect(group.machine.sealedContents.parts == [parts[1], parts[3]])
+        #expect(group.machine.coldBytes == 6 && !group.machine.wantsSeal)
+    }
+
+    @Test mutating func `neither copies nor dooms a part without a seal`() throws {
+        try group.upload(AttachmentID(5), by: 1)
+        let open = AttachmentPart(
+            group: parts[0].group, seal: parts[0].seal + 1, attachment: AttachmentID(5), offset: 0,
+            bytesCount: 3, hash: parts[0].hash)
+        try take(.copied([open]))
+        #expect(group.machine.bucketLedger?.local.contains(open) == true)
+        try delete(open)
+        try take(.doom([open]))
+        #expect(group.machine.doomedParts.isEmpty)
+        try seal()
+        try take(.doom([open] + parts))
+        #expect(group.machine.doomedParts == [open])
+    }
+
+    @Test mutating func `dooms cold, copied and local parts until their second deletion`() throws {
+        try cool([parts[0]])
+        try take(.copied([parts[1]]))
+        for part in parts[..<3] { try delete(part) }
+        try take(.forget(parts), .copied([parts[2]]))
+        #expect(group.machine.bucket?.doomedCount == 3)
+        try take(.deleted(parts))
+        #expect(group.machine.bucket?.doomedCount == 0)
+        #expect(standings == [.doomed, .doomed, .doomed, .local])
+        try take(.forget(parts))
+        #expect(standings == [.stray, .stray, .stray, .local])
+    }
+
+    @Test mutating func `accepts the loss only of cold parts`() throws {
+        try cool([parts[0]])
+        try take(.lose(parts))
+        #expect(standings == [.doomed, .local, .local, .local])
+    }
+
+    @Test mutating func `needs all parts again when it leaves, and cools no more`() throws {
+        try cool([parts[0]])
+        try take(.finish, .returned(ReplicaID(1)), .copied(parts), .cool)
+        try order(.turnOff)
+        let (reply, first) = (try order(.turnOn(address: Self.address)), try seal())
+        #expect(reply == .refused(.notAllowed) && first.wantsSnapshot)
+        #expect(first.changes.returnedParts == [parts[0]] && first.changes.cooledParts.isEmpty)
+        try order(.turnOff)
+        try take(.cool)
+        try seal()
+        #expect(group.machine.bucketLedger?.returned == [])
+        #expect(group.machine.sealedContents.parts == parts && group.machine.coldBytes == 0)
+        try take(.finish)
+        let last = try seal()
+        #expect(last.changes.bucket == nil && group.machine.bucket == nil)
+    }
+
+    @Test mutating func `refuses the steps of an earlier use of the same address`() throws {
+        let epoch = try #require(group.machine.bucket?.epoch)
+        try order(.turnOff)
+        try seal()
+        try take(.finish)
+        try seal()
+        let replies = try [
+            order(.turnOn(address: "")), order(.turnOn(address: Self.address)),
+            order(.turnOn(address: Self.address)), order(.turnOn(address: "s3://files/other")),
+            order(.step(.copied(parts), epoch: epoch)),
+        ]
+        let refused = MessageReply.refused(.notAllowed)
+        #expect(
+            replies == [.refused(.invalidField("address")), .marked, .marked, refused, refused])
+    }
+
+    @Test mutating func `gives each part to one successor, whose replicas report anew`() throws {
+        try cool([parts[0], parts[1]])
+        try delete(parts[1])
+        try order(.turnOff)
+        try seal()
+        try take(.returned(ReplicaID(1)))
+        let ranges: [PartitionRange] = [0..<512, 512..<1_024]
+        let halves = ranges.map {
+            group.machine.successor(GroupShare(ReplicaGroupID(1_000), partitions: $0))
+        }
+        #expect(halves.flatMap(\.coldParts) == [parts[0]])
+        #expect(halves.flatMap(\.doomedParts) == [parts[1]])
+        for half in halves {
+            half.checkInvariants()
+            #expect(half.bucket?.isLeaving == true && half.bucketLedger?.returned == [])
+        }
+    }
+
+    @Test mutating func `keeps only the cold parts in a restore`() throws {
+        try cool([parts[0], parts[1]])
+        try delete(parts[1])
+        try take(.copied([parts[2]]))
+        group.machine.replaceBucket(with: "s3://files/copy")
+        try cool([])
+        #expect(standings == [.cold, .stray, .local, .local])
+        #expect(group.machine.bucket?.isClaimed == false)
+        group.machine.replaceBucket(with: nil)
+        #expect(group.machine.sealedContents.parts == [parts[0], parts[2], parts[3]])
+    }
+
+    @Test mutating func `lists cold parts in pages that may end within a file`() throws {
+        let upload = Upload(owner: UserID(1), name: "a", type: "b", bytesCount: 7)
+        for id in (UInt64(5)..<305).map({ AttachmentID($0) }) {
+            _ = try group.apply(.attachment(.create(id, upload, quotaBytes: .max)))
+            for offset: UInt64 in 0..<7 {
+                _ = try group.apply(
+                    .attachment(.append(id, by: UserID(1), offset: offset, "x", chunkEnd: 7)))
+            }
+        }
+        try seal()
+        let all = group.machine.sealedParts
+        try cool(all)
+        var (listed, cursor) = ([AttachmentPart](), Optional(PartCursor.start))
+        while let start = cursor {
+            let page = group.machine.coldPage(from: start)
+            #expect(page.parts.count <= BucketCommand.partsMaximum)
+            (listed, cursor) = (listed + page.parts, page.next)
+        }
+        #expect(listed.sorted() == all && all.count == 2_104)
+    }
+
+    @Test func `has commands that keep their bytes, and need format 5`() throws {
+        let command = MessageCommand.attachment(.bucket(.turnOn(address: "a")))
+        #expect(command.fits(.fifth) && !command.fits(.fourth))
+        try CodecCheck.storedBytes(command, "09f0000100000061")
+        try CodecCheck.storedBytes(BucketCommand.turnOff, "01")
+        try CodecCheck.storedBytes(BucketCommand.step(.cool, epoch: 7), "02020700000000000000")
+        let steps: [BucketCommand.Step] = [
+            .claimed, .copied(parts), .cool, .deleted(parts), .forget(parts),
+            .returned(ReplicaID(1)), .finish, .lose(parts), .doom(parts), .recopy,
+        ]
+        #expect(steps.map { Int($0.encoded()[0]) } == Array(steps.indices))
+    }
+
+    @Test func `recognizes only the keys that it writes`() {
+        #expect(AttachmentPart(objectKey: parts[0].objectKey) == parts[0])
+        for key in ["", "owner", parts[0].name, "9999/" + parts[0].name] {
+            #expect(AttachmentPart(objectKey: key) == nil)
+        }
+    }
+}

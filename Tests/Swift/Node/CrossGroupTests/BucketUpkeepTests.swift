@@ -1,0 +1,222 @@
+import Base
+import CrossGroup
+import MessageWire
+import Messages
+import Settings
+import Testing
+
+/// A leader with one group, and a bucket in memory. Each test begins with 100 unsealed files.
+@Suite("The upkeep of a bucket")
+struct BucketUpkeepTests {
+    private static let content: Bytes = "abc"
+    private var upkeep = BucketUpkeep()
+    private var machine = MessageMachine(group: ReplicaGroupID(100))
+    private var settings = BucketSettings()
+    private var objects: [String: Bytes] = ["owner": "us"]
+    /// A result replaces the request's effect.
+    private var fault: @Sendable (ObjectRequest.Action) -> ObjectResult? = { _ in nil }
+    private var unreadable: AttachmentID?
+    private var writesCount = 0
+    private var seconds: Int64 = 0
+    private var index: UInt64 = 0
+
+    init() {
+        (settings.after, settings.coolingInterval) = (.zero, .seconds(100))
+        (settings.secondDeletionDelay, settings.probeInterval) = (.seconds(200), .seconds(10))
+        apply(.bucket(.turnOn(address: "s3://files/chat")))
+        upload(1...100)
+    }
+
+    private var now: Moment {
+        Moment(
+            monotonic: Instant(nanoseconds: 0) + .seconds(seconds),
+            wall: WallTime(milliseconds: 1_000_000 + seconds * 1_000))
+    }
+
+    private var coldCount: Int { machine.coldParts.count }
+    private var failure: String { upkeep.reports.first?.failure ?? "" }
+
+    private mutating func apply(_ command: AttachmentCommand) {
+        index += 1
+        let rules = MachineRules(version: MachineRules.fourthVersion)
+        let position = AppliedPosition(index: LogIndex(index), time: now.wall, rules: rules)
+        var effects: [AppliedChange] = []
+        _ = machine.apply(
+            MessageCommand.attachment(command).encoded(), at: position, into: &effects)
+        guard machine.wantsSeal else { return }
+        _ = machine.apply(machine.sealCommand(stamp: index), at: position, into: &effects)
+        if let rows = machine.sealing?.packRows() { _ = machine.adopt(rows: rows) }
+    }
+
+    private mutating func upload(_ numbers: ClosedRange<UInt64>) {
+        let upload = Upload(owner: UserID(1), name: "a", type: "b", bytesCount: 3)
+        for id in numbers.map({ AttachmentID($0) }) {
+            apply(.create(id, upload, quotaBytes: .max))
+            apply(.append(id, by: UserID(1), offset: 0, Self.content, chunkEnd: 3))
+        }
+    }
+
+    private mutating func perform(_ action: ObjectRequest.Action) -> ObjectResult {
+        if let result = fault(action) { return result }
+        switch action {
+        case .read(let key): return objects[key].map { .bytes($0) } ?? .missing
+        case .writeIfAbsent(let key, _) where objects[key] != nil: return .exists
+        case .write(let key, let bytes), .writeIfAbsent(let key, let bytes):
+            objects[key] = bytes
+            writesCount += 1
+        case .delete(let key): objects[key] = nil
+        case .list: Issue.record("a leader relies on a listing")
+        }
+        return .done
+    }
+
+    private mutating func carryOut(_ directive: BucketUpkeep.Directive) -> (
+        BucketUpkeep.Event, BucketUpkeep.Ticket
+    )? {
+        switch directive {
+        case .request(let request, let ticket): return (.answered(perform(request.action)), ticket)
+        case .load(let part, _, let ticket):
+            return (.loaded(part.attachment == unreadable ? Bytes() : Self.content), ticket)
+        case .propose(let command, _, let ticket):
+            apply(.bucket(command))
+            return ticket.map { (.proposed(isApplied: true), $0) }
+        case .observe: return nil
+        }
+    }
+
+    private mutating func advance() -> [BucketUpkeep.Directive] {
+        upkeep.advance([machine], owner: "us", settings, at: now)
+    }
+
+    private mutating func pass(seconds count: Int) {
+        for _ in 0..<count {
+            seconds += 1
+            var queue = advance()
+            while !queue.isEmpty {
+                #expect(queue.count <= BucketSettings.upkeepMaximum)
+                guard let (event, ticket) = carryOut(queue.removeFirst()) else { continue }
+                queue += upkeep.handle(event, for: ticket, at: now.monotonic)
+                if upkeep.isIdle { queue += advance() }
+            }
+        }
+    }
+
+    /// Leaves 99 parts copied, and none cold.
+    private mutating func copyAllButTheFirst() {
+        apply(.bucket(.step(.cool, epoch: machine.bucket?.epoch ?? 0)))
+        let write = ObjectRequest.Action.write(key: machine.sealedParts[0].objectKey, Self.content)
+        fault = { $0 == write ? .failure("refused") : nil }
+        pass(seconds: 20)
+        #expect(machine.bucketLedger?.copied.count == 99 && coldCount == 0)
+    }
+
+    @Test mutating func `seals a quiet group, and moves only what is old enough`() {
+        settings.after = .seconds(50)
+        pass(seconds: 40)
+        #expect(writesCount == 0 && machine.lastSeal.number == 0)
+        upload(101...101)
+        pass(seconds: 30)
+        #expect(coldCount == 100 && writesCount == 100 && machine.lastSeal.number == 2)
+        pass(seconds: 80)
+        #expect(coldCount == 100 && upkeep.reports.map(\.waitingBytes) == [3])
+        pass(seconds: 20)
+        #expect(coldCount == 101 && failure.isEmpty)
+    }
+
+    @Test(arguments: [ObjectResult.missing, .bytes("abd"), .failure("timeout")])
+    mutating func `neither cools nor cleans up what it cannot read back`(result: ObjectResult) {
+        fault = { if case .read(let key) = $0, key != "owner" { result } else { nil } }
+        pass(seconds: 120)
+        #expect(coldCount == 0 && objects.count == 101 && !failure.isEmpty)
+        fault = { _ in nil }
+        pass(seconds: 10)
+        #expect(coldCount == 100 && failure.isEmpty)
+    }
+
+    @Test(arguments: [nil, "them"] as [Bytes?])
+    mutating func `changes nothing in a prefix that it does not own`(owner: Bytes?) {
+        pass(seconds: 2)
+        objects["owner"] = owner
+        let before = objects
+        upload(101...101)
+        apply(.delete(AttachmentID(1), by: UserID(1)))
+        pass(seconds: 120)
+        #expect(objects == before && coldCount == 99 && failure.hasPrefix("s3://files/chat/owner"))
+    }
+
+    @Test(arguments: [nil, "them"] as [Bytes?])
+    mutating func `claims a restored prefix unless another cluster was first`(owner: Bytes?) {
+        machine.replaceBucket(with: "s3://files/copy")
+        objects["owner"] = owner
+        pass(seconds: 2)
+        let expected: Bytes = owner ?? "us"
+        #expect(objects["owner"] == expected && coldCount == (owner == nil ? 100 : 0))
+    }
+
+    @Test mutating func `skips a part that no replica has, until it is back`() {
+        unreadable = AttachmentID(7)
+        pass(seconds: 2)
+        #expect(coldCount == 99 && failure.hasPrefix("no replica"))
+        unreadable = nil
+        pass(seconds: 105)
+        #expect(coldCount == 100 && failure.isEmpty)
+    }
+
+    @Test mutating func `cools the others beside a part that always fails`() {
+        copyAllButTheFirst()
+        pass(seconds: 90)
+        #expect(coldCount == 99 && failure == "refused")
+    }
+
+    @Test mutating func `repeats no copy under a new leader`() {
+        copyAllButTheFirst()
+        (upkeep, fault) = (BucketUpkeep(), { _ in nil })
+        pass(seconds: 2)
+        #expect(coldCount == 100 && writesCount == 100)
+    }
+
+    @Test mutating func `copies again after the prefix was emptied`() {
+        copyAllButTheFirst()
+        (objects, fault) = ([:], { _ in nil })
+        pass(seconds: 10)
+        objects["owner"] = "us"
+        pass(seconds: 10)
+        #expect(coldCount == 100 && objects.count == 101)
+    }
+
+    @Test mutating func `deletes after a backup, and again after a late write`() throws {
+        pass(seconds: 2)
+        let part = try #require(machine.coldParts.first)
+        upkeep.isDeletingPaused = true
+        apply(.delete(part.attachment, by: UserID(1)))
+        pass(seconds: 10)
+        #expect(objects[part.objectKey] != nil)
+        upkeep.isDeletingPaused = false
+        pass(seconds: 1)
+        #expect(objects[part.objectKey] == nil && machine.bucket?.doomedCount == 0)
+        pass(seconds: 195)
+        objects[part.objectKey] = Self.content
+        pass(seconds: 70)
+        #expect(objects.count == 100 && machine.doomedParts.isEmpty)
+    }
+
+    @Test mutating func `reports expired objects until they are back`() {
+        pass(seconds: 2)
+        let all = objects
+        objects = ["owner": "us"]
+        pass(seconds: 11)
+        #expect(failure.hasSuffix("is missing"))
+        objects = all
+        pass(seconds: 6)
+        #expect(failure.isEmpty)
+    }
+
+    @Test mutating func `drops its batch when it no longer leads`() throws {
+        let begun = advance()
+        let answer = carryOut(try #require(begun.first))
+        let (event, ticket) = try #require(answer)
+        var later = upkeep.advance([], owner: "us", settings, at: now)
+        later += upkeep.handle(event, for: ticket, at: now.monotonic)
+        #expect(later.isEmpty && upkeep.reports.isEmpty)
+    }
+}
