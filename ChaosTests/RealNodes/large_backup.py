@@ -46,6 +46,9 @@ class Relay(socketserver.BaseRequestHandler):
             while data := source.recv(1 << 18):
                 if data.startswith(b"HTTP/1.1 ") and not data.startswith(b"HTTP/1.1 100"):
                     time.sleep(self.server.seconds)
+                    self.server.is_open.wait()
+                elif data.startswith((b"GET /", b"PUT /")) and b"/attachment-" in data[:200]:
+                    self.server.requests.append(data[:3].decode())
                 target.sendall(data)
             target.shutdown(socket.SHUT_WR)
 
@@ -57,6 +60,10 @@ class SlowLink(socketserver.ThreadingTCPServer):
         super().__init__(("127.0.0.1", 0), Relay)
         self.target = "127.0.0.1", int(minio.url.split(":")[-1])
         self.seconds = milliseconds / 1000
+        # The method of each read or write of an attachment's part.
+        self.requests: list[str] = []
+        self.is_open = threading.Event()
+        self.is_open.set()
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
 

@@ -24,12 +24,13 @@ DELETIONS = 100
 # Beside this many files, the deletions take a minute.
 FILES = 30_000
 SECRET = "xylophone"
+# A start reads the whole log, so small segments keep it out of the measured memory.
+SMALL_LOG = {"segmentBytes": 1 << 20, "batchBytesMaximum": 1 << 19}
 
 
 def one_group(**history: int) -> ChatCluster:
-    """A start reads the whole log, so small segments keep it out of the measured memory."""
-    log = {"segmentBytes": 1 << 20, "batchBytesMaximum": 1 << 19}
-    return ChatCluster(1, shards=1, history=history, log=log, controller=nodes.NO_SPLITS_BY_SIZE)
+    controller = nodes.NO_SPLITS_BY_SIZE
+    return ChatCluster(1, shards=1, history=history, log=SMALL_LOG, controller=controller)
 
 
 def names(cluster: ChatCluster, prefix: str) -> set[str]:
