@@ -335,13 +335,17 @@ struct LogEventTests {
         gateway.impossible_change warn reason
         gateway.node_needs_name warn
         gateway.rejected_login warn address account
+        history.cooled_parts info group count
         history.detected_damage error file reason
         history.dropped_index warn file reason
+        history.failed_bucket warn group reason
         history.failed_read error group chat
         history.fetched_run info file peer bytes
         history.finished_purge info
         history.finished_scrub info bytes
+        history.left_bucket info group
         history.postponed_run warn group file
+        history.reached_bucket info group
         history.repaired_file info file
         history.wrote_run debug file bytes
         hooks.failed warn group hook reason
