@@ -138,7 +138,7 @@ class Cycle:
         cluster.kill(2)
         (storage,) = cluster.order("storage", "--node", 4)
         fetched = storage["fetched_bytes"] + sum(cluster.on_disk(3, "snapshot-"))
-        # A leader may probe one part.
+        # Each new leader probes one part. This allows two terms for each group and node.
         reads = max(0, link.requests.count("GET") - 2 * 3 * len(cluster.nodes))
         share = (fetched + reads * PART_BYTES) / (len(self.attachments) * FILE_BYTES)
         print(f"a new node has fetched {share:.2%} of that")
