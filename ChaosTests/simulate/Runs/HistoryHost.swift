@@ -144,7 +144,7 @@ struct HistoryHost: Sendable {
         case .sealed(_, let seal, _): written = max(written, seal.number)
         case .arrived(_, let seal): keep(seal.number)
         case .wantLogCheck: store.scrub(nil, at: now)
-        case .announce, .offer, .outdated, .logChecked, .supply, .observe: break
+        case .announce, .offer, .outdated, .logChecked, .supply, .observe, .bucket: break
         }
     }
 

@@ -33,6 +33,8 @@ public enum ClusterRequest: Hashable, Sendable {
     indirect case merged(MessageQuery, partitions: [[PartitionID]])
     /// A page of a chat list. The answers of the user's groups are merged.
     indirect case list(ListRequest)
+    /// This node reads the bytes from the bucket, and answers as to `AttachmentQuery.bytes`.
+    indirect case coldBytes(ColdRange)
     /// The log index through which a replica of the coordination tree must have applied to give
     /// linearizable answers.
     case treeIndex
@@ -120,7 +122,7 @@ public enum ClusterResponse: Hashable, Sendable {
     indirect case found(MembershipAnswer)
     /// To `command`, `groupCommand` and `mark`.
     case message(MessageReply)
-    /// To `query`, `groupQuery` and `merged`.
+    /// To `query`, `groupQuery`, `merged` and `coldBytes`.
     indirect case page(MessageAnswer)
     /// To `list`.
     indirect case list(ListedChats)

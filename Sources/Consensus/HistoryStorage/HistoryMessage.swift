@@ -27,6 +27,8 @@ public struct HistoryMessage: Hashable, Sendable {
         /// A node without a replica has these files, and wants to remove them.
         case offer([HistoryFile])
         case offerReply(OfferReply)
+        /// At this seal the part is cold or removed. Unlike `gone`, a later seal can return it.
+        case unneeded(atSeal: UInt64)
     }
 
     public static let pieceBytesMaximum = 1 << 20
@@ -81,6 +83,7 @@ extension HistoryMessage: ByteCodable {
             writer.write(UInt8(12))
             writer.writeList(files) { $0.write($1) }
         case .offerReply(let reply): writer.write(tag: 13, reply)
+        case .unneeded(let seal): writer.write(tag: 14, seal)
         }
     }
 
@@ -109,6 +112,7 @@ extension HistoryMessage: ByteCodable {
             case 11: .suspect(try reader.read())
             case 12: .offer(try reader.readOfferedFiles())
             case 13: .offerReply(try reader.read())
+            case 14: .unneeded(atSeal: try reader.read())
             case let tag: throw reader.unknown("message about runs", tag: tag)
             }
     }
@@ -125,6 +129,14 @@ extension ByteReader {
         let size = try readVarint()
         try expect(size <= maximum, "a size of \(size)")
         return Int(size)
+    }
+}
+
+extension AttachmentPart {
+    /// The part's bytes in another replica's answer; nil unless they are intact.
+    func bytes(inChunks answer: Bytes) -> Bytes? {
+        let bytes = ChunkReading(place: SealedPlace(self)).chunks(in: answer)?.first?.bytes
+        return bytes.flatMap { matches($0) ? $0 : nil }
     }
 }
 

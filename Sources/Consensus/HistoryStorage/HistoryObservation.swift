@@ -10,6 +10,8 @@ public enum HistoryObservation: Hashable, Sendable {
     case repaired(FileName)
     /// No replica could read an entry, so a request was refused.
     case unreadable(ReplicaGroupID, SealedPlace)
+    /// The bucket has not supplied a cold part.
+    case coldReadFailed(FileName, what: String)
     case outOfSpace(RunName)
     /// A search index is damaged, missing, or of another version of the program.
     case indexDropped(FileName, what: String)
@@ -43,6 +45,11 @@ extension HistoryObservation: Loggable {
                     + (place.part?.file.text ?? "\(place.chat):\(place.seq.digits)")
                     + ": start the other nodes, or restore the damaged file", .chat(place.chat)
             ).of(group).oncePerMinute
+        case .coldReadFailed(let file, let what):
+            .warn(
+                "history.failed_cold_read", "cannot read \(file) from the bucket: \(what)",
+                .file(file.text), .reason(what)
+            ).oncePerMinute
         case .outOfSpace(let name):
             .warn(
                 "history.postponed_run", "postponed \(name): no space on the disk", .file("\(name)")

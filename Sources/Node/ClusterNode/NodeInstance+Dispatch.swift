@@ -142,6 +142,8 @@ extension NodeInstance {
             storage.begin(image, as: replica)
         case (.rebuild(let rebuild), .restored(let outcome as RebuiltImage.Outcome)):
             rebuilder.handle(.made(rebuild, outcome), at: moment.monotonic)
+        case (.history(let job), .bucket(let result)):
+            history.completed(job, with: result, at: moment.monotonic)
         case (.history(let job), .history(let result)):
             history.completed(job, with: result, at: moment.monotonic)
         case (.hook(let request), .posted(let answer)):
@@ -154,7 +156,8 @@ extension NodeInstance {
         case (.backup(let work), let result): backup.completed(work, with: result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
-            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.successor, _),
+            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.coldBytes, _),
+            (.successor, _),
             (.rebuild, _), (.mailTest, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }

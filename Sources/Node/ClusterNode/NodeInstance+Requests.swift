@@ -66,6 +66,7 @@ extension NodeInstance {
             chatRequests.askList(
                 wanted, in: tables.format, among: tables.accounts, for: number,
                 at: clientTime(at: moment))
+        case .coldBytes(let range): readCold(range, for: purpose, at: moment)
         case .treeIndex: route(Bytes(), to: GroupNumbers.coordination, as: .query)
         }
     }

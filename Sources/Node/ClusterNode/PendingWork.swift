@@ -19,6 +19,7 @@ struct PendingWork: Sendable {
         case reading(ReplicaGroupID, any HistoryReading, for: Requester)
         /// A part of an attachment for this node's gateway.
         case download(RequestID, ReplicaGroupID, MessageQuery)
+        indirect case coldBytes(for: RequestPurpose)
         case lookup(ReplicaGroupID, ReplicaID, RequestID, any HistoryReading)
         case history(HistoryJob)
         case backup(BackupWork)

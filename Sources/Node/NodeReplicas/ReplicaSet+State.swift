@@ -97,11 +97,14 @@ extension ReplicaSet {
     }
 
     /// What decides about a split, besides the runs. The coordination group never splits.
+    /// Cold parts take no space, so they do not count.
     public func sizes(of group: ReplicaGroupID) -> (snapshotBytes: Int, attachmentBytes: Int) {
         switch slots[group] {
         case .membership(let index): membership.read(at: index) { ($0.snapshotBytes, 0) }
         case .messages(let index):
-            messages.read(at: index) { ($0.snapshotBytes, $0.machine.attachmentBytes) }
+            messages.read(at: index) {
+                ($0.snapshotBytes, $0.machine.attachmentBytes - $0.machine.coldBytes)
+            }
         case .coordination, nil: (0, 0)
         }
     }

@@ -43,6 +43,8 @@ public enum AttachmentAnswer: Hashable, Sendable {
     case notShown(elsewhere: [AttachmentPlace])
     case uploads(UploadList)
     indirect case bucket(BucketAnswer)
+    /// To `bytes`, for a cold part without a file. The node that asked reads it from the bucket.
+    indirect case cold(ColdRange)
 }
 
 extension AttachmentQuery: ByteCodable {
@@ -87,6 +89,7 @@ extension AttachmentAnswer: ByteCodable {
         case .notShown(let places): writer.write(tag: 96, places)
         case .uploads(let list): writer.write(tag: 97, list)
         case .bucket(let answer): writer.write(tag: 240, answer)
+        case .cold(let range): writer.write(tag: 241, range)
         }
     }
 
@@ -99,6 +102,7 @@ extension AttachmentAnswer: ByteCodable {
         case 96: self = .notShown(elsewhere: try reader.readList())
         case 97: self = .uploads(try reader.read())
         case 240: self = .bucket(try reader.read())
+        case 241: self = .cold(try reader.read())
         case let tag: throw reader.unknown("attachment answer", tag: tag)
         }
     }

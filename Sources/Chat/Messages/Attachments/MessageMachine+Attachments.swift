@@ -10,14 +10,21 @@ struct PartReading: EntryReading {
     let bytes: Bytes?
     /// Within the part.
     let range: Range<Int>
+    /// Nil unless the part is cold. Its file may still be on the disk, or be there again.
+    let cold: ColdRange?
 
     var isQuick: Bool { bytes != nil }
 
     func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
         if let bytes { return .attachment(.bytes(bytes.slice(range))) }
-        guard let read = try load(SealedPlace(part)).first?.bytes, read.count == part.bytesCount
-        else { throw SealedPlace(part) }
-        return .attachment(.bytes(read.slice(range)))
+        do throws(SealedPlace) {
+            guard let read = try load(SealedPlace(part)).first?.bytes, read.count == part.bytesCount
+            else { throw SealedPlace(part) }
+            return .attachment(.bytes(read.slice(range)))
+        } catch {
+            guard let cold else { throw error }
+            return .attachment(.cold(cold))
+        }
     }
 }
 
@@ -84,12 +91,10 @@ extension MessageMachine {
                 record.upload, isComplete: record.isComplete, places: record.claims.map(\.place))
             return .now(.attachment(description))
         case .bytes(let id, let offset, let count):
-            let part = attachments.records[id]?.parts.first { $0.range.contains(Int(offset)) }
-            guard let part else { break }
-            let start = isPlanted(.partOffsetIgnored) ? 0 : Int(offset - part.offset)
-            let range = start..<min(start + Int(count), part.range.count)
-            return .reading(
-                PartReading(part: part, bytes: attachments.unwritten[part], range: range))
+            guard let reading = partReading(of: id, Int(offset)..<Int(offset) + Int(count)) else {
+                break
+            }
+            return .reading(reading)
         case .isReadable(let id, let chat, let user):
             guard isShown(id, in: .messages(of: chat), to: user, isByKey: isByKey) else { break }
             return .now(.attachment(.readable))
@@ -103,6 +108,23 @@ extension MessageMachine {
         case .unused(let claims): return .now(.attachment(.unused(claims.filter(isUnused))))
         }
         return .now(.refused(.attachmentMissing))
+    }
+
+    private func partReading(of id: AttachmentID, _ wanted: Range<Int>) -> PartReading? {
+        let parts = attachments.records[id]?.parts.drop { !$0.range.contains(wanted.lowerBound) }
+        guard let parts, let part = parts.first else { return nil }
+        let start = isPlanted(.partOffsetIgnored) ? 0 : wanted.lowerBound - Int(part.offset)
+        let range = start..<min(start + wanted.count, part.range.count)
+        var cold: ColdRange?
+        if let ledger = attachments.bucket, ledger.isCold(part) {
+            // A gateway asks for no more than one part's size if it wants nothing read ahead.
+            let count = wanted.count > AttachmentPart.bytesMaximum ? ColdRange.followingMaximum : 0
+            let following = parts.dropFirst().prefix(count).filter {
+                $0.range.overlaps(wanted) && ledger.isCold($0)
+            }
+            cold = ColdRange(range, of: part, following: following, at: ledger.address)
+        }
+        return PartReading(part: part, bytes: attachments.unwritten[part], range: range, cold: cold)
     }
 
     private func response(

@@ -48,10 +48,9 @@ extension HistoryStore {
         let part = fetching.part
         switch event {
         case .answered(.chunks(let answer), _):
-            guard
-                let bytes = ChunkReading(place: SealedPlace(part)).chunks(in: answer)?.first?.bytes,
-                part.matches(bytes)
-            else { return fail(job, fetching, at: now) }
+            guard let bytes = part.bytes(inChunks: answer) else {
+                return fail(job, fetching, at: now)
+            }
             fetching.failures = 0
             guard bytes.count < space.freeBytes else { return retry(job, fetching, at: now) }
             prefer(attempt: fetching.attempt, in: fetching.group)
@@ -60,6 +59,11 @@ extension HistoryStore {
             directives.append(
                 .disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
             noteFetched(bytes.count, at: now)
+        case .answered(.unneeded(let seal), let node):
+            // A replica that is behind may not know yet that the part has returned.
+            let isCurrent = seal >= groups[fetching.group]?.runs.wanted.number ?? 0
+            continuePartFetching(
+                job, fetching, .answered(isCurrent ? .gone : .nothing, from: node), at: now)
         case .answered(.gone, _) where groups[fetching.group]?.parts.lacking.contains(part) == true:
             groups.update(fetching.group) { $0.parts.giveUp(part) }
             pause(job, until: now)
@@ -109,6 +113,7 @@ extension HistoryStore {
             fetching.failures = 0
             groups.update(fetching.group) { $0.parts.noteUnsupplied(fetching.part) }
             searchIfDue(fetching.group)
+            returnPartsIfDue()
         }
         retry(job, fetching, at: now)
     }
@@ -120,10 +125,15 @@ extension HistoryStore {
         pause(job, until: now + Self.retryDelay)
     }
 
-    /// Whether this replica has applied the part's seal, and a later command that removed it.
-    func isGone(_ part: AttachmentPart, in group: ReplicaGroupID) -> Bool {
-        guard let state = groups[group] else { return false }
-        return part.seal <= state.runs.seal.number && !state.parts.needs(part)
+    /// The answer to a question for a part; nil if this node should try to read its file.
+    func denial(of part: AttachmentPart, in group: ReplicaGroupID) -> HistoryMessage.Content? {
+        if isLost(part, in: group) { return .lost(part.seal...part.seal) }
+        guard let state = groups[group], part.seal <= state.runs.seal.number,
+            !state.parts.needs(part)
+        else { return nil }
+        guard state.parts.bucket != nil else { return .gone }
+        // No list tells a cold part from a removed one.
+        return state.parts.has(part) ? nil : .unneeded(atSeal: state.runs.seal.number)
     }
 
     /// The file is durable, also for the other groups that want it. Returns whether that has

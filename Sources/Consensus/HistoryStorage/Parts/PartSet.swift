@@ -1,4 +1,5 @@
 import Base
+import Settings
 
 /// The parts of one group's attachments on this disk.
 struct PartSet: Sendable {
@@ -11,6 +12,10 @@ struct PartSet: Sendable {
         var count: Int { seals.values.reduce(0) { $0 + $1.count } }
 
         func contains(_ part: AttachmentPart) -> Bool { position(of: part) != nil }
+
+        func contains(where matches: (AttachmentPart) -> Bool) -> Bool {
+            seals.values.contains { $0.contains(where: matches) }
+        }
 
         private func position(of part: AttachmentPart) -> Int? {
             guard let list = seals[part.seal] else { return nil }
@@ -53,10 +58,14 @@ struct PartSet: Sendable {
             return true
         }
 
-        mutating func take(through seal: UInt64) -> [AttachmentPart] {
-            guard let first, first.seal <= seal else { return [] }
-            let taken = seals.values[..<seals.lowerBound(of: seal + 1)].flatMap(\.self)
-            seals.removePrefix { number, _ in number <= seal }
+        /// Takes the parts of whole seals, until it has `count` or more.
+        mutating func take(through seal: UInt64, count: Int) -> [AttachmentPart] {
+            var taken: [AttachmentPart] = []
+            for (number, parts) in seals {
+                guard number <= seal, taken.count < count else { break }
+                taken += parts
+            }
+            if let last = taken.last { seals.removePrefix { number, _ in number <= last.seal } }
             return taken
         }
 
@@ -70,13 +79,16 @@ struct PartSet: Sendable {
         }
     }
 
+    /// One seal can cool 100,000 parts. Removing all at once would hold up the next seals.
+    private static let coldRemovalsCount = 1_024
+
     /// The state needs them.
     private(set) var stored = Index()
     /// The state needs them, and they are not here or damaged.
     private(set) var missing = Index()
     /// Those of `missing` whose file was found damaged.
     private var damaged = Index()
-    /// They are here, and a later state may need them.
+    /// They are here, and a later state may need them, or one before `cooledSeal`.
     private var spare = Index()
     /// By the seal that has removed them. A start with an older snapshot needs them.
     private var removed = SortedMap<UInt64, [AttachmentPart]>()
@@ -86,6 +98,13 @@ struct PartSet: Sendable {
     private(set) var unsupplied = Index()
     /// Another replica has asked for them in vain, so no snapshot waits for them.
     private(set) var lost = Index()
+    /// The address of the group's bucket. A cold part is in no list once its file is removed.
+    private(set) var bucket: String?
+    /// The state needs them, and the bucket is asked for them.
+    private(set) var returning = Index()
+    private var lastReturning: AttachmentPart?
+    /// The last seal that has made parts cold. A start with an older snapshot needs their files.
+    private var cooledSeal: UInt64 = 0
 
     var lacksOnlyLostParts: Bool { lacking.isSubset(of: lost) }
 
@@ -104,14 +123,19 @@ struct PartSet: Sendable {
         has(part) || damaged.contains(part) || removed.values.contains { $0.contains(part) }
     }
 
-    func needs(_ part: AttachmentPart) -> Bool { stored.contains(part) || missing.contains(part) }
+    func needs(_ part: AttachmentPart) -> Bool {
+        stored.contains(part) || missing.contains(part) || returning.contains(part)
+    }
 
-    func wants(_ part: AttachmentPart) -> Bool { missing.contains(part) || lacking.contains(part) }
+    func wants(_ part: AttachmentPart) -> Bool {
+        missing.contains(part) || lacking.contains(part) || returning.contains(part)
+    }
 
     /// Stops the process if a part is in lists that contradict each other.
     func checkInvariants() {
         for part in stored.all {
             invariant(!missing.contains(part), "\(part) is stored and missing")
+            invariant(!returning.contains(part), "\(part) is stored and returning")
             // A spare part is removed sooner or later.
             invariant(!spare.contains(part), "\(part) is needed and spare")
         }
@@ -121,7 +145,9 @@ struct PartSet: Sendable {
     }
 
     mutating func noteUnsupplied(_ part: AttachmentPart) {
-        if wants(part) { unsupplied.insert(part) }
+        if missing.contains(part) || lacking.contains(part) { unsupplied.insert(part) }
+        // A leader may have copied it before the disks lost it.
+        if bucket != nil, missing.contains(part) { returning.insert(part) }
     }
 
     mutating func noteLost(_ part: AttachmentPart) {
@@ -146,10 +172,12 @@ struct PartSet: Sendable {
     }
 
     /// The durable snapshot, whose last seal this is, needs exactly these.
-    mutating func replace(with parts: [AttachmentPart], at seal: UInt64) {
+    mutating func replace(with contents: SealedContents, at seal: UInt64) {
         for part in stored.all { spare.insert(part) }
-        (stored, missing) = (Index(), Index())
-        for part in parts {
+        (stored, missing, returning) = (Index(), Index(), Index())
+        (bucket, cooledSeal) = (contents.bucket, 0)
+        for part in contents.returnedParts where !spare.contains(part) { returning.insert(part) }
+        for part in contents.parts where !returning.contains(part) {
             if spare.remove(part) { stored.insert(part) } else { missing.insert(part) }
         }
         remove(damaged.all.filter { !missing.contains($0) }, by: seal)
@@ -160,16 +188,20 @@ struct PartSet: Sendable {
     mutating func close() {
         for part in stored.all + removed.values.joined() { spare.insert(part) }
         (stored, missing, lacking, removed) = (Index(), Index(), Index(), SortedMap())
-        (unsupplied, lost) = (Index(), Index())
+        (unsupplied, lost, returning, bucket) = (Index(), Index(), Index(), nil)
     }
 
-    mutating func expect(_ parts: [AttachmentPart]) {
+    /// A received snapshot does not wait for the parts that the bucket has.
+    mutating func expect(_ contents: SealedContents) {
         lacking = Index()
-        for part in parts where !has(part) { lacking.insert(part) }
+        let returned = Set(contents.returnedParts)
+        for part in contents.parts where !has(part) && !returned.contains(part) {
+            lacking.insert(part)
+        }
         tidyUnsupplied()
     }
 
-    /// A committed command has removed the part, so no snapshot waits for it.
+    /// A committed command has removed the part or made it cold, so no snapshot waits for it.
     mutating func giveUp(_ part: AttachmentPart) {
         lacking.remove(part)
         unsupplied.remove(part)
@@ -182,7 +214,8 @@ struct PartSet: Sendable {
     mutating func add(_ part: AttachmentPart, isNew: Bool = false) -> Bool {
         lacking.remove(part)
         unsupplied.remove(part)
-        if missing.remove(part) || isNew {
+        let hasReturned = returning.remove(part)
+        if missing.remove(part) || hasReturned || isNew {
             spare.remove(part)
             stored.insert(part)
         } else if !stored.contains(part) {
@@ -196,6 +229,7 @@ struct PartSet: Sendable {
         for part in parts {
             stored.remove(part)
             missing.remove(part)
+            returning.remove(part)
             damaged.remove(part)
             unsupplied.remove(part)
         }
@@ -209,9 +243,41 @@ struct PartSet: Sendable {
     }
 
     /// Takes those that neither a durable snapshot at this seal nor a later state needs.
-    mutating func takeUseless(keptThrough seal: UInt64) -> [AttachmentPart] {
+    mutating func takeUseless(keptThrough seal: UInt64, awaited: Seal?) -> [AttachmentPart] {
         let useless = removed.values[..<removed.lowerBound(of: seal + 1)].flatMap(\.self)
         if !useless.isEmpty { removed.removePrefix { number, _ in number <= seal } }
-        return useless + spare.take(through: seal)
+        guard seal >= cooledSeal || isPlanted(.coldPartRemovedEarly) else { return useless }
+        guard bucket != nil else { return useless + spare.take(through: seal, count: .max) }
+        // The group may have left the bucket before the awaited snapshot, which then needs them.
+        guard awaited == nil else { return useless }
+        return useless + spare.take(through: seal, count: Self.coldRemovalsCount)
+    }
+
+    // MARK: The bucket
+
+    mutating func followBucket(_ changes: SealChanges, at seal: UInt64) {
+        bucket = changes.bucket
+        var absent: [AttachmentPart] = []
+        for part in changes.cooledParts {
+            if stored.remove(part) { spare.insert(part) } else { absent.append(part) }
+        }
+        remove(absent, by: seal)
+        if !changes.cooledParts.isEmpty { cooledSeal = seal }
+        for part in changes.returnedParts where !stored.contains(part) {
+            if spare.remove(part) { stored.insert(part) } else { returning.insert(part) }
+        }
+        guard bucket == nil else { return }
+        for part in returning.take(through: seal, count: .max) { missing.insert(part) }
+    }
+
+    /// The parts take turns, so one that always fails holds up no other.
+    mutating func nextReturning() -> AttachmentPart? {
+        lastReturning = returning.next(after: lastReturning)
+        return lastReturning
+    }
+
+    /// The usual repair takes over. If that fails too, the bucket is asked again.
+    mutating func noteAbsenceInBucket(of part: AttachmentPart) {
+        if returning.remove(part) { missing.insert(part) }
     }
 }

@@ -10,6 +10,7 @@ extension HistoryStore {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {
         var awaited = [merging, supplying, scrub?.job] + indexing.map(Optional.some)
+        awaited += (cold.queue + cold.returns).map(Optional.some)
         for (id, group) in groups {
             let own = [
                 group.sealing, group.fetching, group.partFetching, group.searching, group.verifying,

@@ -22,7 +22,7 @@ extension HistoryStore {
     }
 
     /// Within the time that a request waits.
-    private static var readingTimeout: Duration { .seconds(8) }
+    static var readingTimeout: Duration { .seconds(8) }
     private static var borrowedBlocksMaximum: Int { 1_024 }
 
     /// `read` follows, with the same ticket.

@@ -79,15 +79,19 @@ extension HistoryStore {
         end(job)
         isOutOfSpace = false
         let generation = groups[run.name.group]?.purgeGeneration ?? 0
-        groups.update(run.name.group) {
-            $0.sealing = nil
-            let changes = $0.unwritten.removeFirst().changes
+        let newChanges = groups.update(run.name.group) { state -> SealChanges? in
+            state.sealing = nil
+            let changes = state.unwritten.removeFirst().changes
             // A received snapshot may have overtaken the seal.
-            let isNew = run.name.last.number > $0.runs.seal.number
-            for added in changes.addedParts { $0.parts.add(added.part, isNew: isNew) }
-            $0.parts.remove(changes.removedParts, by: run.name.last.number)
-            if isNew { $0.purge = changes.purge }
-            $0.runs.sealed(run)
+            let isNew = run.name.last.number > state.runs.seal.number
+            for added in changes.addedParts { state.parts.add(added.part, isNew: isNew) }
+            state.parts.remove(changes.removedParts, by: run.name.last.number)
+            if isNew { state.purge = changes.purge }
+            state.runs.sealed(run)
+            return isNew ? changes : nil
+        }
+        if case let changes?? = newChanges {
+            followBucket(changes, at: run.name.last.number, of: run.name.group)
         }
         notePurge(of: run.name.group, after: generation)
         // First: runs of other histories must be gone before a snapshot covers their seals.

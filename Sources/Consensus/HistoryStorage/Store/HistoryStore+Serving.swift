@@ -44,17 +44,15 @@ extension HistoryStore {
             let loan = isLent ? Loan(name: name, until: now + loanDuration) : nil
             groups.update(group) { $0.loans[peer.node] = loan }
             return work(job, .copy(RunFile(run, cluster: cluster), range), .reading)
-        case .wantChunks(let place) where place.part.map({ isGone($0, in: group) }) == true:
-            answer = .gone
         case .wantChunks(let place):
-            if let part = place.part, isLost(part, in: group) {
-                answer = .lost(part.seal...part.seal)
+            if let part = place.part, let denial = denial(of: part, in: group) {
+                answer = denial
                 break
             }
             return begin(
                 ChunkReading(place: place), of: group, for: .peer(peer, question.job), at: now)
         case .run, .piece, .chunks, .nothing, .gone, .searched, .lost, .suspect, .offer,
-            .offerReply:
+            .offerReply, .unneeded:
             unreachable("\(question) asks nothing")
         }
         directives.append(.answer(group, HistoryMessage(job: question.job, answer), to: peer))

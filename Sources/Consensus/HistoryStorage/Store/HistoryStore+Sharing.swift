@@ -104,7 +104,7 @@ extension HistoryStore {
     /// Removes each of these parts of attachments unless a group lists it or is writing it.
     mutating func release(_ parts: [AttachmentPart]) {
         guard !parts.isEmpty else { return }
-        let inFlight = Set(groups.values.flatMap(partsInFlight))
+        let inFlight = Set(groups.values.flatMap(partsInFlight) + returnsInFlight)
         let unlisted = parts.filter { part in
             !inFlight.contains(part) && !groups.values.contains { $0.parts.lists(part) }
         }

@@ -94,7 +94,8 @@ extension HistoryStore {
 
     /// The number of parts that the replica needs and does not have intact.
     public func missingPartsCount(of group: ReplicaGroupID) -> Int {
-        groups[group]?.parts.missing.count ?? 0
+        guard let parts = groups[group]?.parts else { return 0 }
+        return parts.returning.count + parts.missing.all.count { !parts.returning.contains($0) }
     }
 
     /// Nil between two scrubs.

@@ -21,6 +21,8 @@ public struct HistoryStore: Sendable {
         case disk([StorageDirective])
         /// Report with `completed(_:with:at:)`.
         case work(HistoryJob, HistoryWork)
+        /// Report with `completed(_:with:at:)`, too.
+        case bucket(HistoryJob, ObjectRequest)
         /// Send it to one of the group's other replicas: the same for the same `attempt`.
         case ask(ReplicaGroupID, HistoryMessage, attempt: Int)
         case answer(ReplicaGroupID, HistoryMessage, to: RunPeer)
@@ -53,6 +55,7 @@ public struct HistoryStore: Sendable {
         case partFetching(PartFetching)
         case searching(Searching)
         case reading(Reading)
+        case coldReading(ColdReading)
         case copying(Copying)
         case supplying(Supplying)
         case verifying(Verifying)
@@ -140,6 +143,12 @@ public struct HistoryStore: Sendable {
     var fetchesFreeAt = Instant(nanoseconds: 0)
     var space = (freeBytes: Int.max, isAmple: true)
     var directives = DirectiveQueue<Directive>()
+    /// One element, on the heap, so that the node stays small.
+    private var boxedCold: [ColdState]
+    var cold: ColdState {
+        get { boxedCold[0] }
+        _modify { yield &boxedCold[0] }
+    }
 
     public internal(set) var counts = HistoryCounts()
     /// Whether the last attempt to write a seal found no space.
@@ -165,6 +174,7 @@ public struct HistoryStore: Sendable {
         self.transfer = transfer
         self.indexer = indexer
         self.random = random
+        boxedCold = [ColdState(cache: ColdCache(bytesMaximum: 0))]
         var (parts, names) = ([AttachmentPart](), [FileName]())
         for file in files.contents.keys where RunName.isHistory(file) {
             if let part = AttachmentPart(file) { parts.append(part) } else { names.append(file) }
@@ -198,6 +208,11 @@ public struct HistoryStore: Sendable {
         }
     }
 
+    /// Gives the store memory for the cold parts that were read last. It begins without any.
+    public mutating func cacheColdParts(bytesMaximum: Int) {
+        cold.cache = ColdCache(bytesMaximum: bytesMaximum)
+    }
+
     /// Mutating, so that the store is not copied each time that a turn asks.
     public var hasDirectives: Bool { mutating get { !directives.isEmpty } }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
@@ -228,7 +243,7 @@ public struct HistoryStore: Sendable {
             $0.attempt = attempt
             $0.offering = nil
             $0.runs.open(at: seal, in: scope, trustsAll: trustsAll)
-            $0.parts.replace(with: contents.parts, at: seal.number)
+            $0.parts.replace(with: contents, at: seal.number)
             $0.purge = contents.purge
         }
         if groups[group]?.unpurged.isEmpty == false { isPurging = true }
@@ -285,7 +300,7 @@ public struct HistoryStore: Sendable {
         groups.update(group) {
             // Only a received snapshot is ahead of the replica's own seals.
             if seal.number > $0.runs.seal.number {
-                $0.parts.replace(with: $0.awaited.parts, at: seal.number)
+                $0.parts.replace(with: $0.awaited, at: seal.number)
                 $0.purge = $0.awaited.purge
             }
             $0.runs.keep(seal)
@@ -303,7 +318,7 @@ public struct HistoryStore: Sendable {
         inherit(contents, after: groups[group]?.runs.seal ?? .none, by: group)
         groups.update(group) {
             $0.runs.expect(seal)
-            $0.parts.expect(contents.parts)
+            $0.parts.expect(contents)
             $0.awaited = contents
             $0.hasArrived = false
         }
@@ -339,6 +354,7 @@ public struct HistoryStore: Sendable {
     /// - Parameter isAmple: whether merges may use space.
     public mutating func measured(freeBytes: Int, isAmple: Bool, at now: Instant) {
         space = (freeBytes, isAmple)
+        forgetOldBucketFailure(at: now)
         proceed(at: now)
     }
 
@@ -352,7 +368,7 @@ public struct HistoryStore: Sendable {
         case .offer(let files):
             receive(Offer(files: files, question: message.job, peer: peer), for: group, at: now)
         case .offerReply(let reply): note(reply, to: message.job, of: group, at: now)
-        case .run, .piece, .chunks, .nothing, .gone, .lost:
+        case .run, .piece, .chunks, .nothing, .gone, .lost, .unneeded:
             guard timers[message.job]?.isAsking == true else { return }
             if case .fetching(let fetching)? = jobs[message.job], !fetching.awaits(message.content)
             {
@@ -395,6 +411,7 @@ public struct HistoryStore: Sendable {
         case .partFetching(let fetching): continuePartFetching(job, fetching, event, at: now)
         case .searching(let searching): continueSearching(job, searching, event, at: now)
         case .reading(let reading): continueReading(job, reading, event, at: now)
+        case .coldReading(let reading): continueColdReading(job, reading, event, at: now)
         case .copying(let copying): continueCopying(job, copying, event, at: now)
         case .supplying(let supplying): continueSupplying(job, supplying, event)
         case .verifying(let verifying): continueVerifying(job, verifying, event, at: now)
@@ -415,6 +432,7 @@ public struct HistoryStore: Sendable {
             fetchPartIfDue(group, at: now)
             announceSearchesIfDue(group, at: now)
         }
+        returnPartsIfDue()
         mergeIfDue()
         indexIfDue()
         updateDeadline()
@@ -423,7 +441,7 @@ public struct HistoryStore: Sendable {
     private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
         if !isMergingPaused, groups[group].map(isFrozen) == false {
             let parts = groups.update(group) {
-                $0.parts.takeUseless(keptThrough: $0.runs.keptCount)
+                $0.parts.takeUseless(keptThrough: $0.runs.keptCount, awaited: $0.runs.awaited)
             }
             release(parts ?? [])
         }
@@ -475,7 +493,8 @@ public struct HistoryStore: Sendable {
         case .merging(let merging): merging.output
         case .fetching(let fetching): fetching.download?.output
         case .supplying(let supplying): supplying.output
-        case .indexing, .partFetching, .searching, .reading, .copying, .verifying, .scrubbing, nil:
+        case .indexing, .partFetching, .searching, .reading, .coldReading, .copying, .verifying,
+            .scrubbing, nil:
             nil
         }
     }

@@ -49,6 +49,7 @@ public struct UserView: Sendable {
 
     public mutating func next(_ response: ClusterResponse) -> Progress {
         if case .page(.attachment(.bytes(let bytes))) = response { return .found(bytes) }
+        if case .page(.attachment(.cold(let range))) = response { return .ask(.coldBytes(range)) }
         let step = operation?.next(response)
         return progress(after: step ?? .end(.refused(ErrorReport(response))))
     }

@@ -17,11 +17,19 @@ struct Download: Sendable {
         "audio/wave", "audio/vnd.wave", "video/x-m4v", "video/x-matroska",
     ]
 
+    /// A client whose socket stays full for longer gains nothing from reading ahead.
+    private static let slowWait: Duration = .milliseconds(250)
+    /// Such a client counts as slow for this long, since it need not wait before every part.
+    private static let slowDuration: Duration = .seconds(1)
+
     let id: AttachmentID
     private let upload: Upload
     /// It is sent with the first bytes, so that a failure to read these still gets its status.
     var head: HTTPResponse?
     var rest: Range<Int>
+    /// When the last part was given to the socket.
+    var sentAt: Instant?
+    private var slowUntil: Instant?
 
     init(_ id: AttachmentID, _ upload: Upload, range: String?) {
         self.id = id
@@ -73,9 +81,17 @@ struct Download: Sendable {
         ]
     }
 
+    /// The socket has room for the next part.
+    mutating func resume(at now: Instant) {
+        if let sentAt, now - sentAt > Self.slowWait { slowUntil = now + Self.slowDuration }
+        if let end = slowUntil, end <= now { slowUntil = nil }
+    }
+
+    /// The answer has one part at most. A larger count lets the node read cold parts ahead.
     var nextQuestion: ClusterRequest {
+        let count = slowUntil == nil ? rest.count : min(rest.count, AttachmentPart.bytesMaximum)
         let query = AttachmentQuery.bytes(
-            id, offset: UInt32(rest.lowerBound), count: UInt32(rest.count))
+            id, offset: UInt32(rest.lowerBound), count: UInt32(count))
         return .query(.attachment(query), chat: id.route)
     }
 }

@@ -30,6 +30,9 @@ extension GatewayInstance {
     ) {
         let connection = context.connection
         guard exchanges.contains(connection) else { return }
+        if case .page(.attachment(.cold(let range))) = answer {
+            return ask(.coldBytes(range), .download(download, context))
+        }
         guard case .page(.attachment(.bytes(let bytes))) = answer,
             (1...download.rest.count).contains(bytes.count)
         else {
@@ -50,6 +53,7 @@ extension GatewayInstance {
         send(bytes, to: connection)
         download.rest = download.rest.dropFirst(bytes.count)
         guard download.rest.isEmpty else {
+            download.sentAt = now.monotonic
             waitingDownloads[connection] = (download, context)
             return continueDownload(on: connection)
         }
@@ -64,8 +68,9 @@ extension GatewayInstance {
     /// While the shell has bytes for the socket, it reports each change of their number.
     mutating func continueDownload(on connection: ConnectionID) {
         guard connections[connection]?.backlog.reported ?? 0 < AttachmentPart.bytesMaximum,
-            let (download, context) = waitingDownloads.removeValue(forKey: connection)
+            case (var download, let context)? = waitingDownloads.removeValue(forKey: connection)
         else { return }
+        download.resume(at: now.monotonic)
         ask(download.nextQuestion, .download(download, context))
     }
 }

@@ -43,7 +43,8 @@ struct FileRepairs: Sendable {
         case .damaged(let name, let what): (file, text) = (name, "damaged: \(what)")
         case .repaired(let name): (file, text) = (name, "repaired")
         case .fetched(let run, let node): (file, text) = (run.name.file, "fetched from \(node)")
-        case .wrote, .unreadable, .outOfSpace, .indexDropped, .scrubbed, .purged: return
+        case .wrote, .unreadable, .coldReadFailed, .outOfSpace, .indexDropped, .scrubbed, .purged:
+            return
         }
         events.append(StorageStatus.Event(time: time, file: file.text, text: text))
         if events.count > StorageStatus.eventsMaximum { events.removeFirst() }

@@ -1,4 +1,5 @@
 import Base
+import ClusterRequests
 import CrossGroup
 import HistoryStorage
 import LogStorage
@@ -22,6 +23,8 @@ extension NodeInstance {
                 directives.append(.storage(.bulk, steps))
             case .work(let job, let step):
                 startWork(.history(step), for: .history(job), into: &directives)
+            case .bucket(let job, let request):
+                startWork(.bucket(request), for: .history(job), into: &directives)
             case .ask(let group, let question, let attempt):
                 let sources = history.sources(of: group, replicas: replicas, at: moment.monotonic)
                     .filter { peers.isOpen($0.node, .bulk) }
@@ -87,6 +90,12 @@ extension NodeInstance {
         return true
     }
 
+    mutating func readCold(_ range: ColdRange, for purpose: RequestPurpose, at moment: Moment) {
+        let ticket = work.begin(for: .coldBytes(for: purpose)).rawValue
+        let group = group(of: range.part.attachment.route)
+        history.read(cold: range, of: group, ticket: ticket, at: moment.monotonic)
+    }
+
     mutating func readingEnded(
         _ ticket: WorkID, with bytes: Bytes, isRefusal: Bool, at moment: Moment
     ) {
@@ -97,6 +106,9 @@ extension NodeInstance {
         case .download(let request, let group, _):
             let response = decode(.done(bytes), from: group, as: .query)
             answer(request, with: response, at: moment)
+        case .coldBytes(let purpose):
+            let page: MessageAnswer = isRefusal ? .refused(.unreadable) : .attachment(.bytes(bytes))
+            finish(purpose, with: .page(page), at: moment)
         case .lookup(let group, let replica, let lookup, _):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)

@@ -157,6 +157,7 @@ extension NodeInstance {
     /// memory, so they stop their group.
     func refusalOfCommands(in group: ReplicaGroupID) -> RequestResult? {
         guard storage.takesCommands(in: group) else { return .diskFull }
+        if isPlanted(.bucketFailureStopsUploads), history.bucketFailure != nil { return .diskFull }
         guard replicas.isBackedUp(group) || storage.isBackedUp else { return nil }
         return history.isOutOfSpace ? .diskFull : .overloaded
     }

@@ -76,9 +76,11 @@ struct RecoveredDisk {
     }
 
     func history(random: SeededRandom) -> HistoryStore {
-        HistoryStore(
+        var store = HistoryStore(
             files: files, cluster: LogIdentity.hash(ofClusterName: plan.cluster),
             settings: plan.settings.history, transfer: plan.settings.replica,
             indexer: MessageMachine.indexer, random: random)
+        store.cacheColdParts(bytesMaximum: plan.settings.bucket.cacheBytesMaximum)
+        return store
     }
 }

@@ -243,7 +243,7 @@ struct SplitCluster {
         case .read(_, let bytes, _): answer = bytes
         case .wantLogCheck: nodes[index].store.scrub(nil, at: now)
         case .observe(let observation): observations.append(observation)
-        case .disk, .announce, .offer, .outdated, .logChecked, .supply: break
+        case .disk, .announce, .offer, .outdated, .logChecked, .supply, .bucket: break
         }
     }
 

@@ -8,6 +8,7 @@ struct TestStore: ListedRunFiles {
     struct Sealing: MachineSealing {
         let seal: Seal
         var chunks: [EntryChunk]
+        var changes = SealChanges()
 
         mutating func nextChunk() -> EntryChunk? { chunks.isEmpty ? nil : chunks.removeFirst() }
         func packRows() -> any Sendable { seal }
@@ -48,6 +49,10 @@ struct TestStore: ListedRunFiles {
     private(set) var announcements: [HistoryMessage] = []
     private var answers: [HistoryMessage] = []
     private var answer: Bytes?
+    /// The requests to the bucket that have no result yet.
+    var requests: [(job: HistoryJob, request: ObjectRequest)] = []
+    /// The results of all readings; nil for a refusal.
+    var results: [Bytes?] = []
 
     init(
         files: SortedMap<FileName, Bytes> = SortedMap(), seals: UInt64 = 0, cluster: UInt64 = 1,
@@ -89,14 +94,16 @@ struct TestStore: ListedRunFiles {
     }
 
     /// Chat c gets one entry in each seal whose number is a multiple of c.
-    mutating func write(_ numbers: ClosedRange<UInt64>) {
+    mutating func write(_ numbers: ClosedRange<UInt64>, changes: SealChanges = SealChanges()) {
         for number in numbers {
             let chunks = (1...3).filter(number.isMultiple).map { chat in
                 EntryChunk(
                     chat: ChatID(chat), first: SequenceNumber(number / chat), count: 1,
                     previousSeal: number - chat, bytes: filled("\(chat):\(number / chat)"))
             }
-            store.write(Sealing(seal: Self.seal(number), chunks: chunks), of: Self.group, at: now)
+            store.write(
+                Sealing(seal: Self.seal(number), chunks: chunks, changes: changes), of: Self.group,
+                at: now)
         }
         settle()
     }
@@ -162,7 +169,10 @@ struct TestStore: ListedRunFiles {
                 case .offer(_, let message): ask(message, attempt: 0)
                 case .answer(_, let message, _): answers.append(message)
                 case .announce(_, let message): announcements.append(message)
-                case .read(_, let bytes, _): answer = bytes
+                case .read(_, let bytes, let isRefusal):
+                    answer = bytes
+                    results.append(isRefusal ? nil : bytes)
+                case .bucket(let job, let request): requests.append((job, request))
                 case .wantLogCheck: store.scrub(nil, at: now)
                 case .observe(let observation): observations.append(observation)
                 case .arrived(_, let seal): arrived = seal

@@ -98,6 +98,7 @@ struct LogEventTests {
             .history(.damaged(file, what: "x")), .history(.outOfSpace(run.name)),
             .history(.scrubbed(bytes: 9)), .history(.purged),
             .history(.indexDropped(file, what: "x")),
+            .history(.coldReadFailed(file, what: "x")),
             .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
             .started(NodeID(1), Incarnation(1), id), .identified(id), .stopping, .fenced, .unfenced,
             .ringFollowed(RingEpoch(2), arcsHere: 5), .clockOff(milliseconds: -6_000),
@@ -218,7 +219,8 @@ struct LogEventTests {
                 "coordination.rejected_session", "coordination.rejected_write",
                 "gateway.failed_check", "gateway.failed_notice", "gateway.failed_reset_code",
                 "gateway.impossible_change",
-                "history.dropped_index", "history.failed_read", "history.postponed_run",
+                "history.dropped_index", "history.failed_cold_read", "history.failed_read",
+                "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_decoding_answer",
                 "node.failed_hashing", "node.failed_issuer_code", "node.failed_issuer_keys",
@@ -334,6 +336,7 @@ struct LogEventTests {
         gateway.rejected_login warn address account
         history.detected_damage error file reason
         history.dropped_index warn file reason
+        history.failed_cold_read warn file reason
         history.failed_read error group chat
         history.fetched_run info file peer bytes
         history.finished_purge info

@@ -1,0 +1,212 @@
+public import Base
+import LogStorage
+import Settings
+
+/// What a node has read from the bucket since its start.
+public struct ColdCounts: Hashable, Sendable {
+    public var readsCount: UInt64 = 0
+    public var readBytes: UInt64 = 0
+    public var failuresCount: UInt64 = 0
+    /// Parts that were in memory when a download wanted them.
+    public var cacheHits: UInt64 = 0
+}
+
+/// Reads cold parts from the bucket. That takes no worker, and needs no replica on this node.
+///
+///     queued ──▶ requested ──▶ checked ──▶ handed to the downloads, or written to the disk
+///                    └─ failed or late: the replicas are asked, since one may have the file
+extension HistoryStore {
+    struct ColdReading: Sendable {
+        enum Stage: Sendable { case bucket, replicas, writing, resting }
+
+        let part: AttachmentPart
+        let group: ReplicaGroupID
+        let address: String
+        /// Nil for a part that returns to the disk, because no client waits for that.
+        let deadline: Instant?
+        var stage = Stage.bucket
+        var waiters: [(ticket: UInt64, range: Range<Int>)] = []
+        var askedCount = 0
+
+        var isReturn: Bool { deadline == nil }
+    }
+
+    struct ColdState: Sendable {
+        var cache: ColdCache
+        /// The job that reads each part for downloads. Only used for look-ups.
+        var downloads: [AttachmentPart: HistoryJob] = [:]
+        var returns: [HistoryJob] = []
+        var queue: [HistoryJob] = []
+        /// A request keeps its place until it ends, even if its job has given up.
+        var requests: [HistoryJob] = []
+        var waitersCount = 0
+        var failure: (reason: String, since: Instant, last: Instant)?
+        var counts = ColdCounts()
+    }
+
+    /// Further downloads are refused at once, so that a hung bucket cannot crowd out other work.
+    private static var waitersMaximum: Int { 512 }
+    /// Reading ahead leaves the other places to parts for which a client waits.
+    private static var readAheadRequestsMaximum: Int { BucketSettings.downloadsMaximum * 3 / 4 }
+    /// Leaves a second of `readingTimeout` for the replicas.
+    private static var bucketTimeoutSeconds: Int { 7 }
+    private static var failureLifetime: Duration { .seconds(60) }
+
+    public var coldCounts: ColdCounts { cold.counts }
+
+    /// Why this node's reads from the bucket fail. Nil after a success, or a minute without reads.
+    public var bucketFailure: (reason: String, since: Instant, last: Instant)? { cold.failure }
+
+    mutating func forgetOldBucketFailure(at now: Instant) {
+        if let last = cold.failure?.last, now - last > Self.failureLifetime { cold.failure = nil }
+    }
+
+    // MARK: Downloads
+
+    /// `read` follows, with the same ticket and the plain bytes of the range.
+    public mutating func read(
+        cold wanted: ColdRange, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
+    ) {
+        if let bytes = cold.cache.use(wanted.part) {
+            cold.counts.cacheHits += 1
+            directives.append(.read(ticket: ticket, bytes.slice(wanted.range), isRefusal: false))
+        } else if cold.waitersCount < Self.waitersMaximum {
+            let job = download(wanted.part, of: group, from: wanted.address, at: now)
+            guard var reading = coldReading(job) else { unreachable("\(job) has ended unnoticed") }
+            reading.waiters.append((ticket, wanted.range))
+            jobs[job] = .coldReading(reading)
+            cold.waitersCount += 1
+        } else {
+            return directives.append(.read(ticket: ticket, Bytes(), isRefusal: true))
+        }
+        for part in wanted.following where cold.requests.count < Self.readAheadRequestsMaximum {
+            guard cold.cache.reserve(part, at: now) else { continue }
+            _ = download(part, of: group, from: wanted.address, at: now)
+        }
+        updateDeadline()
+    }
+
+    /// Returns the job that reads the part. All downloads of the part share it.
+    private mutating func download(
+        _ part: AttachmentPart, of group: ReplicaGroupID, from address: String, at now: Instant
+    ) -> HistoryJob {
+        if let job = cold.downloads[part] { return job }
+        let deadline = now + Self.readingTimeout
+        let job = enqueue(
+            ColdReading(part: part, group: group, address: address, deadline: deadline))
+        cold.downloads[part] = job
+        pause(job, until: now + .seconds(Self.bucketTimeoutSeconds))
+        return job
+    }
+
+    // MARK: The bucket
+
+    func coldReading(_ job: HistoryJob) -> ColdReading? {
+        if case .coldReading(let reading)? = jobs[job] { reading } else { nil }
+    }
+
+    mutating func enqueue(_ reading: ColdReading) -> HistoryJob {
+        let job = nextJob()
+        jobs[job] = .coldReading(reading)
+        cold.queue.append(job)
+        sendQueuedRequests()
+        return job
+    }
+
+    private mutating func sendQueuedRequests() {
+        while cold.requests.count < BucketSettings.downloadsMaximum, !cold.queue.isEmpty {
+            let job = cold.queue.removeFirst()
+            guard let reading = coldReading(job) else { unreachable("\(job) has ended unnoticed") }
+            cold.requests.append(job)
+            let request = ObjectRequest(.read(key: reading.part.objectKey), at: reading.address)
+            directives.append(.bucket(job, request))
+        }
+    }
+
+    public mutating func completed(_ job: HistoryJob, with result: ObjectResult, at now: Instant) {
+        cold.requests.removeAll { $0 == job }
+        sendQueuedRequests()
+        guard let reading = coldReading(job), reading.stage == .bucket else { return }
+        defer { updateDeadline() }
+        if case .bytes(let bytes) = result,
+            reading.part.matches(bytes)
+                || isPlanted(.coldBytesUnchecked) && bytes.count == reading.part.range.count
+        {
+            cold.failure = nil
+            cold.counts.readsCount += 1
+            cold.counts.readBytes += UInt64(bytes.count)
+            return deliver(bytes, job, reading, at: now)
+        }
+        if case .failure(let reason) = result {
+            noteFailure(reason, of: reading, at: now)
+            return askReplica(job, reading, at: now)
+        }
+        // A part that all disks have lost may never have been copied.
+        if !reading.isReturn || groups[reading.group]?.parts.missing.contains(reading.part) != true
+        {
+            let fault = result == .missing ? "is missing" : "has wrong bytes"
+            noteFailure("the object \(reading.part.objectKey) \(fault)", of: reading, at: now)
+        }
+        guard reading.isReturn else { return askReplica(job, reading, at: now) }
+        groups.update(reading.group) { $0.parts.noteAbsenceInBucket(of: reading.part) }
+        endReturn(job, at: now)
+    }
+
+    private mutating func noteFailure(_ reason: String, of reading: ColdReading, at now: Instant) {
+        let since = cold.failure?.since ?? now
+        cold.failure = (reason, since, now)
+        cold.counts.failuresCount += 1
+        directives.append(.observe(.coldReadFailed(reading.part.file, what: reason)))
+    }
+
+    // MARK: The replicas
+
+    mutating func continueColdReading(
+        _ job: HistoryJob, _ reading: ColdReading, _ event: JobEvent, at now: Instant
+    ) {
+        switch (reading.stage, event) {
+        case (.bucket, _):
+            cold.queue.removeAll { $0 == job }
+            let reason = "a download got no answer within \(Self.bucketTimeoutSeconds) seconds"
+            noteFailure(reason, of: reading, at: now)
+            askReplica(job, reading, at: now)
+        case (.replicas, .answered(.chunks(let answer), _)):
+            guard let bytes = reading.part.bytes(inChunks: answer) else {
+                return askReplica(job, reading, at: now)
+            }
+            counts.peerReads += 1
+            deliver(bytes, job, reading, at: now)
+        case (.replicas, _): askReplica(job, reading, at: now)
+        case (.writing, _): returnWritten(job, reading, event, at: now)
+        case (.resting, _): endReturn(job, at: now)
+        }
+    }
+
+    private mutating func askReplica(_ job: HistoryJob, _ reading: ColdReading, at now: Instant) {
+        guard let state = groups[reading.group], state.isOpen,
+            reading.askedCount < Self.failuresMaximum,
+            reading.deadline.map({ now < $0 && !reading.waiters.isEmpty }) ?? true
+        else { return deliver(nil, job, reading, at: now) }
+        var reading = reading
+        let (place, attempt) = (SealedPlace(reading.part), state.attempt + reading.askedCount)
+        (reading.stage, reading.askedCount) = (.replicas, reading.askedCount + 1)
+        jobs[job] = .coldReading(reading)
+        ask(job, .wantChunks(place), of: reading.group, attempt: attempt, at: now)
+    }
+
+    /// - Parameter bytes: nil if no source has supplied the part.
+    private mutating func deliver(
+        _ bytes: Bytes?, _ job: HistoryJob, _ reading: ColdReading, at now: Instant
+    ) {
+        if reading.isReturn { return writeReturned(bytes, job, reading, at: now) }
+        end(job)
+        cold.downloads[reading.part] = nil
+        cold.waitersCount -= reading.waiters.count
+        // The buffer of a response can be much larger than the bytes that the cache counts.
+        if let bytes { cold.cache.insert(bytes.detached(), of: reading.part) }
+        for (ticket, range) in reading.waiters {
+            directives.append(
+                .read(ticket: ticket, bytes?.slice(range) ?? Bytes(), isRefusal: bytes == nil))
+        }
+    }
+}

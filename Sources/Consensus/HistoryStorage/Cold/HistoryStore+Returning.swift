@@ -1,0 +1,97 @@
+public import Base
+import LogStorage
+
+/// Seals take parts off the disk, and return them when the group leaves the bucket.
+///
+/// Returning parts have jobs of their own, and are no `HistoryShortfall`. So repairs, received
+/// snapshots and a node's readiness do not wait for the bucket.
+extension HistoryStore {
+    private static var returnsMaximum: Int { 8 }
+    private static var returnRetryDelay: Duration { .seconds(1) }
+
+    /// Whether the replica could do without the bucket, also after a restart.
+    ///
+    /// - Parameter seal: the one that has returned the cold parts.
+    /// - Parameter counts: whether a part that is not here matters.
+    public func hasAllParts(
+        of group: ReplicaGroupID, keptThrough seal: UInt64, where counts: (AttachmentPart) -> Bool
+    ) -> Bool {
+        guard let state = groups[group], state.isOpen else { return false }
+        return state.runs.keptCount >= seal && state.runs.awaited == nil
+            && !state.parts.returning.contains(where: counts)
+            && !state.parts.missing.contains(where: counts)
+    }
+
+    /// Call it for each seal that no received snapshot has overtaken.
+    mutating func followBucket(_ changes: SealChanges, at seal: UInt64, of group: ReplicaGroupID) {
+        groups.update(group) { $0.parts.followBucket(changes, at: seal) }
+        guard !changes.returnedParts.isEmpty else { return }
+        // The parent of a split may still have some of the files.
+        for other in groups.values where !other.isOpen || other.isEnded {
+            for part in changes.returnedParts where other.parts.has(part) {
+                groups.update(group) { _ = $0.parts.add(part) }
+            }
+        }
+    }
+
+    /// The parts that are being written, and that no group lists yet.
+    var returnsInFlight: [AttachmentPart] {
+        cold.returns.compactMap(coldReading).filter { $0.stage == .writing }.map(\.part)
+    }
+
+    /// Returns stop when space gets low, so they never take the room that messages need.
+    mutating func returnPartsIfDue() {
+        guard space.isAmple else { return }
+        var due = groups.keys.filter { groups[$0]?.parts.returning.first != nil }
+        while cold.returns.count < Self.returnsMaximum, !due.isEmpty {
+            let index = random.below(due.count)
+            let group = due[index]
+            guard let address = groups[group]?.parts.bucket,
+                case let part?? = groups.update(group, { $0.parts.nextReturning() }),
+                !cold.returns.contains(where: { coldReading($0)?.part == part })
+            else {
+                due.remove(at: index)
+                continue
+            }
+            let job = enqueue(
+                ColdReading(part: part, group: group, address: address, deadline: nil))
+            cold.returns.append(job)
+        }
+    }
+
+    mutating func writeReturned(
+        _ bytes: Bytes?, _ job: HistoryJob, _ reading: ColdReading, at now: Instant
+    ) {
+        guard let bytes, groups[reading.group]?.parts.wants(reading.part) == true else {
+            return rest(job, reading, until: now + Self.returnRetryDelay)
+        }
+        var reading = reading
+        reading.stage = .writing
+        jobs[job] = .coldReading(reading)
+        directives.append(
+            .disk(reading.part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
+        noteFetched(bytes.count, at: now)
+    }
+
+    mutating func returnWritten(
+        _ job: HistoryJob, _ reading: ColdReading, _ event: JobEvent, at now: Instant
+    ) {
+        rest(job, reading, until: max(now, fetchesFreeAt))
+        guard case .written = event else { return remove([reading.part.unfinishedFile]) }
+        guard groups[reading.group]?.isOpen == true else { return release([reading.part]) }
+        if add(reading.part, for: reading.group) { noteRepair(of: reading.part.file) }
+    }
+
+    private mutating func rest(_ job: HistoryJob, _ reading: ColdReading, until end: Instant) {
+        var reading = reading
+        reading.stage = .resting
+        jobs[job] = .coldReading(reading)
+        pause(job, until: end)
+    }
+
+    mutating func endReturn(_ job: HistoryJob, at now: Instant) {
+        end(job)
+        cold.returns.removeAll { $0 == job }
+        proceed(at: now)
+    }
+}

@@ -1,0 +1,36 @@
+/// Where the next bytes of a download are in the bucket. Any node can read them there.
+public struct ColdRange: Hashable, Sendable {
+    public static let followingMaximum = 8
+
+    /// `s3://BUCKET/PREFIX`
+    public let address: String
+    public let part: AttachmentPart
+    /// The wanted bytes, within the part.
+    public let range: Range<Int>
+    /// The cold parts that the download will want next.
+    public let following: [AttachmentPart]
+
+    public init(
+        _ range: Range<Int>, of part: AttachmentPart, following: [AttachmentPart],
+        at address: String
+    ) {
+        self.address = address
+        self.part = part
+        self.range = range
+        self.following = following
+    }
+}
+
+extension ColdRange: ByteCodable {
+    public func encode(into writer: inout ByteWriter) {
+        writer.write(address, part, following, UInt32(range.lowerBound), UInt32(range.upperBound))
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeFailure) {
+        (address, part, following) = (try reader.read(), try reader.read(), try reader.readList())
+        let (start, end): (UInt32, UInt32) = try reader.readFields()
+        try reader.expect(start <= end && end <= part.bytesCount, "bytes \(start) to \(end)")
+        range = Int(start)..<Int(end)
+        try reader.expect(following.count <= Self.followingMaximum, "too many following parts")
+    }
+}
