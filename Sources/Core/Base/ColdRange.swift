@@ -27,10 +27,11 @@ extension ColdRange: ByteCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (address, part, following) = (try reader.read(), try reader.read(), try reader.readList())
+        let (address, part, following): (String, AttachmentPart, [AttachmentPart]) =
+            try reader.readFields()
         let (start, end): (UInt32, UInt32) = try reader.readFields()
         try reader.expect(start <= end && end <= part.bytesCount, "bytes \(start) to \(end)")
-        range = Int(start)..<Int(end)
         try reader.expect(following.count <= Self.followingMaximum, "too many following parts")
+        self.init(Int(start)..<Int(end), of: part, following: following, at: address)
     }
 }
