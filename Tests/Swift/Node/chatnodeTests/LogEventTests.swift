@@ -3,6 +3,7 @@ import ClusterNode
 import Configuration
 import Controller
 import CoordinationService
+import CrossGroup
 import Foundation
 import Gateway
 import HistoryStorage
@@ -109,6 +110,8 @@ struct LogEventTests {
             .limitIgnored("chats.membersMaximum", file: 50, 500),
             .logTimeCorrected(group, milliseconds: 90_000),
             .outboxStuck(ChatID(12), version: 4, what: "refused"),
+            .bucket(group, .cooled(partsCount: 2)), .bucket(group, .failing("x")),
+            .bucket(group, .recovered), .bucket(group, .left),
             .nonsense(from: peer, what: "request: truncated"),
             .replicaCreated(group, ReplicaID(1)), .replicaRemoved(group, ReplicaID(1)),
             .successorBegan(group, at: LogIndex(9)),
@@ -334,14 +337,18 @@ struct LogEventTests {
         gateway.impossible_change warn reason
         gateway.node_needs_name warn
         gateway.rejected_login warn address account
+        history.cooled_parts info group count
         history.detected_damage error file reason
         history.dropped_index warn file reason
+        history.failed_bucket warn group reason
         history.failed_cold_read warn file reason
         history.failed_read error group chat
         history.fetched_run info file peer bytes
         history.finished_purge info
         history.finished_scrub info bytes
+        history.left_bucket info group
         history.postponed_run warn group file
+        history.reached_bucket info group
         history.repaired_file info file
         history.wrote_run debug file bytes
         hooks.failed warn group hook reason
