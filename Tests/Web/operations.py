@@ -440,14 +440,20 @@ class Problems(OperatorCheck):
         self.sees("check_failing", "n1: the check of messages fails")
 
     def test_a_disk_changes_a_text_unnoticed(self):
-        cluster = self.start(3, log=SMALL_LOG)
+        # Only a CRC-32C guards a title in a snapshot. The log and messages also have hash chains.
+        cluster = self.start(3, shards=1, log=SMALL_LOG, replication={"snapshotLogBytes": 1024})
         text, other = (word.encode() for word in SAME_CRC32C)
-        User(cluster, "anna").post(text.decode())
-        for _ in self.refreshes("the text in the log of n3"):
-            if files := [f for f in cluster.data(2).glob("wal-*") if text in f.read_bytes()]:
+        anna = User(cluster, "anna")
+        group = {"kind": "group", "members": [], "title": text.decode()}
+        for _ in nodes.attempts("two snapshots of n3, of which the first may be too early"):
+            cluster.ask("/v1/chats", anna.token, group, "client")
+            if cluster.log().count("n3 g1 saved snapshot") >= 2:
                 break
         cluster.kill(2)
-        files[0].write_bytes(files[0].read_bytes().replace(text, other))
+        files = [file for file in cluster.data(2).glob("snapshot-1-*") if text in file.read_bytes()]
+        self.assertTrue(files)
+        for file in files:
+            file.write_bytes(file.read_bytes().replace(text, other))
         cluster.start()
         self.sees("replicas_differ", "n3 differ", lambda: cluster.control("groups", "--digests"))
         self.repair("replicas_differ")
