@@ -126,6 +126,7 @@ class User(Account):
         assert is_json or status < 300, f"{method} {path} gets the proxy's {status}: {answer[:80]}"
         answer = json.loads(answer) if is_json else answer
         if status >= 300:
+            assert "code" in answer, f"{method} {path} gets {status} without a code: {answer}"
             self.errors[answer["code"]] += 1
         return status, answer
 

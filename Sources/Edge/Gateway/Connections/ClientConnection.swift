@@ -31,7 +31,8 @@ struct ClientConnection: Sendable {
     var identity = Identity(user: UserID(0), device: DeviceID(0))
     /// When the session last had a sign of its person, see `Attention`.
     var lastSignAt: Instant?
-    /// When to check again whether waiting pushes and requests can continue.
+    /// When to check again whether waiting pushes and requests can continue, or when a stopping
+    /// node refuses a new connection that has sent nothing.
     var wakeAt: Instant?
     /// The deadline that is set for this connection. The real one may be later.
     var scheduled: Instant?

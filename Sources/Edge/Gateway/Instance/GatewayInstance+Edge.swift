@@ -12,10 +12,11 @@ extension GatewayInstance {
         exchanges.insert(HTTPSession(at: now.monotonic), as: connection)
         counters.connections = connections.count
         // A fenced node waits for the request, which may only ask whether it is alive.
-        if isDraining {
-            var report = ErrorReport(isFenced ? GatewayFailure.noQuorum : .notReady)
-            if !isFenced { report.message = "the server is stopping" }
-            sendLast(status: 503, report, to: connection)
+        if isDraining, isFull {
+            refuseBecauseStopping(connection)
+        } else if isDraining {
+            let due = now.monotonic + Self.requestWaitWhileStopping
+            connections[connection]?.wakeAt = due
         } else if isFull {
             counters.limited += 1
             sendLast(status: 503, GatewayLimit.connections.report(settings), to: connection)
@@ -27,7 +28,24 @@ extension GatewayInstance {
         reschedule(connection)
     }
 
+    /// How long a stopping node waits for a request's first bytes before it responds with 503.
+    /// If nginx gets a 503 before it has sent its request, it tries the next node, and gives its
+    /// client that node's body with the status 503, even if the call has succeeded.
+    private static let requestWaitWhileStopping: Duration = .milliseconds(500)
+
+    /// The start of a stop closes all earlier connections that have not sent a request.
+    private func wasAcceptedWhileStopping(_ connection: ConnectionID) -> Bool {
+        isDraining && exchanges[connection]?.exchange == 0
+    }
+
+    private mutating func refuseBecauseStopping(_ connection: ConnectionID) {
+        var report = ErrorReport(isFenced ? GatewayFailure.noQuorum : .notReady)
+        if !isFenced { report.message = "the server is stopping" }
+        sendLast(status: 503, report, to: connection)
+    }
+
     mutating func receive(_ bytes: Bytes, from connection: ConnectionID) {
+        if wasAcceptedWhileStopping(connection) { return refuseBecauseStopping(connection) }
         if let fits = exchanges.update(connection, { $0.append(bytes) }) {
             guard fits else { return close(connection) }
             pumpRequests(connection)
@@ -214,6 +232,7 @@ extension GatewayInstance {
         guard let due = deadline(of: connection), due <= now.monotonic,
             let state = connections[connection]
         else { return }
+        if wasAcceptedWhileStopping(connection) { return refuseBecauseStopping(connection) }
         if let since = state.backlog.stuckSince, since + settings.stuckSocket <= now.monotonic {
             guard exchanges.contains(connection) else {
                 return closeSocket(connection, .tooSlow)
