@@ -144,6 +144,8 @@ extension NodeInstance {
             storage.begin(image, as: replica)
         case (.rebuild(let rebuild), .restored(let outcome as RebuiltImage.Outcome)):
             rebuilder.handle(.made(rebuild, outcome), at: moment.monotonic)
+        case (.history(let job), .bucket(let result)):
+            history.completed(job, with: result, at: moment.monotonic)
         case (.history(let job), .history(let result)):
             history.completed(job, with: result, at: moment.monotonic)
         case (.upkeep(let ticket), let result):
@@ -161,7 +163,8 @@ extension NodeInstance {
         case (.backup(let work), let result): backup.completed(work, with: result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
-            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.successor, _),
+            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.coldBytes, _),
+            (.successor, _),
             (.rebuild, _), (.mailTest, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }
