@@ -52,6 +52,8 @@ extension NodeInstance {
                 carryOutController(at: moment)
             } else if backup.hasDirectives {
                 carryOutBackup(at: moment, into: &directives)
+            } else if !bucketDirectives.isEmpty {
+                carryOutBucket(at: moment, into: &directives)
             } else if rebuilder.hasDirectives {
                 carryOutRebuilder(at: moment, into: &directives)
             } else if admin.hasWork {
@@ -142,8 +144,15 @@ extension NodeInstance {
             storage.begin(image, as: replica)
         case (.rebuild(let rebuild), .restored(let outcome as RebuiltImage.Outcome)):
             rebuilder.handle(.made(rebuild, outcome), at: moment.monotonic)
+        case (.history(let job), .bucket(let result)):
+            history.completed(job, with: result, at: moment.monotonic)
         case (.history(let job), .history(let result)):
             history.completed(job, with: result, at: moment.monotonic)
+        case (.upkeep(let ticket), let result):
+            guard case .bucket(let answer) = result else {
+                unreachable("the bucket gave \(result)")
+            }
+            continueBucket(ticket, with: .answered(answer), at: moment)
         case (.hook(let request), .posted(let answer)):
             hooks.handle(.posted(answer), for: request, at: agreed(moment))
         case (.hook(let request), .pushed(let answer)):
@@ -154,7 +163,8 @@ extension NodeInstance {
         case (.backup(let work), let result): backup.completed(work, with: result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
-            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.successor, _),
+            (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.coldBytes, _),
+            (.successor, _),
             (.rebuild, _), (.mailTest, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }
