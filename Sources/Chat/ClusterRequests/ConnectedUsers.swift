@@ -112,25 +112,33 @@ public struct ConnectedUsers: Sendable {
 
     // MARK: - Users of other nodes
 
-    public mutating func set(_ user: UserID, on node: NodeID, isHere: Bool) {
-        store(isHere ? true : nil, for: user, on: node)
+    /// Begins or ends a session. Returns whether the user had a socket on the node before.
+    @discardableResult
+    public mutating func set(_ user: UserID, on node: NodeID, isHere: Bool) -> Bool {
+        update(user, on: node) { _ in isHere ? true : nil }
     }
 
-    public mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool) {
-        guard locations.read(at: 0, { $0.hasSocket(user, on: node) }) != nil else { return }
-        store(hasSocket, for: user, on: node)
+    /// Changes a session if it exists. Returns whether the user had a socket on the node before.
+    @discardableResult
+    public mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool) -> Bool {
+        update(user, on: node) { $0 == nil ? nil : hasSocket }
     }
 
     public mutating func replace(_ users: [UserID], suspended: [UserID], on node: NodeID) {
         locations[0].removeAll(on: node)
         byNode.removeValue(forKey: node)
-        for user in users { store(true, for: user, on: node) }
-        for user in suspended { store(false, for: user, on: node) }
+        for user in users { update(user, on: node) { _ in true } }
+        for user in suspended { update(user, on: node) { _ in false } }
     }
 
-    private mutating func store(_ hasSocket: Bool?, for user: UserID, on node: NodeID) {
-        locations[0].set(user, on: node, hasSocket: hasSocket)
-        if !isLarge { byNode[node, default: HashTable()][user] = hasSocket }
+    /// Each node does this for all sessions of the cluster, so it searches the table only once.
+    @inline(__always) @discardableResult
+    private mutating func update(
+        _ user: UserID, on node: NodeID, _ change: (_ hasSocket: Bool?) -> Bool?
+    ) -> Bool {
+        let old = locations[0].update(user, on: node, change)
+        if !isLarge { byNode[node, default: HashTable()][user] = change(old) }
+        return old == true
     }
 
     // MARK: - Lost nodes

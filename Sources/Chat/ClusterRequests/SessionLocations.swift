@@ -64,11 +64,15 @@ struct SessionLocations: Sendable {
         return nodes
     }
 
-    /// - Parameter hasSocket: nil ends the session.
-    mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool?) {
+    /// Changes whether the user's session on the node has a socket, and returns the old value. Nil
+    /// stands for no session.
+    @inline(__always)
+    mutating func update(_ user: UserID, on node: NodeID, _ change: (Bool?) -> Bool?) -> Bool? {
         let link = openLinks[node] ?? openLink(to: node)
-        let tag = hasSocket.map { Self.tag(link: link, hasSocket: $0) }
-        tags.set(tag, of: user) { Self.link(in: $0) == link }
+        let old = tags.update(
+            user, where: { Self.link(in: $0) == link },
+            { tag in change(tag.map(Self.hasSocket)).map { Self.tag(link: link, hasSocket: $0) } })
+        return old.map(Self.hasSocket)
     }
 
     private mutating func openLink(to node: NodeID) -> Int {

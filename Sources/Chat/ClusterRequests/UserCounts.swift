@@ -6,8 +6,14 @@ public struct UserCounts: Sendable {
 
     public init() {}
 
-    public subscript(user: UserID) -> UInt16 {
-        get { counts.first(of: user) { _ in true } ?? 0 }
-        set { counts.set(newValue == 0 ? nil : newValue, of: user) { _ in true } }
+    public subscript(user: UserID) -> UInt16 { counts.first(of: user) { _ in true } ?? 0 }
+
+    /// Adds `amount`, as far as the counter's range allows. Returns the count before.
+    public mutating func add(_ amount: Int, to user: UserID) -> UInt16 {
+        func sum(_ old: UInt16?) -> UInt16? {
+            let new = UInt16(clamping: Int(old ?? 0) + amount)
+            return new == 0 ? nil : new
+        }
+        return counts.update(user, where: { _ in true }, sum) ?? 0
     }
 }

@@ -37,6 +37,21 @@ struct UserTags: Sendable {
             }
         }
 
+        @inline(__always)
+        mutating func update(
+            _ lowBits: UInt16, where matches: (Tag) -> Bool, _ change: (Tag?) -> Tag?
+        ) -> Tag? {
+            let place = place(of: lowBits, where: matches)
+            let old = slots[place].tag == 0 ? nil : slots[place].tag
+            switch (change(old), old != nil) {
+            case (let tag?, true): slots[place].tag = tag
+            case (let tag?, false): insert(Slot(lowBits: lowBits, tag: tag))
+            case (nil, true): remove(at: place)
+            case (nil, false): break
+            }
+            return old
+        }
+
         mutating func insert(_ slot: Slot) {
             if count >= slots.count / 4 * 3 {
                 let old = slots
@@ -98,22 +113,19 @@ struct UserTags: Sendable {
         return tag == 0 ? nil : tag
     }
 
-    /// Replaces the user's matching tag, or adds `tag` if none matches. Nil removes the match.
-    @inline(__always)
-    mutating func set(_ tag: Tag?, of user: UserID, where matches: (Tag) -> Bool) {
+    /// Replaces the user's matching tag with the result of `change`, and returns the old one. Nil
+    /// stands for no tag, so this also adds and removes.
+    @inline(__always) @discardableResult
+    mutating func update(
+        _ user: UserID, where matches: (Tag) -> Bool, _ change: (Tag?) -> Tag?
+    ) -> Tag? {
         let (high, low) = Self.split(user)
         let number = numbers[high] ?? segments.count
         if number == segments.count {
             numbers[high] = number
             segments.append(Segment(first: UserID(rawValue: high.rawValue << 16)))
         }
-        let place = segments[number].place(of: low, where: matches)
-        switch (tag, segments[number].slots[place].tag != 0) {
-        case (let tag?, true): segments[number].slots[place].tag = tag
-        case (let tag?, false): segments[number].insert(Slot(lowBits: low, tag: tag))
-        case (nil, true): segments[number].remove(at: place)
-        case (nil, false): break
-        }
+        return segments[number].update(low, where: matches, change)
     }
 
     /// Removes the matching pairs of one segment, and returns them.
@@ -123,7 +135,7 @@ struct UserTags: Sendable {
         let first = segments[number].first.rawValue
         let pairs = segments[number].slots.filter { $0.tag != 0 && matches($0.tag) }
             .map { (user: UserID(rawValue: first | UInt64($0.lowBits)), tag: $0.tag) }
-        for (user, tag) in pairs { set(nil, of: user) { $0 == tag } }
+        for (user, tag) in pairs { update(user, where: { $0 == tag }, { _ in nil }) }
         return pairs
     }
 }

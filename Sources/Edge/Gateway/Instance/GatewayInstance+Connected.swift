@@ -70,10 +70,13 @@ extension GatewayInstance {
 
     private mutating func apply(_ change: SessionChange, on peer: NodeID) {
         let (user, kind) = (change.user, change.kind)
-        noteSocket(of: user, on: peer, isOpen: kind == .began || kind == .resumed)
-        if kind == .began || kind == .ended {
-            connected.set(user, on: peer, isHere: kind == .began)
-        }
+        let isOpen = kind == .began || kind == .resumed
+        let wasOpen =
+            switch kind {
+            case .began, .ended: connected.set(user, on: peer, isHere: isOpen)
+            case .suspended, .resumed: connected.set(user, on: peer, hasSocket: isOpen)
+            }
+        if wasOpen != isOpen { presence.socketChanged(of: user, isOpen: isOpen, at: now) }
     }
 
     private mutating func noteSocket(of user: UserID, on node: NodeID, isOpen: Bool) {

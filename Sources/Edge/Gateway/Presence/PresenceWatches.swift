@@ -104,7 +104,8 @@ struct PresenceWatches: Sendable {
     // MARK: Changes
 
     mutating func changed(_ presence: Presence) {
-        for connection in watchers[presence.user] ?? [] {
+        guard let connections = watchers[presence.user] else { return }
+        for connection in connections {
             watches.update(connection) { $0.changes[presence.user] = presence }
             schedule(connection)
         }

@@ -11,7 +11,7 @@ struct RecentUsers: Sendable {
         let due: Instant
     }
 
-    private static let settlingDelay: Duration = .seconds(10)
+    private static let settlingNanoseconds: Int64 = 10_000_000_000
     private static let turnUsersMaximum = 256
 
     /// How many closings of each user wait. Only the last one counts.
@@ -27,10 +27,9 @@ struct RecentUsers: Sendable {
 
     /// The user's last socket on some node has closed.
     mutating func add(_ user: UserID, at now: Moment) {
-        guard waiting[user] < .max else { return }
-        waiting[user] += 1
+        guard waiting.add(1, to: user) < .max else { return }
         // At a full second, so that the users of that second are recorded by one command.
-        let second = (now.monotonic + Self.settlingDelay).nanoseconds / 1_000_000_000 + 1
+        let second = (now.monotonic.nanoseconds + Self.settlingNanoseconds) / 1_000_000_000 + 1
         let due = Instant(nanoseconds: second * 1_000_000_000)
         closings.append(Closing(user: user, time: now.wall, due: due))
     }
@@ -54,8 +53,8 @@ struct RecentUsers: Sendable {
                 settled.append(lost)
             } else if let first = firstClosing, first.due <= now {
                 head += 1
-                waiting[first.user] -= 1
-                if !contains(first.user) { settled.append(LastSeen(first.user, at: first.time)) }
+                let isLast = waiting.add(-1, to: first.user) == 1
+                if isLast { settled.append(LastSeen(first.user, at: first.time)) }
             } else {
                 break
             }

@@ -49,6 +49,13 @@ struct LargeClusterTests {
         #expect(rig.gateway.connected.nodes(of: ada) == (count < 4 ? [NodeID(2)] : []))
     }
 
+    @Test func `a user's counter stays within its range`() {
+        var counts = UserCounts()
+        let before = [-1, 2, 70_000, 1, -65_535].map { counts.add($0, to: ada) }
+        #expect(before == [0, 0, 2, 65_535, 65_535])
+        #expect(counts[ada] == 0)
+    }
+
     @Test(arguments: [1, 16])
     func `connected users agree with a dictionary for each node`(threshold: Int) {
         var connected = ConnectedUsers(smallClusterNodesMaximum: threshold)
@@ -70,7 +77,8 @@ struct LargeClusterTests {
                 model[node] = [user: false]
             case ..<6: _ = connected.takeLostUsers(at: now.monotonic + .seconds(36))
             case ..<20:
-                connected.set(user, on: node, hasSocket: false)
+                let hadSocket = connected.set(user, on: node, hasSocket: false)
+                #expect(hadSocket == (model[node]?[user] == true))
                 model[node]?[user]? = false
             case let number:
                 connected.set(user, on: node, isHere: number > 40)
