@@ -20,8 +20,6 @@ OWN_SOCKETS_BYTES = 25_000 * 18.3 * 1_024
 # A group has two followers, which each get and answer 20 heartbeats a second.
 GROUP_FRAMES = 80
 KEYS = "instructions", "frames", "memory"
-# The counts of one second, with "connects" alone and with "messages" too.
-Seconds = dict[str, Counts]
 
 
 def weighted(*terms: tuple[float, Counts]) -> Counts:
@@ -67,7 +65,8 @@ class Counter:
             instructions = self.instructions(cluster, f"sessions-{sizes.nodes}")
         return {"instructions": instructions, "frames": 0, "memory": memory}
 
-    def replay(self, scene: PlannedScene, node: int) -> Seconds:
+    def replay(self, scene: PlannedScene, node: int) -> Counts:
+        """The counts of one second, and the memory after it."""
         periods: dict[str, Counts] = {}
         with self.configured(scene.file) as cluster:
             cluster.tell("start", node)
@@ -87,36 +86,33 @@ class Counter:
                 }
             memory = {"memory": cluster.ask("kill", node)}
         second = weighted((1, periods["connects"]), (1, periods["rest"]), (1, memory))
-        seconds, scale = {"connects": second}, 1_000 / WINDOW_MILLISECONDS
-        if "messages" in periods:
-            seconds["messages"] = weighted(
-                (1, second), (scale, periods["messages"]), (-scale, periods["connects"])
-            )
-        return seconds
+        if "messages" not in periods:
+            return second
+        scale = 1_000 / WINDOW_MILLISECONDS
+        return weighted((1, second), (scale, periods["messages"]), (-scale, periods["connects"]))
 
 
-def measure(path: pathlib.Path, counter: Counter, sizes: Sizes) -> dict[str, Seconds]:
+def measure(path: pathlib.Path, counter: Counter, sizes: Sizes, load: str) -> dict[str, Counts]:
+    """The load "connects" has no messages, and its groups have no followers."""
     with contextlib.closing(Program([str(path)])) as program:
-        scene = PlannedScene(program, sizes)
-        scene.record(has_messages=sizes != MANY_GROUPS)
-    roles: dict[str, Seconds] = {}
+        scene = PlannedScene(program, sizes, replicas=3 if load == "messages" else 1)
+        scene.record(has_messages=load == "messages")
+    roles: dict[str, Counts] = {}
     for role, node in ("learner", scene.average_learner()), ("leader", scene.leader):
         roles[role] = counter.replay(scene, node)
-        for load, counts in roles[role].items():
-            print_row(f"{sizes.nodes} nodes, {sizes.groups} groups, {load}, {role}", counts)
+        print_row(f"{sizes.nodes} nodes, {sizes.groups} groups, {load}, {role}", roles[role])
     return roles
 
 
-def growth(small: Seconds, large: Seconds, many_groups: Seconds) -> dict[str, Counts]:
-    """What the nodes and groups of the plan cost one node."""
+def growth(small: Counts, large: Counts, few: Counts, many: Counts) -> dict[str, Counts]:
+    """What the nodes and groups of the plan cost one node. `few` and `many` differ in groups."""
     # The first 20 nodes cost as much each as the other 180.
     scale = LARGE.nodes / (LARGE.nodes - SMALL.nodes)
-    nodes = weighted((scale, large["messages"]), (-scale, small["messages"]))
+    nodes = weighted((scale, large), (-scale, small))
     further = PLANNED_GROUPS - LARGE.groups
     scale = further / (MANY_GROUPS.groups - SMALL.groups)
-    groups = weighted((scale, many_groups["connects"]), (-scale, small["connects"]))
-    # Among 20 nodes the groups share frames. Among 200, assume that no two heartbeats do, and no
-    # two acknowledgements of revocation lists.
+    groups = weighted((scale, many), (-scale, few))
+    # At worst, each heartbeat and each acknowledgement of a revocation list has its own frame.
     groups["frames"] = GROUP_FRAMES * further / LARGE.nodes + PLANNED_MEMBERSHIP_GROUPS
     return {"200 nodes with 200 groups": nodes, f"{further:,} further groups": groups}
 
@@ -126,19 +122,19 @@ def check_overhead(path: pathlib.Path, reports: pathlib.Path | None) -> None:
     with launcher(path, counts_instructions=True) as (command, dumps):
         assert dumps
         counter = Counter(command, dumps, reports)
-        small = measure(path, counter, SMALL)
         few_sessions, sessions = counter.sessions(SMALL), counter.sessions(LARGE)
         print_row("sessions of 20 nodes", few_sessions)
         print_row("sessions of 200 nodes", sessions)
-        many_groups, large = measure(path, counter, MANY_GROUPS), measure(path, counter, LARGE)
+        few, many = (measure(path, counter, sizes, "connects") for sizes in (SMALL, MANY_GROUPS))
+        small, large = (measure(path, counter, sizes, "messages") for sizes in (SMALL, LARGE))
     missed = []
     for role in small:
-        parts = growth(small[role], large[role], many_groups[role]) | {"sessions": sessions}
+        parts = growth(small[role], large[role], few[role], many[role]) | {"sessions": sessions}
         total = weighted(*((1, counts) for counts in parts.values()))
         print(f"\noverhead of a {role} of g0")
         for name, counts in (parts | {"all": total}).items():
             print_row(name, counts)
-        own = OWN_SOCKETS_BYTES + small[role]["messages"]["memory"]
+        own = OWN_SOCKETS_BYTES + small[role]["memory"]
         factor = (own + total["memory"]) / (own + few_sessions["memory"])
         print(f"with its own sockets, its memory grows {factor:.2f} times")
         if share(total) > SHARE_MAXIMUM:

@@ -51,13 +51,13 @@ def partition(chat: str) -> int:
 class PlannedScene(Scene):
     """A cluster without history, whose last five nodes are the voters of g0."""
 
-    def __init__(self, program: Program, sizes: Sizes) -> None:
+    def __init__(self, program: Program, sizes: Sizes, replicas: int) -> None:
         self.cluster, self.sizes = Cluster(program), sizes
         self.nodes, self.drafts_count = range(1, sizes.nodes + 1), 0
         self.periods: list[Period] = []
         self.learners = list(self.nodes[9:14])
         self.traced = [*self.learners, *self.nodes[-5:]]
-        file = configuration(sizes, {})
+        file = configuration(sizes, {"replicas": replicas})
         for node in file["nodes"][:-5]:
             node["roles"] = ["gateway", "storage"]
         self.file = encode(file)
