@@ -238,8 +238,8 @@ let modules: [Module] = [
         name: "Backup", subject: .tools, kind: .pure,
         uses: [
             "Replication", "HistoryStorage", "Coordination", "Messages", "Membership", "Placement",
-            "Controller", "ZooKeeperWire", "Raft", "LogStorage", "Base", "Settings",
-        ], testUses: ["CrossGroup", "MessageWire", "MembershipWire", "ChatTypes"]),
+            "Controller", "MessageWire", "ZooKeeperWire", "Raft", "LogStorage", "Base", "Settings",
+        ], testUses: ["CrossGroup", "MembershipWire", "ChatTypes"]),
     Module(
         name: "ChatExports", subject: .tools, kind: .io, uses: ["SystemIO", "ChatTypes", "Base"],
         optimization: .size),

@@ -33,6 +33,8 @@ public struct BackupRequest: AdminShape {
     public static let laterStatus = 202
     /// The status of a refusal that means: another backup has begun on this node.
     public static let supersededStatus = 409
+    /// The status of a refusal that means: the part is not on the disk, and the bucket fails.
+    public static let bucketFailureStatus = 502
 
     /// A random number, the same in all steps.
     public var backup: UInt64

@@ -100,9 +100,15 @@ public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration
     private func image(
         of state: StateImage, at index: LogIndex
     ) throws(RebuildFailure) -> RebuiltImage {
+        var state = state
         var machine: Machine
         do throws(DecodeFailure) {
             machine = try Machine(group: share.group, restoring: state.machine)
+            // Objects may have been deleted since the backup, so all parts go onto the disk.
+            if machine.replaceBucket(with: nil) {
+                state.machine = machine.snapshot.encode()
+                machine = try Machine(group: share.group, restoring: state.machine)
+            }
         } catch {
             throw .undecodable(error)
         }

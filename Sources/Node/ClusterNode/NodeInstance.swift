@@ -29,6 +29,7 @@ public struct NodeInstance: Sendable {
     var storage: NodeStorage
     var history: HistoryStore
     var repairs = FileRepairs()
+    var purge = PurgeCompletion()
     var backup = BackupSource()
     var rollback: RollbackGuard
     var peers: PeerLinks
@@ -159,6 +160,7 @@ public struct NodeInstance: Sendable {
             tendHistory(at: moment.monotonic)
             removeLeftovers(at: moment)
             tendBucket(at: moment)
+            reportPurgeIfFinished(into: &directives)
         case .diskProgressed(let progress): storage.watch.progressed(progress)
         case .workCompleted(let work, let result):
             storage.watch.ended(work)

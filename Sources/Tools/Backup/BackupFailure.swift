@@ -12,6 +12,8 @@ public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// The backup has an ancestor of the group instead.
     case beforeSplit(ReplicaGroupID)
     case lacksGroup(ReplicaGroupID)
+    /// The restored cluster cannot keep its attachments at this address.
+    case prefix(String, reason: String)
 
     public var description: String {
         switch self {
@@ -30,6 +32,7 @@ public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
                 + " see \"clusterctl restore --help\""
         case .lacksGroup(let group):
             "the backup has no \(group) with the partitions that this cluster gives it"
+        case .prefix(let address, let reason): "cannot restore files into \(address): \(reason)"
         }
     }
 }

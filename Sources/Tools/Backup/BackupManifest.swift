@@ -117,7 +117,7 @@ public struct BackupManifest: Hashable, Sendable {
     }
     public var parts: [AttachmentPart] { groups.flatMap(\.parts) }
     public var files: [FileName] { contents.map(\.name) }
-    public var bytes: Int { contents.map(\.bytes).reduce(0, &+) }
+    public var bytes: Int { parts.reduce(statesAndRuns.map(\.bytes).reduce(0, &+)) { $0 &+ $1.range.count } }
 
     /// The saved state of a group that has lost every replica.
     ///

@@ -1,5 +1,6 @@
 public import Base
 import Membership
+import MessageWire
 import Messages
 import Placement
 import Replication
@@ -28,6 +29,12 @@ public struct CutCheck: Sendable {
     private var histories: [(group: BackupManifest.Group, timelines: Timelines)] = []
     public private(set) var mismatches: [Mismatch] = []
     public private(set) var noteMismatches: [NoteMismatch] = []
+    /// The parts that the backup's cluster had in a bucket.
+    public private(set) var coldParts: [AttachmentPart] = []
+    private var buckets: [String] = []
+    private var canUseBucket = true
+
+    public var usesBucket: Bool { !buckets.isEmpty }
 
     /// - Parameter previous: the backup that the new one will replace. `add` refuses a state that
     ///   does not continue it.
@@ -49,7 +56,7 @@ public struct CutCheck: Sendable {
         let messages = try messages(of: group, in: image)
         var added = BackupManifest.Group(
             share, at: index, seal: messages?.lastSeal ?? .none, state: state)
-        added.parts = messages?.sealedContents.parts ?? []
+        added.parts = messages?.sealedParts ?? []
         added.timeline = image.rules.timelines.current?.id ?? .unnamed
         added.descent = image.rules.descent
         let timelines = image.rules.timelines
@@ -83,6 +90,17 @@ public struct CutCheck: Sendable {
         try messages(of: group, in: try group.image(in: state))?.lastSeal ?? .none
     }
 
+    /// Refuses an address for the restored cluster's attachments, as far as the states show it.
+    public func expectFit(ofFiles address: String) throws(BackupFailure) {
+        guard canUseBucket else {
+            let reason = "the backup is from before format 5, so it has none in a bucket"
+            throw .prefix(address, reason: reason + ". Omit --files")
+        }
+        // Such a prefix is empty and has no owner of its own.
+        guard let outer = buckets.first(where: { address.hasPrefix($0 + "/") }) else { return }
+        throw .prefix(address, reason: "it is inside \(outer), which the backup's cluster uses")
+    }
+
     private mutating func compare(_ notes: NoteCut, of group: ReplicaGroupID) {
         for other in cuts {
             if !other.notes.agrees(with: notes) {
@@ -108,6 +126,9 @@ public struct CutCheck: Sendable {
             return nil
         }
         let messages = try group.machine(MessageMachine.self, in: image)
+        canUseBucket = canUseBucket && image.rules.format >= .fifth
+        if let address = messages.bucket?.address { buckets.append(address) }
+        coldParts += messages.coldParts
         for (chat, versions) in expected.removeValue(forKey: group.id) ?? [] {
             let applied = messages.membersVersion(of: chat)
             guard !versions.contains(applied) else { continue }

@@ -2,6 +2,7 @@ public import Base
 import Controller
 import Coordination
 public import LogStorage
+import Messages
 import Placement
 import Raft
 import Replication
@@ -32,18 +33,27 @@ public struct RestorePlan: Sendable {
     private var shares: [GroupShare] = []
     /// The newest of all states so far.
     private var rules = MachineRules()
+    private let files: String?
+    private var local = SortedMap<ReplicaGroupID, [AttachmentPart]>()
+
+    /// The parts that must be in the prefix `files`, for all groups that have their snapshots.
+    public private(set) var coldParts: [AttachmentPart] = []
 
     /// - Parameter groups: the coordination group and those of the backup, with their voters.
-    public init(cluster: String, groups: [GroupPlan]) {
+    /// - Parameter files: the new cluster's bucket, which `CutCheck.expectFit` has accepted; nil
+    ///   if all parts go onto the disks.
+    public init(cluster: String, groups: [GroupPlan], files: String? = nil) {
         self.cluster = LogIdentity.hash(ofClusterName: cluster)
-        self.groups = groups
+        (self.groups, self.files) = (groups, files)
+        // Restores with different addresses have different states, so their nodes must not mix.
+        if let files { statesHash = XXH64.hash(Bytes(files)) }
     }
 
     /// Places the groups of the backup on the nodes, as a new cluster places its own.
     ///
     /// - Parameter configured: the groups of the new cluster's configuration. They give the voters
     ///   of the coordination group and the number of replicas.
-    public init(of manifest: BackupManifest, on nodes: [NodeDescription], configured: [GroupPlan]) {
+    public init(of manifest: BackupManifest, on nodes: [NodeDescription], configured: [GroupPlan], files: String? = nil) {
         let placement = ReplicaPlacement(
             groups: manifest.groups.map(\.id),
             nodes: nodes.filter { $0.roles.contains(.storage) }.map {
@@ -57,7 +67,7 @@ public struct RestorePlan: Sendable {
         }
         self.init(
             cluster: manifest.cluster,
-            groups: configured.filter { $0.kind == .coordination } + placed)
+            groups: configured.filter { $0.kind == .coordination } + placed, files: files)
     }
 
     public func voters(of group: ReplicaGroupID) -> [NodeID] {
@@ -69,6 +79,13 @@ public struct RestorePlan: Sendable {
         of group: BackupManifest.Group, state: Bytes
     ) throws(BackupFailure) -> SnapshotFile {
         var image = try group.image(in: state)
+        if GroupNumbers.storesMessages(group.id), image.rules.format >= .fifth {
+            // The new cluster must not know the original's bucket, or it could delete there.
+            var machine = try group.machine(MessageMachine.self, in: image)
+            if machine.replaceBucket(with: files) { image.machine = machine.snapshot.encode() }
+            local[group.id] = machine.sealedContents.parts
+            coldParts += machine.coldParts
+        }
         // A restored group needs timelines. Its leader proposes the newest rules later.
         image.rules.version = max(image.rules.version, MachineRules.secondVersion)
         if image.rules.revision >= rules.revision { rules = image.rules }
@@ -76,6 +93,11 @@ public struct RestorePlan: Sendable {
         if group.id != GroupNumbers.membership { shares.append(group.share) }
         statesHash = XXH64.hash(group.stateHash, seed: statesHash)
         return seed(group.id, with: image, at: group.index)
+    }
+
+    /// The parts for the disks of a group that has its snapshot.
+    public func localParts(of group: BackupManifest.Group) -> [AttachmentPart] {
+        local[group.id] ?? group.parts
     }
 
     /// A tree that says which groups there are, and where. It has the rules of the other groups,

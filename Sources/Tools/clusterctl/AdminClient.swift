@@ -31,6 +31,23 @@ struct AdminClient {
         return answers.sorted { $0.node.id < $1.node.id }
     }
 
+    /// Sends one node several requests at once. The answers are in the same order.
+    func ask(
+        _ node: NodeConfiguration, each requests: [AdminRequest]
+    ) throws(ControlFailure) -> [NodeAnswer] {
+        var exchanges: [AdminExchange] = []
+        for request in requests {
+            let target = try Self.target(of: request)
+            do throws(AdminCallFailure) {
+                exchanges.append(try open(node, request, target))
+            } catch {
+                return requests.map { _ in NodeAnswer(node: node, outcome: .failure(error)) }
+            }
+        }
+        try run(exchanges)
+        return exchanges.map { $0.answer(after: timeout) }
+    }
+
     private static func target(of request: AdminRequest) throws(ControlFailure) -> HTTPTarget {
         do throws(HTTPFailure) {
             return try HTTPTarget(request.target)

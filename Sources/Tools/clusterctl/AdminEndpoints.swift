@@ -109,6 +109,14 @@ struct AdminEndpoints {
         try ask(all: [node], call).first
     }
 
+    /// Sends one node several requests at once. They must change nothing.
+    func ask<Answer>(
+        _ node: NodeConfiguration, each calls: [AdminCall<Answer>]
+    ) throws(ControlFailure) -> [NodeAnswer] {
+        let client = AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
+        return try client.ask(node, each: calls.map(\.request)).map { $0.checked(against: clusterID) }
+    }
+
     private func send(
         _ request: AdminRequest, to nodes: [NodeConfiguration], timeout: Duration
     ) throws(ControlFailure) -> [NodeAnswer] {

@@ -139,7 +139,7 @@ extension NodeInstance {
         let facts = BackupSource.Facts(
             isRegistered: isReady && !isFenced, format: tables.format,
             led: ledGroups)
-        backup.serve(request, for: connection, facts, history, at: moment.monotonic)
+        backup.serve(request, for: connection, facts, history, replicas, at: moment.monotonic)
         history.isMergingPaused = backup.isOpen
     }
 
@@ -157,9 +157,12 @@ extension NodeInstance {
                 (status.captures, status.runs) = (backup.captures, runs)
                 admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: connection)
             case .answer(let answer, let connection): admin.respond(answer, to: connection)
-            case .copy(let step, let connection):
-                startWork(
-                    .history(step), for: .backup(.copying(for: connection)), into: &directives)
+            case .copy(let step, let object, let connection):
+                let purpose = BackupWork.copying(for: connection, orElse: object)
+                startWork(.history(step), for: .backup(purpose), into: &directives)
+            case .fetch(let object, let connection):
+                let purpose = BackupWork.copying(for: connection, orElse: nil)
+                startWork(.bucket(object), for: .backup(purpose), into: &directives)
             case .remove(let change): removeFromOutbox(change, at: moment)
             case .encode(let state, let group, let number):
                 startWork(

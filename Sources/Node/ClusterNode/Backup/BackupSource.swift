@@ -6,6 +6,7 @@ import HistoryStorage
 import LogStorage
 import MembershipWire
 import MessageWire
+import Messages
 import NodeReplicas
 import Placement
 import Replication
@@ -32,7 +33,9 @@ package struct BackupSource: Sendable {
         case respond(to: ConnectionID, runs: [BackupStatus.File] = [])
         case answer(AdminAnswer, to: ConnectionID)
         /// For a worker. Report to `completed`.
-        case copy(HistoryWork, for: ConnectionID)
+        case copy(HistoryWork, orElse: ObjectRequest?, for: ConnectionID)
+        /// For the bucket. Report to `completed`.
+        case fetch(ObjectRequest, for: ConnectionID)
         /// The change may leave the outbox now.
         case remove(HeldChange)
         /// For a worker. Report to `encoded`.
@@ -106,7 +109,7 @@ package struct BackupSource: Sendable {
     /// The page of the module `Backup` describes the whole.
     mutating func serve(
         _ request: BackupRequest, for connection: ConnectionID, _ facts: Facts,
-        _ history: HistoryStore, at now: Instant
+        _ history: HistoryStore, _ replicas: ReplicaSet, at now: Instant
     ) {
         func answer(_ answer: AdminAnswer) { directives.append(.answer(answer, to: connection)) }
         guard [.begin, .completed].contains(request.step) || continues(request.backup, at: now)
@@ -137,18 +140,34 @@ package struct BackupSource: Sendable {
                 .init(name: run.name.description, bytes: run.bytes, isDamaged: isDamaged)
             }
         case .run(let name, let offset):
+            let part = FileName(name).flatMap(AttachmentPart.init)
             let step =
-                FileName(name).flatMap(AttachmentPart.init).map { history.copying($0) }
+                part.map { history.copying($0) }
                 ?? FileName(name).flatMap(RunName.init).flatMap {
                     history.copying($0, from: offset, count: BackupRequest.pieceBytes)
                 }
             guard let step else { return answer(.piece(.missing)) }
-            return directives.append(.copy(step, for: connection))
+            let object = part.flatMap { Self.object(of: $0, in: replicas) }
+            return directives.append(.copy(step, orElse: object, for: connection))
         case .keep: endHold()
         case .end: end()
         case .completed: return directives.append(.noteCompletion(for: connection))
         }
         directives.append(.respond(to: connection, runs: runs))
+    }
+
+    /// The request for a part that the disk lacks; nil unless its group is here and has a bucket.
+    /// The attachment may have ended since the capture, so the part need not be cold now.
+    private static func object(of part: AttachmentPart, in replicas: ReplicaSet) -> ObjectRequest? {
+        for group in replicas.groups {
+            let bucket = replicas.withMachine(of: group) { machine -> BucketSummary? in
+                machine.standing(of: part) == .unknown ? nil : machine.bucket
+            }
+            if case let bucket?? = bucket {
+                return ObjectRequest(.read(key: part.objectKey), at: bucket.address)
+            }
+        }
+        return nil
     }
 
     private var refusalOfEndedBackup: AdminAnswer {
@@ -174,7 +193,11 @@ package struct BackupSource: Sendable {
         switch (work, result) {
         case (.encoding(let group, let number), .encoded(let bytes)):
             encoded(bytes, of: group, backup: number)
-        case (.copying(let connection), .history(let result)):
+        case (.copying(let connection, let object?), .history(let result)) where result.copied == nil:
+            directives.append(.fetch(object, for: connection))
+        case (.copying(let connection, _), .bucket(let result)):
+            directives.append(.answer(.object(result), to: connection))
+        case (.copying(let connection, _), .history(let result)):
             directives.append(
                 .answer(.piece(result.copied.map { .bytes($0) } ?? .missing), to: connection))
         case (.encoding, _), (.copying, _): unreachable("a worker answered \(work) with \(result)")
@@ -296,7 +319,7 @@ package struct BackupSource: Sendable {
 /// What a worker does for a backup.
 enum BackupWork: Sendable {
     case encoding(ReplicaGroupID, backup: UInt64)
-    case copying(for: ConnectionID)
+    case copying(for: ConnectionID, orElse: ObjectRequest?)
 }
 
 extension BackupStatus {
@@ -318,6 +341,16 @@ extension ClusterRequest {
 }
 
 extension AdminAnswer {
+    /// `clusterctl` checks the hash of each part.
+    fileprivate static func object(_ result: ObjectResult) -> Self {
+        switch result {
+        case .bytes(let bytes): .piece(.bytes(bytes))
+        case .missing: .piece(.missing)
+        case .failure(let cause): .refusal(BackupRequest.bucketFailureStatus, "internal", cause)
+        case .done, .exists, .page: unreachable("a read of an object ended with \(result)")
+        }
+    }
+
     fileprivate static func piece(_ piece: BackupSource.Piece) -> Self {
         switch piece {
         case .bytes(let bytes):

@@ -51,13 +51,24 @@ extension NodeInstance {
             case .supply(let report): rebuilder.handle(.supplied(report), at: moment.monotonic)
             case .wantLogCheck: history.scrub(storage.check, at: moment.monotonic)
             case .logChecked(let damage): for file in damage { repair(file, at: moment) }
+            case .observe(.purged):
+                storage.log.renewFiles()
+                purge.runsWerePurged()
+                reportPurgeIfFinished(into: &directives)
             case .observe(let observation):
-                if observation == .purged { storage.log.renewFiles() }
                 repairs.note(observation, at: moment.wall)
                 directives.append(.observe(.history(observation)))
             }
         }
         history.reuse(taken.finish())
+    }
+
+    mutating func reportPurgeIfFinished(into directives: inout [NodeDirective]) {
+        guard purge.isWaiting else { return }
+        let groups = replicas.groups.map { group in
+            (group, replicas.withMachine(of: group) { $0.bucket?.doomedCount ?? 0 } ?? 0)
+        }
+        if purge.finish(groups) { directives.append(.observe(.history(.purged))) }
     }
 
     // MARK: Readings

@@ -37,7 +37,7 @@ extension BackupManifest.Group {
 
 extension BackupManifest {
     /// Each file once.
-    public var contents: [BackupFile] {
-        groups.map(\.state) + runs.map(BackupFile.init) + parts.map(BackupFile.init)
-    }
+    public var contents: [BackupFile] { statesAndRuns + parts.map(BackupFile.init) }
+
+    var statesAndRuns: [BackupFile] { groups.map(\.state) + runs.map(BackupFile.init) }
 }

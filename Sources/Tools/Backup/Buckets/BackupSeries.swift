@@ -1,4 +1,5 @@
 public import Base
+import HistoryStorage
 import LogStorage
 import Replication
 
@@ -20,8 +21,11 @@ public struct BackupSeries: Hashable, Sendable {
     }
 
     public init(_ name: TimeName, in store: some ObjectStore) throws {
-        let objects = try store.objects(startingWith: "\(name)/\(TimeName.manifestPrefix)")
-        let backups = objects.compactMap { TimeName(manifest: $0.key.dropFirst("\(name)/".count)) }
+        var backups: [TimeName] = []
+        try store.forEachObject(startingWith: "\(name)/\(TimeName.manifestPrefix)") { object in
+            let file = object.key.dropFirst("\(name)/".count)
+            if let backup = TimeName(manifest: file) { backups.append(backup) }
+        }
         self.init(name, backups: backups.sorted())
     }
 
@@ -70,11 +74,18 @@ public struct BackupSeries: Hashable, Sendable {
         return nil
     }
 
-    public func listing(in store: some ObjectStore) throws -> SeriesListing {
+    /// - Parameter graceStart: a time in ISO 8601, from which on parts count as `recentParts`.
+    public func listing(in store: some ObjectStore, graceStart: String? = nil) throws -> SeriesListing {
         let prefix = key(of: "")
         var listing = SeriesListing()
-        for object in try store.objects(startingWith: prefix) {
-            listing.objects[String(object.key.dropFirst(prefix.count))] = object
+        try store.forEachObject(startingWith: prefix) { object in
+            let name = String(object.key.dropFirst(prefix.count))
+            if let part = FileName(name).flatMap(AttachmentPart.init), part.range.count == object.bytes {
+                listing.parts.insert(part)
+                if let graceStart, object.modified >= graceStart { listing.recentParts.insert(part) }
+            } else {
+                listing.objects[name] = object
+            }
         }
         return listing
     }
@@ -82,7 +93,10 @@ public struct BackupSeries: Hashable, Sendable {
 
 /// The objects of a series at one moment.
 public struct SeriesListing: Sendable {
-    /// By their names within the series.
+    /// The parts that have their sizes. There can be many millions, so their names are not kept.
+    fileprivate(set) var parts = Set<AttachmentPart>()
+    fileprivate(set) var recentParts = Set<AttachmentPart>()
+    /// All other objects, by their names within the series.
     fileprivate(set) var objects: SortedMap<String, StoredObject> = SortedMap()
 
     init() {}
@@ -94,5 +108,12 @@ public struct SeriesListing: Sendable {
         objects.keys.filter { $0.hasPrefix(BackupSeries.reservationPrefix) }
     }
 
-    public func has(_ file: BackupFile) -> Bool { objects[file.name.text]?.bytes == file.bytes }
+    public func has(_ file: BackupFile) -> Bool {
+        AttachmentPart(file.name).map(parts.contains) ?? (objects[file.name.text]?.bytes == file.bytes)
+    }
+
+    public func missingFiles(of manifest: BackupManifest) -> [BackupFile] {
+        manifest.statesAndRuns.filter { !has($0) }
+            + manifest.parts.filter { !parts.contains($0) }.map(BackupFile.init)
+    }
 }

@@ -21,7 +21,8 @@ public struct StoredObject: Hashable, Sendable {
 public protocol ObjectStore {
     /// The first parts of all keys that have a slash.
     func folders() throws -> [String]
-    func objects(startingWith prefix: String) throws -> [StoredObject]
+    /// Visits the objects page by page, so that a long listing is never in memory as a whole.
+    func forEachObject(startingWith prefix: String, _ visit: (StoredObject) -> Void) throws
     /// Nil if there is no such object.
     func read(_ key: String) throws -> Bytes?
     /// Whether the object has the same bytes in this range as the local file.

@@ -1,4 +1,5 @@
 public import Base
+import HistoryStorage
 import LogStorage
 
 /// Deletes the older backups of a series, and the files that no backup needs.
@@ -38,18 +39,18 @@ public struct SeriesPruning<Store: ObjectStore> {
     private mutating func prune(
         _ series: BackupSeries, keeping count: Int, standing: () throws -> BackupStanding
     ) throws {
-        let listing = try series.listing(in: store)
+        let listing = try series.listing(in: store, graceStart: graceStart)
         let old = listing.backups.dropLast(count)
-        var (needed, released) = (Set<String>(), Set<String>())
+        var (needed, released) = (NamedFiles(), NamedFiles())
         for backup in listing.backups.suffix(count) {
-            guard let files = try files(of: backup, in: series) else {
+            guard let manifest = try series.manifest(of: backup, in: store) else {
                 throw SeriesFailure.vanished(key: series.key(ofManifest: backup))
             }
-            needed.formUnion(files)
+            needed.add(manifest)
         }
         for backup in old {
             do {
-                released.formUnion(try files(of: backup, in: series) ?? [])
+                if let manifest = try series.manifest(of: backup, in: store) { released.add(manifest) }
             } catch SeriesFailure.unreadable {
                 // Its files count as those of no manifest.
                 continue
@@ -59,7 +60,11 @@ public struct SeriesPruning<Store: ObjectStore> {
             try delete([series.key(ofManifest: backup)], standing())
             deletedBackupsCount += 1
         }
-        var keys: [String] = []
+        let unneeded = listing.parts.filter { part in
+            !needed.parts.contains(part)
+                && (released.parts.contains(part) || !listing.recentParts.contains(part))
+        }
+        var keys = unneeded.map { series.key(of: $0.file.text) }.sorted()
         let abandoned = listing.backups.isEmpty ? listing.reservations : []
         for (name, object) in listing.objects
         where (BackupFile.isValid(name) || abandoned.contains(name)) && !needed.contains(name)
@@ -74,15 +79,26 @@ public struct SeriesPruning<Store: ObjectStore> {
         }
     }
 
-    private func files(of backup: TimeName, in series: BackupSeries) throws -> [String]? {
-        try series.manifest(of: backup, in: store)?.files.map(\.text)
-    }
-
     private func delete(_ keys: [String], _ standing: BackupStanding) throws {
         switch standing {
         case .running: try store.delete(keys)
         case .superseded: throw SeriesFailure.superseded
         case .unknown: throw SeriesFailure.unconfirmed
         }
+    }
+}
+
+/// The files that some manifests name.
+private struct NamedFiles {
+    private(set) var parts = Set<AttachmentPart>()
+    private var others = Set<String>()
+
+    mutating func add(_ manifest: BackupManifest) {
+        for group in manifest.groups { parts.formUnion(group.parts) }
+        others.formUnion(manifest.statesAndRuns.map(\.name.text))
+    }
+
+    func contains(_ name: String) -> Bool {
+        FileName(name).flatMap(AttachmentPart.init).map(parts.contains) ?? others.contains(name)
     }
 }

@@ -82,7 +82,7 @@ public struct SeriesWriter<Store: ObjectStore> {
                 guard objection(manifest) == nil else { continue }
                 (series, previous) = (candidate, manifest)
                 listing = try candidate.listing(in: store)
-                stored = Set(manifest.contents.filter(listing.has))
+                stored = Set(manifest.statesAndRuns.filter(listing.has))
                 return
             } catch SeriesFailure.unreadable(let key, let failure) {
                 firstObjection = firstObjection ?? "\(key): \(failure)"
@@ -179,6 +179,6 @@ public struct SeriesWriter<Store: ObjectStore> {
         {
             return .missing(BackupManifest.file)
         }
-        return manifest.contents.first { !listing.has($0) }.map { .missing($0.name) }
+        return listing.missingFiles(of: manifest).first.map { .missing($0.name) }
     }
 }

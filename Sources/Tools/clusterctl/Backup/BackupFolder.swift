@@ -65,23 +65,22 @@ struct BackupFolder {
         return run.damage(ofCopy: file, among: self, cluster: cluster)
     }
 
-    /// Reads every byte of the backup, and opens its states.
-    func check(_ manifest: BackupManifest) throws(ControlFailure) -> GroupDifferences {
+    /// Checks and opens the states of the backup.
+    func open(_ manifest: BackupManifest) throws(ControlFailure) -> CutCheck {
         try access {
-            try expect(manifest.files)
+            try expect(manifest.groups.map(\.stateFile))
             var check = CutCheck(of: manifest.layout)
             for group in manifest.groups {
                 try check.open(group, state: try folder.read(group.stateFile.text))
             }
-            try self.check(manifest.runs, manifest.parts)
-            return GroupDifferences(check)
+            return check
         }
     }
 
-    /// The same for one group of the backup. The files of the others may be damaged.
+    /// Reads every byte of one group of the backup. The files of the others may be damaged.
     func check(_ group: BackupManifest.Group, of manifest: BackupManifest) throws(ControlFailure) {
         try access {
-            try expect(group.contents.map(\.name))
+            try expect([group.stateFile])
             var cut = CutCheck(of: manifest.layout)
             try cut.open(group, state: try folder.read(group.stateFile.text))
             try check(group.runs, group.parts)
@@ -94,13 +93,15 @@ struct BackupFolder {
         throw ControlFailure.bad("\(name): the backup lacks the file \(file)")
     }
 
-    private func check(_ runs: [Run], _ parts: [AttachmentPart]) throws(BackupFailure) {
+    /// Reads every byte of these files. Call it within `access`.
+    func check(_ runs: [Run], _ parts: [AttachmentPart]) throws {
+        try expect(runs.map(\.name.file) + parts.map(\.file))
         for run in runs {
             guard let what = damage(of: run, in: run.name.file) else { continue }
-            throw .damaged(run.name.file, what: what)
+            throw BackupFailure.damaged(run.name.file, what: what)
         }
         if let part = parts.first(where: { $0.read(from: self) == nil }) {
-            throw .damaged(part.file, what: "its hash is wrong")
+            throw BackupFailure.damaged(part.file, what: "its hash is wrong")
         }
     }
 

@@ -193,6 +193,17 @@ struct BackupSession {
         return .failure(.unreadable("it was not ready within \(Self.waitMaximum)"))
     }
 
+    /// The body of each answer, or nil where the step has failed. `read` tells the reason.
+    func readAtOnce(
+        _ steps: [BackupRequest.Step], from node: NodeConfiguration
+    ) throws(ControlFailure) -> [Bytes?] {
+        guard takesPart(node.id) else { return steps.map { _ in nil } }
+        return try endpoints.ask(node, each: steps.map(request)).map { answer in
+            guard case .success(let response) = answer.outcome else { return nil }
+            return response.status == 200 ? response.body : nil
+        }
+    }
+
     /// The body of a node's answer; nil for "later".
     mutating func ask(
         _ step: BackupRequest.Step, of node: NodeConfiguration
@@ -215,7 +226,7 @@ struct BackupSession {
             if case .failure(let reason) = try ask(.keep, of: node) { return .failure(reason) }
             return .failure(.unreadable("it has no intact copy"))
         }
-        drop(node, for: failure)
+        if !failure.isOfBucket { drop(node, for: failure) }
         return .failure(failure)
     }
 
@@ -230,6 +241,11 @@ extension NodeAnswer {
 
 extension AdminCallFailure {
     var isNotFound: Bool { if case .refused(status: 404, _) = self { true } else { false } }
+
+    var isOfBucket: Bool {
+        guard case .refused(let status, _) = self else { return false }
+        return status == BackupRequest.bucketFailureStatus
+    }
 
     var isSuperseded: Bool {
         guard case .refused(let status, let error) = self else { return false }

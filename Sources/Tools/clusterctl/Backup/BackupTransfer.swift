@@ -19,6 +19,8 @@ struct BackupTransfer {
     private var history: HistoryTransfer
     /// Why the last capture did not become a backup.
     private var setback = ""
+    /// Whether a group of the last capture keeps attachments in a bucket.
+    private var usesBucket = false
 
     /// How often the groups were captured.
     private(set) var capturesCount = 0
@@ -66,12 +68,16 @@ struct BackupTransfer {
                     + " second or two, see \"clusterctl status\""
                 continue
             }
-            let missing = try history.copy(for: &groups, from: sources, in: &session)
+            let missing = try history.copy(for: &groups, from: sources, usesBucket: usesBucket, in: &session)
             guard !missing.isEmpty else {
                 return BackupManifest(cluster: configuration.cluster, time: time, groups: groups)
             }
-            setback = missing.joined(separator: "\n") + "\n" + advice
-            guard try session.mayOfferMore() else { break }
+            let report = missing.joined(separator: "\n") + "\n" + advice
+            // A leader that has started since the capture does not know of the backup, and deletes
+            // the objects of ended attachments. The next capture does not need these.
+            let mayHaveEnded = usesBucket && report != setback
+            setback = report
+            guard try session.mayOfferMore() || mayHaveEnded else { break }
         }
         let kept = target.previous.map { "still has the backup of \($0.time.iso8601)" }
         throw .bad(
@@ -86,6 +92,7 @@ struct BackupTransfer {
             ? ", or copy these files from another backup into this folder" : ""
         return "Start the nodes that are down\(copying). Then run the command again: it keeps what"
             + " it has copied."
+            + (usesBucket ? " For objects that are lost, see \"clusterctl bucket check\"." : "")
     }
 
     // MARK: States
@@ -117,7 +124,7 @@ struct BackupTransfer {
             try files.access { try files.folder.replace(group.stateFile.text, by: state) }
             groups.append(group)
         }
-        differences = GroupDifferences(check)
+        (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
         try target.choosePrevious(for: check)
         if target.previous != previous { history = HistoryTransfer(to: target) }
         return groups

@@ -28,37 +28,16 @@ struct HistoryTransfer {
     /// Gives each group its runs. Returns a sentence for each file that it could not get.
     mutating func copy(
         for groups: inout [BackupManifest.Group], from sources: [BackupSession.Source],
-        in session: inout BackupSession
+        usesBucket: Bool, in session: inout BackupSession
     ) throws(ControlFailure) -> [String] {
         (missing, rescuedRuns) = ([], [])
         for (place, source) in sources.enumerated() where groups[place].seal.number > 0 {
             let runs = try copyRuns(of: groups[place], from: source, in: &session)
             groups[place].runs = runs
-            for part in groups[place].parts { try obtain(part, first: source.node, in: &session) }
+            var parts = PartTransfer(from: source.node, to: target, usesBucket: usesBucket)
+            missing += try parts.copy(groups[place].parts, in: &session)
         }
         return missing
-    }
-
-    // MARK: Parts
-
-    private mutating func obtain(
-        _ part: AttachmentPart, first: NodeConfiguration, in session: inout BackupSession
-    ) throws(ControlFailure) {
-        try session.keep()
-        guard !target.has(part) else { return }
-        let name = part.file.text
-        var reasons: [String] = []
-        for node in session.nodes(beginningWith: first) {
-            switch try session.read(.run(name, offset: 0), from: node) {
-            case .success(let bytes) where part.matches(bytes):
-                return try target.store(part, bytes: bytes)
-            case .success: reasons.append("\(node.id): its hash is wrong")
-            case .failure(let failure): reasons.append("\(node.id): \(failure)")
-            }
-        }
-        missing.append(
-            "cannot copy \(name), without which the attachment \(part.attachment.text) cannot be"
-                + " downloaded: \(session.explanation(reasons))")
     }
 
     // MARK: Runs
@@ -195,12 +174,12 @@ struct HistoryTransfer {
 }
 
 extension BackupSession {
-    fileprivate func nodes(beginningWith first: NodeConfiguration) -> [NodeConfiguration] {
+    func nodes(beginningWith first: NodeConfiguration) -> [NodeConfiguration] {
         nodes.filter { $0.id == first.id } + nodes.filter { $0.id != first.id }
     }
 
     /// What the nodes said, and which ones could not be asked.
-    fileprivate func explanation(_ reasons: [String]) -> String {
+    func explanation(_ reasons: [String]) -> String {
         (reasons + absentNodes.map { "\($0) takes no part in the backup" }).joined(separator: "; ")
     }
 }

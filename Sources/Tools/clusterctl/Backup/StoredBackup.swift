@@ -96,6 +96,22 @@ struct StoredBackup {
                 + lines.joined())
     }
 
+    /// The checked bytes of some parts. Nothing of them stays in a scratch folder.
+    func read(
+        _ parts: [AttachmentPart]
+    ) throws(ControlFailure) -> [(part: AttachmentPart, bytes: Bytes)] {
+        try fetch(parts.map(BackupFile.init))
+        return try files.access {
+            try parts.map { part in
+                guard let bytes = part.read(from: files) else {
+                    throw BackupFailure.damaged(part.file, what: "it is missing, or its hash is wrong")
+                }
+                if remote != nil { try files.folder.remove(part.file.text) }
+                return (part, bytes)
+            }
+        }
+    }
+
     /// Brings the files into `files`, unchecked. A folder has them already.
     func fetch(_ wanted: [BackupFile]) throws(ControlFailure) {
         guard let remote else { return }

@@ -11,9 +11,10 @@ final class Bucket: ObjectStore {
         let path: String
     }
 
-    /// For manifests, states and lists of erasures.
-    private static let readBytesMaximum = 1 << 30
-    private static let pagesMaximum = 20_000
+    /// For manifests, states and lists of erasures. Whatever one request can write must be readable.
+    private static let readBytesMaximum = SeriesWriter<Bucket>.fileBytesMaximum
+    /// A page has 1,000 objects, and the largest manifest names 149 million parts.
+    private static let pagesMaximum = 500_000
     /// The checks of a backup name a file that is a little too long better than a transfer can.
     private static let excessBytesMaximum = 1 << 20
     /// Bounds the scratch space: the caller fetches no further file while uploads have more.
@@ -42,15 +43,13 @@ final class Bucket: ObjectStore {
         return folders
     }
 
-    func objects(startingWith start: String) throws(ControlFailure) -> [StoredObject] {
-        var objects: [StoredObject] = []
+    func forEachObject(startingWith start: String, _ visit: (StoredObject) -> Void) throws(ControlFailure) {
         try list(start, delimiter: nil) { page in
             for row in page.objects {
                 let key = String(decoding: row.key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
-                objects.append(StoredObject(key: key, bytes: row.bytes, modified: row.modified))
+                visit(StoredObject(key: key, bytes: row.bytes, modified: row.modified))
             }
         }
-        return objects
     }
 
     private func list(
@@ -86,21 +85,16 @@ final class Bucket: ObjectStore {
 
     /// Stops at the first object that is missing, and returns its index; nil if all have arrived.
     func download(_ files: [Download]) throws(ControlFailure) -> Int? {
-        var running: [HTTPTransfer.ID: Int] = [:]
-        var rest = files.indices
-        while !rest.isEmpty || !running.isEmpty {
-            while running.count < Self.transfersMaximum, let index = rest.popFirst() {
-                let file = files[index]
-                let bytes = min(file.bytes, .max / 2) + Self.excessBytesMaximum
-                let id = client.start(
-                    .download(key: prefix + file.key, bytesMaximum: bytes, path: file.path))
-                running[id] = index
-            }
-            for (id, body) in try answers() {
-                if let index = running.removeValue(forKey: id), body == nil { return index }
-            }
+        let requests = files.map { file -> BucketRequest in
+            let bytes = min(file.bytes, .max / 2) + Self.excessBytesMaximum
+            return .download(key: prefix + file.key, bytesMaximum: bytes, path: file.path)
         }
-        return nil
+        var missing: Int?
+        try run(requests) { index, body in
+            if body == nil { missing = index }
+            return missing == nil
+        }
+        return missing
     }
 
     // MARK: Changing
@@ -134,6 +128,33 @@ final class Bucket: ObjectStore {
     }
 
     // MARK: Requests
+
+    /// Performs requests for this address as a node would. The results are in the same order.
+    func results(of requests: [ObjectRequest]) throws -> [ObjectResult] {
+        let calls = try requests.map { try ObjectCall($0) }
+        var results = [ObjectResult?](repeating: nil, count: calls.count)
+        try run(calls.map(\.request)) { index, body in
+            results[index] = calls[index].result(of: .success(body))
+            return true
+        }
+        return results.compactMap(\.self)
+    }
+
+    /// Runs several requests at a time, for as long as `receive` returns true.
+    private func run(
+        _ requests: [BucketRequest], receive: (_ index: Int, _ body: [UInt8]?) -> Bool
+    ) throws(ControlFailure) {
+        var running: [HTTPTransfer.ID: Int] = [:]
+        var rest = requests.indices
+        while !rest.isEmpty || !running.isEmpty {
+            while running.count < Self.transfersMaximum, let index = rest.popFirst() {
+                running[client.start(requests[index])] = index
+            }
+            for (id, body) in try answers() {
+                if let index = running.removeValue(forKey: id), !receive(index, body) { return }
+            }
+        }
+    }
 
     /// Returns the body of the answer; nil if there is no such object.
     private func perform(_ request: BucketRequest) throws(ControlFailure) -> [UInt8]? {

@@ -74,7 +74,7 @@ struct BackupListCommand: Command {
                         address: "\(address)/\(series.key(ofManifest: backup))",
                         series: "\(address)/\(series.name)", cluster: manifest.cluster,
                         time: manifest.time, bytes: manifest.bytes,
-                        missingCount: manifest.contents.count { !listing.has($0) }))
+                        missingCount: listing.missingFiles(of: manifest).count))
             } catch let failure as SeriesFailure {
                 damage.append("\(address)/\(failure)")
             }

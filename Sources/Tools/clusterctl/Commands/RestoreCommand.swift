@@ -12,6 +12,7 @@ struct RestoreCommand: Command {
         operands: [.init("FOLDER", help: "the backup, or s3://BUCKET/PREFIX")],
         options: [
             .init("--into", "DIR", help: "write DIR/n1, DIR/n2, ... for nodes on other machines"),
+            .init("--files", "ADDRESS", help: "an unused s3://BUCKET/PREFIX for old attachments"),
             .init("--check", help: "only read and check all of the backup"),
             BucketOptions.scratchOption,
         ],
@@ -23,13 +24,20 @@ struct RestoreCommand: Command {
             --check needs no configuration; with --config it also checks that the backup fits it.
             Of a bucket it fetches the newest backup into --scratch, or the one whose address
             "clusterctl backups" shows. If its series have different histories, name one.
-            JSON: {cluster, time, shards, membership_groups, runs, bytes, directories}.
+            Attachments that the cluster had in a bucket go onto the disks, or with --files into a
+            prefix that the new cluster then owns. That needs the AWS_ variables of "backup".
+            JSON: {cluster, time, shards, membership_groups, runs, bytes, directories}; with --files
+            also {files, cold_parts}.
             """)
 
     private static let pieceBytes = 1 << 20
+    /// This many cold parts are in memory and in the scratch folder at a time.
+    private static let batchCount = 128
+    private static let progressInterval = Duration.seconds(10)
 
     private let path: String
     private let into: String?
+    private let files: BucketAddress?
     private let onlyChecks: Bool
     private let namesConfiguration: Bool
     private let buckets: BucketOptions
@@ -40,6 +48,10 @@ struct RestoreCommand: Command {
         onlyChecks = arguments.has("--check")
         namesConfiguration = arguments.has("--config")
         buckets = try BucketOptions(arguments)
+        var files: BucketAddress?
+        if let text = arguments.options["--files"] { files = try BucketAddress(ofAttachments: text) }
+        self.files = files
+        guard files == nil || !onlyChecks else { throw .usage("--check writes nothing: omit --files") }
         guard !path.isEmpty else { throw .usage("FOLDER is empty") }
         guard into.map(BucketAddress.isURL) != true else {
             throw .usage("--into must be a folder of this machine")
@@ -65,8 +77,8 @@ struct RestoreCommand: Command {
             if !onlyChecks { folders = try directories(of: configuration) }
         }
         try expectEmpty(folders, source)
-        try backup.fetch(manifest.contents)
-        var summary = BackupSummary(manifest: manifest, differences: try source.check(manifest))
+        let cut = try read(backup, for: configuration, &console)
+        var summary = BackupSummary(manifest: manifest, differences: GroupDifferences(cut))
         if let configuration, !onlyChecks {
             var locks: [FolderLock] = []
             defer { withExtendedLifetime(locks) {} }
@@ -81,8 +93,46 @@ struct RestoreCommand: Command {
         }
         summary.facts = folders.map { ("\($0.key)", $0.value.path) }
         summary.members = [("directories", .array(folders.values.map { .text($0.path) }))]
+        if let files {
+            let count = cut.coldParts.count
+            summary.facts.append(("files", "\(files), \(Quantity.counted(count, "part", "parts"))"))
+            summary.members += [("files", .text("\(files)")), ("cold_parts", .integer(Int64(count)))]
+        }
         summary.write(options, &console)
         return .good
+    }
+
+    /// Checks every byte of the backup, and fills the prefix of `--files`. Afterwards the backup's
+    /// folder has what the disks need. Other parts only pass through, since they may fit no disk.
+    private func read(
+        _ backup: StoredBackup, for configuration: ClusterConfiguration?, _ console: inout some Console
+    ) throws(ControlFailure) -> CutCheck {
+        let (source, manifest) = (backup.files, backup.manifest)
+        try backup.fetch(manifest.groups.map(\.state))
+        let cut = try source.open(manifest)
+        var target: (prefix: RestoredPrefix, bucket: Bucket)?
+        if let files {
+            try source.access { try cut.expectFit(ofFiles: "\(files)") }
+            let bucket = try buckets.with(configuration).bucket(at: files)
+            let prefix = RestoredPrefix("\(files)", for: manifest)
+            try source.access { try prefix.reserve(bucket.results) }
+            target = (prefix, bucket)
+        }
+        let passing = files != nil || onlyChecks ? cut.coldParts : []
+        let local = Set(manifest.parts).subtracting(passing).sorted()
+        try backup.fetch(manifest.runs.map(BackupFile.init) + local.map(BackupFile.init))
+        try source.access { try source.check(manifest.runs, local) }
+        var reportedAt = SystemClock.instant()
+        for start in stride(from: 0, to: passing.count, by: Self.batchCount) {
+            if SystemClock.instant() - reportedAt >= Self.progressInterval {
+                console.writeError("\(start) of \(passing.count) parts of old attachments are done")
+                reportedAt = SystemClock.instant()
+            }
+            let batch = try backup.read(Array(passing[start...].prefix(Self.batchCount)))
+            guard let (prefix, bucket) = target else { continue }
+            try source.access { try prefix.fill(batch, bucket.results) }
+        }
+        return cut
     }
 
     private func directories(
@@ -126,7 +176,7 @@ struct RestoreCommand: Command {
         into folders: SortedMap<NodeID, Folder>
     ) throws {
         var plan = RestorePlan(
-            of: manifest, on: configuration.descriptions, configured: configuration.groups)
+            of: manifest, on: configuration.descriptions, configured: configuration.groups, files: files?.description)
         func save(_ snapshot: SnapshotFile) throws(SystemCallFailure) {
             let bytes = snapshot.encode()
             for node in plan.voters(of: snapshot.group) {
@@ -145,7 +195,7 @@ struct RestoreCommand: Command {
             for run in groups.flatMap(\.runs) where copied.insert(run).inserted {
                 try Self.copy(BackupFile(run), from: source.folder, to: folder)
             }
-            for part in groups.flatMap(\.parts) {
+            for part in groups.flatMap(plan.localParts) {
                 try Self.copy(BackupFile(part), from: source.folder, to: folder)
             }
         }

@@ -33,6 +33,17 @@ struct Capture {
         }
     }
 
+    /// The same with the three parts of `ColdBackup`.
+    init(withPartsAt time: WallTime) throws {
+        var group = try ColdBackup(at: time).manifest.groups[0]
+        group.runs = [Run(RunName(group: group.id, first: 1, last: group.seal), bytes: 2)]
+        let groups = [try Self.group(1, at: time, seal: .none), group]
+        manifest = BackupManifest(cluster: "harbor", time: time, groups: groups)
+        for file in manifest.contents {
+            contents[file.name.text] = Bytes([UInt8](repeating: 1, count: file.bytes))
+        }
+    }
+
     /// Each time gives another state.
     private static func group(
         _ id: UInt32, at time: WallTime, seal: Seal
@@ -181,12 +192,13 @@ final class BackupProcess: ObjectStore {
         try request { Set(bucket.stored.keys.map { String($0.prefix { $0 != "/" }) }).sorted() }
     }
 
-    func objects(startingWith prefix: String) throws -> [StoredObject] {
-        try request {
+    func forEachObject(startingWith prefix: String, _ visit: (StoredObject) -> Void) throws {
+        let objects = try request {
             bucket.stored.filter { $0.key.utf8.starts(with: prefix.utf8) }.map { key, object in
                 StoredObject(key: key, bytes: object.bytes.count, modified: object.modified.iso8601)
             }
         }
+        for object in objects { visit(object) }
     }
 
     func read(_ key: String) throws -> Bytes? { try request { bucket.stored[key]?.bytes } }

@@ -32,6 +32,24 @@ struct SeriesTests {
         #expect(bucket.surplus.isEmpty)
     }
 
+    @Test("a part is sent once, and goes with its last backup, or after 7 days if it has none")
+    func parts() throws {
+        for sentCount in [3, 0] {
+            let process = bucket.process(for: try Capture(withPartsAt: bucket.tick(days: 8)))
+            try process.run(keeping: 1)
+            #expect(process.uploads.count { $0.hasPrefix("attachment-") } == sentCount)
+        }
+        let part = try #require(bucket.stored.first { $0.key.contains("/attachment-") })
+        bucket.stored[part.key]?.modified = bucket.now
+        try bucket.next([1]).run(keeping: 1)
+        #expect(bucket.surplus.isEmpty)
+        bucket.stored[part.key] = (part.value.bytes, bucket.now)
+        try bucket.next([1], days: 6).run(keeping: 1)
+        #expect(bucket.surplus == [part.key])
+        try bucket.next([1], days: 1).run(keeping: 1)
+        #expect(bucket.surplus.isEmpty)
+    }
+
     @Test("a new series leaves the old one alone, and uses none of its files")
     func newSeries() throws {
         try bucket.next([1], purge: (1, removed: 1)).run()

@@ -45,6 +45,7 @@ struct BackupSourceTests {
                 case .respond: "respond"
                 case .answer: "answer"
                 case .copy: "copy"
+                case .fetch: "fetch"
                 case .remove(let change): "remove \(change.chat)"
                 case .encode(_, let group, _): "encode \(group)"
                 case .release: "release"

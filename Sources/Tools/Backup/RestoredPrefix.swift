@@ -1,0 +1,77 @@
+public import Base
+
+/// Puts the cold parts of a backup into the prefix that the restored cluster will own.
+///
+/// - The prefix must be empty, or have the marker of the same backup. So a restore can be repeated,
+///   and can run on several machines at once: all write the same bytes under the same keys.
+/// - Each batch first checks that the prefix has no owner. Nothing is ever deleted.
+/// - A part counts only after it was read from the prefix intact.
+public struct RestoredPrefix: Sendable {
+    /// Performs the requests in any order, and returns their results in the order of the requests.
+    public typealias Perform = ([ObjectRequest]) throws -> [ObjectResult]
+
+    public static let markerKey = "restored"
+
+    private let address: String
+    private let marker: Bytes
+
+    public init(_ address: String, for manifest: BackupManifest) {
+        self.address = address
+        let hash = HexDigits.encode(XXH64.hash(manifest.encoded()))
+        marker = Bytes("backup \(hash) of \(manifest.time.iso8601)\n")
+    }
+
+    /// Marks the prefix as that of this backup. Call it before `fill`.
+    public func reserve(_ perform: Perform) throws {
+        // Another machine writes the marker before any part, so it is read after the listing.
+        let isEmpty = try results(of: [.list(token: nil)], perform) == [.page([], next: nil)]
+        guard try read([Self.markerKey], perform) != [.missing] || isEmpty else {
+            throw refusal("it is not empty. Name an unused prefix")
+        }
+        let write = ObjectRequest.Action.writeIfAbsent(key: Self.markerKey, marker)
+        if isEmpty { _ = try results(of: [write], perform) }
+        guard try read([Self.markerKey], perform) == [.bytes(marker)] else {
+            throw refusal("a restore of another backup has reserved it. Name an unused prefix")
+        }
+        guard try results(of: [write], perform) == [.exists] else {
+            throw refusal("the server ignores If-None-Match, so two clusters could share a prefix")
+        }
+    }
+
+    /// Writes the parts that the prefix does not have intact. The caller has checked their bytes.
+    public func fill(_ parts: [(part: AttachmentPart, bytes: Bytes)], _ perform: Perform) throws {
+        let lacking = try absent(among: parts, perform)
+        guard !lacking.isEmpty else { return }
+        _ = try results(of: lacking.map { .write(key: $0.part.objectKey, $0.bytes) }, perform)
+        guard let lost = try absent(among: lacking, perform).first else { return }
+        throw refusal("the server has accepted \(lost.part.objectKey), but does not return it")
+    }
+
+    private func absent(
+        among parts: [(part: AttachmentPart, bytes: Bytes)], _ perform: Perform
+    ) throws -> [(part: AttachmentPart, bytes: Bytes)] {
+        let found = try read(parts.map(\.part.objectKey), perform)
+        return zip(parts, found).filter { wanted, result in result != .bytes(wanted.bytes) }
+            .map(\.0)
+    }
+
+    /// Fails if a cluster has claimed the prefix.
+    private func read(_ keys: [String], _ perform: Perform) throws -> [ObjectResult] {
+        let reads = (keys + [ObjectRequest.ownerKey]).map { ObjectRequest.Action.read(key: $0) }
+        let found = try results(of: reads, perform)
+        guard found.last == .missing else {
+            throw refusal("a cluster owns it. A restored cluster needs an unused prefix")
+        }
+        return found.dropLast()
+    }
+
+    private func results(
+        of actions: [ObjectRequest.Action], _ perform: Perform
+    ) throws -> [ObjectResult] {
+        let results = try perform(actions.map { ObjectRequest($0, at: address) })
+        for case .failure(let cause) in results { throw refusal(cause) }
+        return results
+    }
+
+    private func refusal(_ reason: String) -> BackupFailure { .prefix(address, reason: reason) }
+}

@@ -1,0 +1,89 @@
+import AdminWire
+import Base
+import Configuration
+import HistoryStorage
+import LogStorage
+
+/// Brings the parts of one group to a target. Nodes read them from their disks or their bucket.
+struct PartTransfer {
+    /// Each cold part costs a node a round trip to the bucket, so this many are asked for at once.
+    private static let batchCount = 16
+    /// A bucket can lose millions of objects at once, and all nodes are asked for each.
+    private static let missingMaximum = 100
+
+    private let target: any BackupTarget
+    private let usesBucket: Bool
+    /// The node that is asked first.
+    private var supplier: NodeConfiguration
+
+    init(from source: NodeConfiguration, to target: any BackupTarget, usesBucket: Bool) {
+        (supplier, self.target, self.usesBucket) = (source, target, usesBucket)
+    }
+
+    /// Returns a sentence for each part that it could not get.
+    mutating func copy(
+        _ parts: [AttachmentPart], in session: inout BackupSession
+    ) throws(ControlFailure) -> [String] {
+        var (rest, missing) = (parts[...], [String]())
+        while !rest.isEmpty {
+            guard !usesBucket || missing.count < Self.missingMaximum else {
+                return missing + ["\(rest.count) further parts of that group were not tried"]
+            }
+            var batch: [AttachmentPart] = []
+            while batch.count < Self.batchCount, let part = rest.popFirst() {
+                try session.keep()
+                if !target.has(part) { batch.append(part) }
+            }
+            if usesBucket { batch = try copyAtOnce(batch, in: session) }
+            for part in batch {
+                if let reason = try copyFromAnyNode(part, in: &session) { missing.append(reason) }
+            }
+        }
+        return missing
+    }
+
+    /// Returns the parts that the supplier has not given.
+    private func copyAtOnce(
+        _ parts: [AttachmentPart], in session: BackupSession
+    ) throws(ControlFailure) -> [AttachmentPart] {
+        let steps = parts.map { BackupRequest.Step.run($0.file.text, offset: 0) }
+        var left: [AttachmentPart] = []
+        for (part, bytes) in zip(parts, try session.readAtOnce(steps, from: supplier)) {
+            if let bytes, part.matches(bytes) {
+                try target.store(part, bytes: bytes)
+            } else {
+                left.append(part)
+            }
+        }
+        return left
+    }
+
+    /// Returns why that failed; nil if the target has the part. Throws if the bucket fails, since
+    /// each further part would wait for the same failure.
+    private mutating func copyFromAnyNode(
+        _ part: AttachmentPart, in session: inout BackupSession
+    ) throws(ControlFailure) -> String? {
+        let name = part.file.text
+        var (reasons, hasBucketFailed) = ([String](), false)
+        for node in session.nodes(beginningWith: supplier) {
+            try target.advance()
+            switch try session.read(.run(name, offset: 0), from: node) {
+            case .success(let bytes) where part.matches(bytes):
+                try target.store(part, bytes: bytes)
+                supplier = node
+                return nil
+            case .success: reasons.append("\(node.id): its hash is wrong")
+            case .failure(let failure):
+                hasBucketFailed = hasBucketFailed || failure.isOfBucket
+                reasons.append("\(node.id): \(failure)")
+            }
+        }
+        let sentence =
+            "cannot copy \(name), without which the attachment \(part.attachment.text) cannot be"
+            + " downloaded: \(session.explanation(reasons))"
+        guard hasBucketFailed else { return sentence }
+        throw .bad(
+            "\(sentence)\nNo backup was made. Run the command again when the nodes can read their"
+                + " bucket: it keeps what it has copied.")
+    }
+}
