@@ -149,13 +149,15 @@ extension NodeInstance {
         case (.hook(let request), .pushed(let answer)):
             hooks.handle(.pushed(answer), for: request, at: agreed(moment))
         case (.pushTest(let key), .pushed(let answer)): admin.pushTests.receive(answer, for: key)
+        case (.admin(let connection), .bucket(let result)):
+            admin.resume(connection, with: .object(result))
         case (.mailTest(let connection), .mailed(let failure)):
             testMailEnded(with: failure, for: connection, at: moment.monotonic)
         case (.backup(let work), let result): backup.completed(work, with: result)
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
             (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.successor, _),
-            (.rebuild, _), (.mailTest, _):
+            (.rebuild, _), (.mailTest, _), (.admin, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }
     }

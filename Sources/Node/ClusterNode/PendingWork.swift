@@ -23,6 +23,7 @@ struct PendingWork: Sendable {
         case history(HistoryJob)
         case backup(BackupWork)
         case hook(RequestID)
+        case admin(ConnectionID)
         case pushTest(PushTests.Key)
         case mailTest(ConnectionID)
     }

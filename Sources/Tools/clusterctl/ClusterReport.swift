@@ -74,13 +74,21 @@ struct ClusterReport {
         return ids.first { $0.life != nil } ?? ids.first
     }
 
+    /// Nil without a bucket, and if only one node was queried, which leads only some groups.
+    private var bucket: BucketStatus? {
+        let status = BucketStatus(survey)
+        return places == nil || status.state == .off ? nil : status
+    }
+
     var text: String {
         let ready = nodes.count { $0.state == .ready }
         let withLeader = groups.count { $0.leader != nil }
+        let bucketLine = bucket.map { $0.line + "\n" } ?? ""
         let line =
             "cluster \(cluster): \(ready) of \(nodes.count) nodes ready,"
             + " \(withLeader) of \(groups.count) groups have a leader\n"
             + (clusterID.map { "cluster id \($0)\n" } ?? "")
+            + bucketLine
         let needed = (mustNotFail ?? []).map { "must not fail: \(Table.printable("\($0)"))\n" }
         return [line, NodeTable.table(nodes, zones: zones).text, GroupSummary.table(groups).text]
             .joined(separator: "\n") + GroupSummary.remarks(groups)
@@ -107,6 +115,10 @@ struct ClusterReport {
         json.endArray()
         json.key("must_not_fail")
         if let mustNotFail { json.raw(NeededDomain.encodeList(mustNotFail)) } else { json.null() }
+        if let bucket {
+            json.key("bucket")
+            bucket.write(into: &json)
+        }
         json.key("diagnosis")
         json.raw(Problem.encodeList(diagnosis))
         json.key("nodes")

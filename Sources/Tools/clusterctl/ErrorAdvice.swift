@@ -82,7 +82,7 @@ enum ErrorAdvice {
             "Ask the one that `leader` names."
         ),
         (
-            "change_running", "The group's voters are changing, or a split runs.",
+            "change_running", "The group's voters are changing, or a split or `bucket off` runs.",
             "Try again when it is done."
         ),
         ("transfer_running", "The group's leadership is moving.", "Try again."),
@@ -95,7 +95,7 @@ enum ErrorAdvice {
         ("not_a_voter", "A learner cannot lead.", "Promote it first."),
         ("is_voter", "The node votes in the group already.", "Demote it to make it a learner."),
         ("lagging", "A learner or voter has not caught up.", "Wait and try again."),
-        ("unreachable", "The node does not answer, or needs a snapshot.", "Start it, or wait."),
+        ("unreachable", "The node does not answer or needs a snapshot, or the bucket fails.", "Start or repair it, or wait."),
         ("quorum_at_risk", "Too few of the new voters answer.", "Start the silent nodes first."),
         ("no_voters", "The group would have no voter.", "Add another one first."),
         (

@@ -93,6 +93,15 @@ enum HelpTopics {
             ]
         ),
         (
+            "Move old attachments off the disks (not a backup)",
+            [
+                ("bucket on", ["s3://files/chat --wait 1h"]),
+                ("bucket", [""]),
+                ("bucket check", ["", "--from backups/chat"]),
+                ("bucket off", ["--wait 1h"]),
+            ]
+        ),
+        (
             "Upgrade, and change limits and secrets",
             [
                 ("version", [""]),

@@ -57,6 +57,7 @@ public struct Diagnosis {
                 symptom.node.map { problem(code, "\($0) \(symptom.detail)", on: $0) }
             }
         case .pushFailing, .mailFailing, .checkFailing: failingServices(code)
+        case .bucketFailing: bucketFailures
         case .purgeWaits: waitingPurges
         case .diskSlow, .linkSlow: slowNodes(code)
         case .nodeFenced, .diskFullSoon, .memoryFullSoon, .clockOff, .certificateEnds,
@@ -163,6 +164,22 @@ public struct Diagnosis {
                 code, "\(Self.names(nodes)): \(cause)",
                 on: nodes.count == 1 ? nodes.first : nil, seconds: symptoms.map(\.seconds).max())
         }
+    }
+
+    private var bucketFailures: [Problem] {
+        let status = BucketStatus(survey)
+        var found = failingServices(.bucketFailing)
+        let mebibytes = (status.waitingBytes &+ (1 << 20 - 1)) >> 20
+        for index in found.indices {
+            found[index].what +=
+                " (waiting: \(mebibytes) MiB to copy, \(status.deletionsCount) to delete)"
+        }
+        guard let advice = status.advice else { return found }
+        var partial = problem(.bucketFailing, advice)
+        partial.means = "Only these groups move old attachments into the bucket."
+        partial.todo = "A command was interrupted, or a group was rebuilt. Give the command again."
+        (partial.isPending, partial.command) = (false, "clusterctl bucket")
+        return found + [partial]
     }
 
     private func silent(_ node: NodeID) -> Problem {
@@ -478,6 +495,7 @@ extension ProblemCode {
         case .diskStalled: "journalctl -k"
         case .linkSlow: "ss -ti; uptime"
         case .historyUnreadable, .historyKept: "clusterctl storage"
+        case .bucketFailing: "clusterctl bucket check"
         case .restartBlocked: "clusterctl config check"
         case .diskSlow, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"

@@ -22,6 +22,8 @@ public struct NodeHealth: AdminShape {
     public var hooks: [HookStatus] = []
     /// What the node's log, snapshots, runs and attachments take. Nil from earlier releases.
     public var filesBytes: UInt64?
+    /// The groups that the node leads, and that have a bucket.
+    public var bucket: [BucketStatus.Group] = []
 
     public init() {}
 
@@ -40,6 +42,7 @@ public struct NodeHealth: AdminShape {
         if !planned.isEmpty { json.member("planned", planned) }
         if !hooks.isEmpty { json.member("hooks", hooks) }
         json.member("files_bytes", ifAny: filesBytes)
+        if !bucket.isEmpty { json.member("bucket", bucket) }
         json.endObject()
     }
 
@@ -55,6 +58,7 @@ public struct NodeHealth: AdminShape {
         secrets = try fields.listIfAny("secrets")
         planned = try fields.listIfAny("planned")
         hooks = try fields.listIfAny("hooks")
+        bucket = try fields.listIfAny("bucket")
         if fields.value("files_bytes") != nil {
             filesBytes = try fields.number("files_bytes", UInt64.self)
         }

@@ -28,6 +28,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case versionsMixed = "versions_mixed"
     case certificateEnds = "certificate_ends"
     case backupOld = "backup_old"
+    case bucketFailing = "bucket_failing"
     case checkFailing = "check_failing"
     case clientsRefused = "clients_refused"
     case hookParked = "hook_parked"
@@ -58,7 +59,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow, .linkSlow,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits, .otherCluster,
-            .badlyPlaced, .mailFailing, .checkFailing, .historyKept:
+            .badlyPlaced, .mailFailing, .checkFailing, .historyKept, .bucketFailing:
             .warning
         case .groupLarge, .nodeDraining, .nodeNotice, .singlePoint: .notice
         }
@@ -75,7 +76,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             0
         case .groupLeaderless, .groupLost: 2
         case .nodeSilent, .linkBroken, .clockOff: 5
-        case .nodeNotReady, .linkSlow: 10
+        case .nodeNotReady, .linkSlow, .bucketFailing: 10
         case .replicaBehind: 30
         case .diskSlow, .clientsRefused, .changeStuck: 60
         case .versionsMixed: 86_400
@@ -138,6 +139,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A node has answered over 1 in 100 requests with status 429 or 5xx for a minute."
         case .checkFailing:
             "A node's check of a message has failed in the last 10 s, or in the last hour with no answer since."
+        case .bucketFailing:
+            "The bucket for old attachments has failed a node for 10 s, lacks an object, or is on for only some groups. It also appears if copying stands still for a day."
         case .hookParked: "A hook has failed for 10 minutes."
         case .pushFailing:
             "A push service is out of reach, fails, or refuses a node's key or its notifications."
@@ -197,6 +200,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .clientsRefused: "Clients wait and try again, so users see delays."
         case .checkFailing:
             "Users' messages wait, or with `onFailure: \"accept\"` are published unchecked."
+        case .bucketFailing:
+            "Downloads of old attachments, backups and exports may fail. Files stay on the disks, and erased ones in the bucket. Messages and uploads go on."
         case .hookParked: "Its events wait, and its notifications are late."
         case .pushFailing: "Its notifications are late, and those that it rejects are lost."
         case .mailFailing:
@@ -272,6 +277,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Solve other problems first. Then raise the limits in `gateway`, or add nodes."
         case .checkFailing:
             "Repair the service at the URL of the hook with the event `check`, or remove the hook."
+        case .bucketFailing:
+            "Check the service, the secret `bucket` and the node's firewall."
+                + " Then run `clusterctl bucket check`."
         case .hookParked:
             "Repair the service at the hook's URL. The node tries again every 5 minutes."
         case .pushFailing:

@@ -104,6 +104,25 @@ public enum AdminRoutes {
     public static let applyErasure = AdminRoute<ErasureOrder, ErasureResult>(
         .post, "/admin/v1/erasures/apply")
 
+    // MARK: The bucket for old attachments
+
+    /// Linearizable for each group.
+    public static let bucket = AdminRoute<BucketProgressQuery, BucketStatus>(
+        .get, "/admin/v1/bucket")
+    public static let bucketOn = AdminRoute<BucketOrder, BucketStatus>(.post, "/admin/v1/bucket/on")
+    public static let bucketOff = AdminRoute<NoInput, BucketStatus>(.post, "/admin/v1/bucket/off")
+    /// Has this node read the object `owner`.
+    public static let testBucket = AdminRoute<BucketOrder, BucketAccess>(
+        .post, "/admin/v1/bucket/test")
+    public static let coldParts = AdminRoute<ColdPartsQuery, ColdPartsPage>(
+        .post, "/admin/v1/bucket/parts")
+    public static let bucketObjects = AdminRoute<ObjectsQuery, ObjectsPage>(
+        .post, "/admin/v1/bucket/objects")
+    public static let partStandings = AdminRoute<StandingsQuery, PartStandings>(
+        .post, "/admin/v1/bucket/standings")
+    public static let repairPart = AdminRoute<PartRepair, RepairOutcome>(
+        .post, "/admin/v1/bucket/repair")
+
     // MARK: Users
 
     public static let accounts = AdminRoute<AccountsQuery, AccountList>(

@@ -4,6 +4,7 @@ import ChatTypes
 import ClusterRequests
 import HTTPWire
 import MembershipWire
+import MessageWire
 
 /// The response to an operator.
 package struct AdminAnswer: Error, Sendable {
@@ -50,6 +51,8 @@ package struct AdminAnswer: Error, Sendable {
         // Only `CreateKey` can meet other limits, and it names them itself.
         case .membership(.refused(.limitReached)):
             (409, "limit_reached", RefusedCommand.sizeLimit.description)
+        case .message(.refused(.notAllowed)):
+            (409, "change_running", "another order has reached a group first")
         case .membership(let reply): (500, "internal", "unexpected: \(reply)")
         case .found(let found): (500, "internal", "unexpected: \(found)")
         case .message, .page, .list, .treeIndex: (500, "internal", "unexpected type of answer")

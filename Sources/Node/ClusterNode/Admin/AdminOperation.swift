@@ -51,6 +51,8 @@ enum AdminDirective: Sendable {
     case survey(any ResumedSteps)
     /// The steps start again when the tree has accepted or refused the multi.
     case write([MultiOperation], any ResumedSteps)
+    /// The steps start again with the bucket's answer.
+    case request(ObjectRequest.Action, at: String, any ResumedSteps)
     case beginScrub
     /// Metrics show the digests that were computed last.
     case keepDigests([GroupStatus])
@@ -117,7 +119,7 @@ extension AdminOperation {
 /// The table of all operations.
 package enum AdminOperations {
     private static let all: [any AdminOperation.Type] =
-        monitoring + cluster + growth + storage + users + apps + rebuilds
+        monitoring + cluster + growth + storage + users + apps + rebuilds + bucket
 
     package static var paths: [AdminPath] { all.map { $0.path } }
 

@@ -69,6 +69,7 @@ struct AdminServer: Sendable {
     /// count down from the highest.
     private var lists: SortedMap<RequestID, ConnectionID> = SortedMap()
     private var lastList = UInt64.max
+    private var objectRequests: [(ConnectionID, ObjectRequest)] = []
     var pushTests = PushTests()
     var mailTest: MailTest?
     var readiness: ReplicaReadiness
@@ -224,6 +225,14 @@ struct AdminServer: Sendable {
     mutating func suspend(_ steps: any ResumedSteps, of connection: ConnectionID) {
         suspended[connection] = steps
     }
+
+    mutating func send(_ request: ObjectRequest, for connection: ConnectionID) {
+        objectRequests.append((connection, request))
+        // This sets `hasWork`, which each turn reads, without a further term in it.
+        due.append(connection)
+    }
+
+    mutating func takeObjectRequest() -> (ConnectionID, ObjectRequest)? { objectRequests.popLast() }
 
     /// Returns false if no operation of the connection is suspended.
     @discardableResult

@@ -26,6 +26,7 @@ public struct AuditedChange: Hashable, Sendable {
         /// `action` as `clusterctl` names it.
         case account(UserID, action: String)
         case backup
+        case bucket(action: String)
         case purge
         case acceptTime
         /// From a list of erasures.
@@ -111,6 +112,11 @@ extension AuditedChange: Loggable {
                     [.user(user), .action(action)]
                 )
             case .backup: ("audit.requested_backup", "make a backup", [])
+            case .bucket(let action):
+                (
+                    "audit.requested_bucket_change", "bucket \(LogLine.foreign(action))",
+                    [.action(String(action.prefix { $0 != " " }))]
+                )
             case .purge: ("audit.requested_purge", "purge deleted texts", [])
             case .acceptTime: ("audit.requested_purge", "accept the time for purges", [])
             case .deletion(let chat, let seq):

@@ -99,7 +99,7 @@ struct GiveOrder: ResumedSteps {
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         do throws(GrowthOrder.Refusal) {
             switch result.take() {
-            case nil: return [.survey(self)]
+            case nil, .object: return [.survey(self)]
             case .reports(let reports):
                 plan = try order.plan(GrowthFacts(of: node, reports: reports))
                 guard let operations = plan?.operations, !operations.isEmpty else { return end() }

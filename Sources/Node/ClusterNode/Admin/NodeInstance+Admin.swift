@@ -14,6 +14,9 @@ extension NodeInstance {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
         sendTestMail(at: moment, into: &directives)
+        while let (connection, request) = admin.takeObjectRequest() {
+            startWork(.bucket(request), for: .admin(connection), into: &directives)
+        }
         guard
             let (connection, steps) = admin.takeOperation(
                 pages: monitor.pages, at: agreed(moment), into: &directives)
@@ -66,6 +69,9 @@ extension NodeInstance {
             case .write(let operations, let next):
                 admin.suspend(next, of: connection)
                 writeTables(operations, for: .order(for: connection), at: moment)
+            case .request(let action, let address, let next):
+                admin.suspend(next, of: connection)
+                admin.send(ObjectRequest(action, at: address), for: connection)
             case .refuse(let status, let error):
                 note(steps.change, .failed(error.message))
                 admin.respond(AdminAnswer(status: status, body: error.encoded()), to: connection)

@@ -1,4 +1,5 @@
 import AdminWire
+import Base
 import ZooKeeperWire
 
 /// Steps that start again when what they have waited for has come.
@@ -11,4 +12,5 @@ enum AwaitedResult: Sendable {
     case reports([StatusReport])
     /// The tree has accepted or refused a change of the tables.
     case written(ZooKeeperError?)
+    case object(ObjectResult)
 }

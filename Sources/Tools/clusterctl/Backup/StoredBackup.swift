@@ -1,5 +1,6 @@
 import Backup
 import Base
+import HistoryStorage
 import LogStorage
 import SystemIO
 
@@ -94,6 +95,14 @@ struct StoredBackup {
             "\(bucket.address) has backups of \(all.count) histories of the cluster. Name one of"
                 + " these series; \"clusterctl backups\" shows which are of a restored cluster:"
                 + lines.joined())
+    }
+
+    /// The part's bytes; nil if the backup's copy is damaged. It leaves no file behind.
+    func read(_ part: AttachmentPart) throws(ControlFailure) -> Bytes? {
+        try fetch([BackupFile(part)])
+        let bytes = part.read(from: files)
+        if remote != nil { _ = try files.access { try files.folder.remove(part.name) } }
+        return bytes
     }
 
     /// Brings the files into `files`, unchecked. A folder has them already.

@@ -1,3 +1,4 @@
+import AdminWire
 import Backup
 
 /// `s3://BUCKET/PATH`, where a command also takes a path of this machine.
@@ -32,7 +33,7 @@ struct BucketAddress: CustomStringConvertible {
                 "a bucket's name has 3 to 63 characters out of a-z, 0-9, \".\" and \"-\", and"
                     + " begins and ends with a letter or a digit")
         }
-        guard path.allSatisfy(Self.isPathPart),
+        guard path.allSatisfy(BucketOrder.isPathPart),
             path.joined(separator: "/").utf8.count <= Self.pathBytesMaximum
         else {
             throw refusal(
@@ -72,11 +73,5 @@ struct BucketAddress: CustomStringConvertible {
         }
         return (3...63).contains(name.count) && isPlain(name.first) && isPlain(name.last)
             && name.allSatisfy { isPlain($0) || $0 == "." || $0 == "-" }
-    }
-
-    /// These characters need no escapes in a URL, in XML or in a shell.
-    private static func isPathPart(_ part: String) -> Bool {
-        !["", ".", ".."].contains(part)
-            && part.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) }
     }
 }

@@ -24,6 +24,7 @@ struct BackupCommand: Command {
             AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and may need AWS_REGION and
             AWS_SESSION_TOKEN. A role needs AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN instead of
             a key. Exits with 1 also if the backup is complete and --keep has failed.
+            A backup frees no disk. "clusterctl bucket on" does, by moving old attachments away.
             JSON: {cluster, time, shards, membership_groups, runs, bytes, copied_runs,
             copied_run_bytes, captures, runs_only_in_folder, recorded}; for a bucket also {address,
             series, new_series, sent_files, sent_bytes, deleted_backups, deleted_files, other_series}.

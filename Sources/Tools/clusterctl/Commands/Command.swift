@@ -22,6 +22,8 @@ enum CommandTable {
         GroupTransferCommand.self, GroupAddLearnerCommand.self, GroupPromoteCommand.self,
         GroupDemoteCommand.self, GroupRemoveCommand.self, GroupRecoverCommand.self,
         ShardsCommand.self, StorageCommand.self, StorageScrubCommand.self, StoragePurgeCommand.self,
+        BucketShowCommand.self, BucketOnCommand.self, BucketOffCommand.self,
+        BucketCheckCommand.self,
         ChatCommand.self, ChatDeleteCommand.self,
         UserCommand.self, UserShowCommand.self, UserDevicesCommand.self,
         UserLogInsCommand.self, UserIdentitiesCommand.self,

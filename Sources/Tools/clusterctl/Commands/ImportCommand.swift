@@ -53,7 +53,7 @@ struct ImportCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let progress = ImportProgress()
+        let progress = ProgressLines()
         var history = try read(progress)
         for warning in history.warnings { console.writeError(warning) }
         guard !arguments.has("--lines") else { return try writeLines(of: history, &console) }
@@ -78,7 +78,7 @@ struct ImportCommand: Command {
 
     /// A dry run needs no cluster. It takes what it can find out, and says so.
     private func connect(
-        _ options: GlobalOptions, _ limits: inout ImportLimits, _ progress: ImportProgress,
+        _ options: GlobalOptions, _ limits: inout ImportLimits, _ progress: ProgressLines,
         _ console: inout some Console
     ) throws(ControlFailure) -> ImportCluster? {
         let purpose: ImportCluster.Purpose = arguments.has("--dry-run") ? .dryRun : .upload
@@ -120,7 +120,7 @@ struct ImportCommand: Command {
         return choice
     }
 
-    private func read(_ progress: ImportProgress) throws(ControlFailure) -> OldHistory {
+    private func read(_ progress: ProgressLines) throws(ControlFailure) -> OldHistory {
         let path = arguments.operands[0]
         guard path == "-" || access(path, R_OK) == 0 else {
             throw .usage("\(SystemCallFailure("open", code: errno, subject: path))")

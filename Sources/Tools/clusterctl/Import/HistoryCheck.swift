@@ -15,13 +15,13 @@ struct HistoryCheck {
     private(set) var refusedFiles: [String: String] = [:]
     private let history: OldHistory
     let limits: ImportLimits
-    private let progress: ImportProgress
+    private let progress: ProgressLines
     private var entriesCount = 0
     /// By person.
     private var uploadedBytes: [String: Int64] = [:]
     private var chatsCounts: [String: Int] = [:]
 
-    init(_ history: OldHistory, _ limits: ImportLimits, _ progress: ImportProgress) {
+    init(_ history: OldHistory, _ limits: ImportLimits, _ progress: ProgressLines) {
         (self.history, self.limits, self.progress) = (history, limits, progress)
     }
 

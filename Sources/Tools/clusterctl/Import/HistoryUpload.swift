@@ -11,7 +11,7 @@ final class HistoryUpload {
     let limits: ImportLimits
     /// As in `HistoryCheck`.
     let refusedFiles: [String: String]
-    let progress: ImportProgress
+    let progress: ProgressLines
     /// For reading. Nil in a dry run that reaches no cluster.
     let cluster: ImportCluster?
     var tally: Tally
@@ -24,7 +24,7 @@ final class HistoryUpload {
 
     init(
         _ history: OldHistory, _ cluster: ImportCluster?, _ check: HistoryCheck,
-        _ progress: ImportProgress
+        _ progress: ProgressLines
     ) {
         (self.history, self.cluster, self.progress) = (history, cluster, progress)
         (limits, refusedFiles, tally) = (check.limits, check.refusedFiles, history.tally)

@@ -14,7 +14,7 @@ final class ImportCluster {
     /// Far beyond the ids that a cluster gives out.
     private static let missingUser: JSONValue = "9007199254740991"
 
-    let progress: ImportProgress
+    let progress: ProgressLines
     var accounts: NewAccounts
     let purpose: Purpose
     private let format: ClusterFormat
@@ -29,7 +29,7 @@ final class ImportCluster {
 
     init(
         _ options: GlobalOptions, for purpose: Purpose, _ format: ClusterFormat,
-        _ progress: ImportProgress
+        _ progress: ProgressLines
     ) throws(ControlFailure) {
         (self.purpose, self.format, self.progress) = (purpose, format, progress)
         let endpoints = try options.endpoints()

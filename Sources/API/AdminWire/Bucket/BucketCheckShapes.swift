@@ -1,0 +1,228 @@
+public import Base
+
+// The steps of `clusterctl bucket check`. A part is written as the key of its object.
+
+/// Where a page of cold parts begins, in the group that has the partition.
+public struct ColdPartsQuery: AdminShape, AdminInput {
+    public let partition: UInt16
+    public var attachment = AttachmentID(0)
+    public var offset: UInt32 = 0
+
+    public init(partition: UInt16) { self.partition = partition }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("partition", UInt64(partition))
+        json.member("attachment", named: attachment)
+        json.member("offset", UInt64(offset))
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "query")
+        partition = try fields.partition("partition")
+        (attachment, offset) = (try fields.named("attachment"), try fields.number("offset"))
+    }
+}
+
+public struct ColdPartsPage: AdminShape {
+    public let parts: [AttachmentPart]
+    /// The highest partition of the group. It falls if the group splits between two pages.
+    public let lastPartition: UInt16
+    public let next: ColdPartsQuery?
+
+    public init(_ parts: [AttachmentPart], lastPartition: UInt16, next: ColdPartsQuery?) {
+        (self.parts, self.lastPartition, self.next) = (parts, lastPartition, next)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("parts", texts: parts.map(\.objectKey))
+        json.member("last_partition", UInt64(lastPartition))
+        if let next { json.member("next", shape: next) }
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "page")
+        (parts, lastPartition) = (try fields.parts("parts"), try fields.partition("last_partition"))
+        next = try fields.value("next").map(ColdPartsQuery.init(from:))
+    }
+}
+
+public struct ObjectsQuery: AdminShape, AdminInput {
+    public let address: String
+    /// Nil for the whole prefix.
+    public let partition: UInt16?
+    public var token: String?
+
+    public init(address: String, partition: UInt16?) {
+        (self.address, self.partition) = (address, partition)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("address", address)
+        json.member("partition", ifAny: partition.map { UInt64($0) })
+        json.member("token", ifAny: token)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "query")
+        address = try BucketOrder(from: value).address
+        partition = fields.value("partition") == nil ? nil : try fields.partition("partition")
+        token = try fields.textIfAny("token")
+    }
+}
+
+public struct ObjectsPage: AdminShape {
+    public let objects: [ListedObject]
+    public let next: String?
+
+    public init(_ objects: [ListedObject], next: String?) {
+        (self.objects, self.next) = (objects, next)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("objects", objects)
+        json.member("next", ifAny: next)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "page")
+        (objects, next) = (try fields.list("objects"), try fields.textIfAny("next"))
+    }
+}
+
+extension ListedObject: AdminShape {
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("key", key)
+        json.member("bytes", Int64(bytesCount))
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "object")
+        self.init(key: try fields.text("key"), bytesCount: try fields.number("bytes"))
+    }
+}
+
+/// Asks about parts of one partition, which no split can divide.
+public struct StandingsQuery: AdminShape, AdminInput {
+    public static let partsMaximum = 1_024
+
+    public let subjects: [AttachmentPart]
+    public let deletesStrays: Bool
+
+    public init(_ subjects: [AttachmentPart], deletesStrays: Bool) {
+        (self.subjects, self.deletesStrays) = (subjects, deletesStrays)
+    }
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("parts", texts: subjects.map(\.objectKey))
+        json.member("delete_strays", deletesStrays)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "query")
+        (subjects, deletesStrays) = (try fields.parts("parts"), try fields.flag("delete_strays"))
+        let partitions = Set(subjects.map { PartitionID.of(chat: $0.attachment.route) })
+        guard partitions.count == 1, subjects.count <= Self.partsMaximum else {
+            throw .invalidField("parts", expected: "1 to \(Self.partsMaximum) of one partition")
+        }
+    }
+}
+
+/// It leaves out parts that are being copied or deleted, whose objects may exist or not.
+public struct PartStandings: AdminShape {
+    public var cold: [AttachmentPart] = []
+    /// Parts that the group does not have, and can never get.
+    public var stray: [AttachmentPart] = []
+    /// Parts of seals that the group has not reached, as after a recovery.
+    public var unknown: [AttachmentPart] = []
+
+    public init() {}
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("cold", texts: cold.map(\.objectKey))
+        json.member("stray", texts: stray.map(\.objectKey))
+        json.member("unknown", texts: unknown.map(\.objectKey))
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        let fields = try AdminFields(value, of: "standings")
+        (cold, stray) = (try fields.parts("cold"), try fields.parts("stray"))
+        unknown = try fields.parts("unknown")
+    }
+}
+
+/// Puts the object of a cold part back. Without bytes, it accepts the loss of the attachment.
+public struct PartRepair: AdminInput {
+    public let part: AttachmentPart
+    public let bytes: Bytes?
+
+    public init(_ part: AttachmentPart, bytes: Bytes?) { (self.part, self.bytes) = (part, bytes) }
+
+    public var parts: AdminParts {
+        AdminParts(
+            query: "key=\(part.objectKey)" + (bytes == nil ? "&accept_loss=true" : ""),
+            body: bytes ?? Bytes())
+    }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        guard let part = AttachmentPart(objectKey: parts.value(of: "key") ?? "") else {
+            throw .invalidField("key", expected: "the key of a part")
+        }
+        let acceptsLoss = parts.body.isEmpty && parts.value(of: "accept_loss") == "true"
+        guard acceptsLoss || part.matches(parts.body) else {
+            throw .invalidField("body", expected: "the bytes of the part")
+        }
+        self.init(part, bytes: acceptsLoss ? nil : parts.body)
+    }
+}
+
+public enum RepairOutcome: String, CaseIterable, AdminShape {
+    /// The object is intact, or the part is no longer cold.
+    case unchanged
+    case restored
+    case lost
+    /// The object has wrong bytes. That may pass, so it does not count as a loss.
+    case damaged
+
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        json.member("outcome", rawValue)
+        json.endObject()
+    }
+
+    public init(from value: JSONValue) throws(AdminFailure) {
+        self = try AdminFields(value, of: "repair").choice("outcome")
+    }
+}
+
+extension AdminFields {
+    fileprivate func parts(_ name: StaticString) throws(AdminFailure) -> [AttachmentPart] {
+        try textsIfAny(name).map { key throws(AdminFailure) in
+            guard let part = AttachmentPart(objectKey: key) else {
+                throw .invalidField("\(name)", expected: "keys of parts")
+            }
+            return part
+        }
+    }
+
+    fileprivate func partition(_ name: StaticString) throws(AdminFailure) -> UInt16 {
+        let partition: UInt16 = try number(name)
+        guard partition < Limits.partitionsCount else {
+            throw .invalidField("\(name)", expected: "below \(Limits.partitionsCount)")
+        }
+        return partition
+    }
+}

@@ -1,0 +1,186 @@
+import AdminWire
+import Base
+import ClusterRequests
+import MessageWire
+import Placement
+
+// The steps of `clusterctl bucket check`. The node keeps nothing from one to the next.
+
+struct ListColdParts: AdminOperation {
+    static let route = AdminRoutes.coldParts
+    let input: ColdPartsQuery
+    private var lastPartition: UInt16 = 0
+
+    init(input: ColdPartsQuery) { self.input = input }
+
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
+        let share = node.tables.partitions.shares(in: input.partition..<Limits.partitionsCount)[0]
+        lastPartition = share.partitions.upperBound - 1
+        let cursor = PartCursor(attachment: input.attachment, offset: input.offset)
+        return [.ask(.groupQuery(.attachment(.bucket(.coldParts(from: cursor))), share.group))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        guard case .coldParts(let parts, let cursor) = response.bucketAnswer else { return nil }
+        let next = cursor.map { cursor in
+            var query = input
+            (query.attachment, query.offset) = (cursor.attachment, cursor.offset)
+            return query
+        }
+        return [respond(ColdPartsPage(parts, lastPartition: lastPartition, next: next))]
+    }
+}
+
+struct ListObjects: AdminOperation, ResumedSteps {
+    static let route = AdminRoutes.bucketObjects
+    let input: ObjectsQuery
+    var result: AwaitedResult?
+
+    init(input: ObjectsQuery) { self.input = input }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
+        guard case .object(let found) = result else {
+            let address = input.address + (input.partition.map { "/\($0)" } ?? "")
+            return [.request(.list(token: input.token), at: address, self)]
+        }
+        guard case .page(let objects, let next) = found else { return [.init(failing: found)] }
+        let folder = input.partition.map { "\($0)/" } ?? ""
+        let named = objects.map { ListedObject(key: folder + $0.key, bytesCount: $0.bytesCount) }
+        return [respond(ObjectsPage(named, next: next))]
+    }
+}
+
+/// It deletes nothing itself. The group dooms those parts that are strays when it applies the
+/// command, and its leader checks the owner before it deletes them.
+struct FindStandings: AdminOperation {
+    static let route = AdminRoutes.partStandings
+    let input: StandingsQuery
+    private var found = PartStandings()
+
+    init(input: StandingsQuery) { self.input = input }
+
+    var change: AuditedChange.Request? {
+        found.stray.isEmpty ? nil : .bucket(action: "delete \(found.stray.count) stray objects")
+    }
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
+        return [input.subjects[0].ask(.standings(input.subjects))]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        switch response.bucketAnswer {
+        case .standings(let standings):
+            for (part, standing) in zip(input.subjects, standings) {
+                switch standing {
+                case .cold: found.cold.append(part)
+                case .stray: found.stray.append(part)
+                case .unknown: found.unknown.append(part)
+                case .local, .doomed: break
+                }
+            }
+            guard input.deletesStrays, !found.stray.isEmpty else { return [respond(found)] }
+            return [input.subjects[0].ask(.summary(dueBy: .zero))]
+        case .summary(let bucket, _):
+            guard let bucket else { return [.refusing("the bucket has been turned off")] }
+            return [input.subjects[0].propose(.doom(found.stray), in: bucket)]
+        case .coldParts, nil: return response == .message(.marked) ? [.audit, respond(found)] : nil
+        }
+    }
+}
+
+/// Trusts no listing. It ends an attachment only if the part was cold, then the owner was this
+/// cluster, and then a read did not find the object, all in one epoch of the bucket.
+struct RepairPart: AdminOperation, ResumedSteps {
+    private enum Phase {
+        case readingOwner
+        case readingObject
+        case writing
+        case readingBack
+    }
+
+    static let route = AdminRoutes.repairPart
+    private let part: AttachmentPart
+    private var bytes: Bytes?
+    private var bucket: BucketSummary?
+    private var phase = Phase.readingOwner
+    var result: AwaitedResult?
+
+    init(input: PartRepair) { (part, bytes) = (input.part, input.bytes) }
+
+    var change: AuditedChange.Request? {
+        bytes == nil ? .bucket(action: "accept the loss of \(part.attachment.text)") : nil
+    }
+
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
+        guard let bucket, case .object(let found) = result else {
+            return [part.ask(.summary(dueBy: .zero))]
+        }
+        let (id, key) = (node.tables.clusterID, part.objectKey)
+        switch (phase, found) {
+        case (.readingOwner, .bytes(let owner)) where owner == id.ownerObject:
+            return go(to: .readingObject, .read(key: key), in: bucket)
+        case (.readingOwner, _):
+            return [AdminDirective(wrongOwner: found, of: bucket.address, expecting: id)]
+        case (_, .bytes(let read)) where part.matches(read):
+            return [respond(phase == .readingBack ? .restored : .unchanged)]
+        case (.readingObject, .bytes), (.readingObject, .missing):
+            if let bytes { return go(to: .writing, .write(key: key, bytes), in: bucket) }
+            guard found == .missing else { return [respond(.damaged)] }
+            guard bucket.isLeaving else { return [part.propose(.lose([part]), in: bucket)] }
+            // A replica may have fetched the part before the bucket lost it.
+            let id = part.attachment
+            let query = AttachmentQuery.bytes(id, offset: part.offset, count: part.bytesCount)
+            return [.ask(.query(.attachment(query), chat: id.route))]
+        case (.writing, .done): return go(to: .readingBack, .read(key: key), in: bucket)
+        case (_, _): return [AdminDirective(failing: found)]
+        }
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+        -> [AdminDirective]?
+    {
+        if case .summary(let summary, _) = response.bucketAnswer {
+            bucket = summary
+            return [summary == nil ? respond(.unchanged) : part.ask(.standings([part]))]
+        }
+        guard let bucket else { return nil }
+        switch response {
+        case .page(.attachment(.bucket(.standings([.cold])))):
+            return go(to: .readingOwner, .read(key: ObjectRequest.ownerKey), in: bucket)
+        case .page(.attachment(.bucket)), .page(.refused(.attachmentMissing)):
+            return [respond(.unchanged)]
+        case .page(.attachment(.bytes(let local))):
+            bytes = local
+            return go(to: .writing, .write(key: part.objectKey, local), in: bucket)
+        case .page(.attachment): return [part.propose(.lose([part]), in: bucket)]
+        case .message(.marked): return [.audit, respond(.lost)]
+        case .page, .message, .failed, .found, .membership, .list, .treeIndex: return nil
+        }
+    }
+
+    private mutating func go(
+        to phase: Phase, _ action: ObjectRequest.Action, in bucket: BucketSummary
+    ) -> [AdminDirective] {
+        self.phase = phase
+        return [.request(action, at: bucket.address, self)]
+    }
+}
+
+/// Requests to the part's present group. They pass on to a successor if that group splits.
+extension AttachmentPart {
+    fileprivate func ask(_ query: BucketQuery) -> AdminDirective {
+        .ask(.query(.attachment(.bucket(query)), chat: attachment.route))
+    }
+
+    fileprivate func propose(_ step: BucketCommand.Step, in bucket: BucketSummary) -> AdminDirective
+    {
+        let command = BucketCommand.step(step, epoch: bucket.epoch)
+        return .ask(.command(.attachment(.bucket(command)), chat: attachment.route))
+    }
+}

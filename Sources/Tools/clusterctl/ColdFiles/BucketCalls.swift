@@ -1,0 +1,120 @@
+import AdminWire
+import Base
+import Configuration
+import SystemIO
+
+/// What the `bucket` commands ask of the nodes. Each request may be repeated.
+struct BucketCalls {
+    private static let attemptsMaximum = 5
+    private static let retryDelay = Duration.milliseconds(500)
+    private static let pollInterval = Duration.milliseconds(500)
+
+    private let endpoints: AdminEndpoints
+
+    init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
+
+    init(_ options: GlobalOptions) throws(ControlFailure) {
+        endpoints = try options.forSeveralWrites.endpoints()
+    }
+
+    func status() throws(ControlFailure) -> BucketStatus {
+        try ask(AdminRoutes.bucket(BucketProgressQuery()))
+    }
+
+    /// Outlasts an election, a split and the crash of the node that was asked.
+    func ask<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {
+        for _ in 1..<Self.attemptsMaximum {
+            switch try endpoints.askAny(call) {
+            case .success(let shape): return shape
+            case .failure(let failure) where failure.mayPass: try pause(Self.retryDelay)
+            case .failure(let failure): throw failure.asControlFailure()
+            }
+        }
+        return try endpoints.order(call)
+    }
+
+    /// Has each node read the object `owner`, since each has its own server and key.
+    func testNodes(at address: String) throws(ControlFailure) -> (
+        faults: [String], silent: [NodeID], isOwned: Bool
+    ) {
+        let call = AdminRoutes.testBucket(BucketOrder(address: address))
+        let tests = NodeResponses(try endpoints.ask(all: endpoints.allNodes, call)) {
+            answer throws(AdminCallFailure) in try answer.shape(BucketAccess.self)
+        }
+        var causes = SortedMap<String, [NodeID]>()
+        for (node, failure) in tests.failed where !failure.isUnreachable {
+            causes["\(failure)", default: []].append(node.id)
+        }
+        let witness = tests.answered.first(where: \.value.isOwned)?.node.id
+        for (node, access) in tests.answered where !access.isOwned {
+            guard let witness else { break }
+            causes["the server is not that of \(witness)", default: []].append(node.id)
+        }
+        return (
+            causes.map { "\(Diagnosis.names($1)): \(Table.printable($0))" },
+            tests.failed.filter(\.failure.isUnreachable).map(\.node.id), witness != nil
+        )
+    }
+
+    /// Shows the progress until `isOver` or the limit. Without a limit it returns at once.
+    func wait(
+        from first: BucketStatus, atMost limit: Duration?, _ console: inout some Console,
+        until isOver: (BucketStatus) -> Bool
+    ) throws(ControlFailure) -> (BucketStatus, ControlStatus) {
+        guard let limit else { return (first, .good) }
+        let (deadline, progress) = (SystemClock.instant() + limit, ProgressLines())
+        let call = AdminRoutes.bucket(BucketProgressQuery(dueBy: first.dueBy))
+        var (status, line) = (first, first.line)
+        while !isOver(status) {
+            let time = deadline - SystemClock.instant()
+            guard time > .zero else {
+                return (status, GrowthWait.status(left: [line] + (try obstacles()), &console))
+            }
+            if progress.isDue {
+                let lines = [line] + (try obstacles())
+                progress.show(Table.printable(lines.joined(separator: "; ")))
+            }
+            try pause(min(time, Self.pollInterval))
+            switch try endpoints.widened.limited(to: .seconds(12)).askAny(call) {
+            case .success(let newer): (status, line) = (newer, newer.line)
+            case .failure(let failure): line = "\(failure)"
+            }
+        }
+        return (status, .good)
+    }
+
+    /// What the nodes still fetch, and the problems that can hold the work up.
+    private func obstacles() throws(ControlFailure) -> [String] {
+        let survey = try ClusterReport(endpoints.widened.limited(to: .seconds(3))).survey
+        let replicas = survey.reports.flatMap { $0.holdings?.replicas ?? [] }
+        let missing = replicas.reduce(0) { $0 &+ $1.missingParts }
+        let codes: [ProblemCode?] = [.bucketFailing, .nodeSilent, .diskFull]
+        return (missing == 0 ? [] : ["\(Quantity.counted(missing, "part", "parts")) to fetch"])
+            + Diagnosis.problems(in: survey)
+            .filter { codes.contains(ProblemCode(rawValue: $0.code)) }.map(\.what)
+    }
+}
+
+extension AdminCallFailure {
+    fileprivate var mayPass: Bool {
+        switch self {
+        case .noAnswer: true
+        case .refused(_, let error):
+            ["no_quorum", "not_ready", "overloaded", "timeout"].contains(error.code)
+        case .notReached, .unreadable: false
+        }
+    }
+}
+
+extension BucketStatus {
+    var line: String {
+        guard let address else { return "no group uses a bucket: all attachments are on the disks" }
+        if let advice { return "bucket \(advice)" }
+        guard state == .on else {
+            return "bucket \(address) is being turned off, and is still needed by"
+                + " \(Diagnosis.names(groups(in: .leaving)))"
+        }
+        return "bucket \(address) has \(Quantity.bytes(coldBytes)); \(Quantity.bytes(localBytes))"
+            + " are on the disks, of which \(Quantity.bytes(waitingBytes)) wait to move"
+    }
+}

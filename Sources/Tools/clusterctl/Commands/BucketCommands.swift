@@ -1,0 +1,169 @@
+import AdminWire
+import Base
+
+/// `clusterctl bucket`
+struct BucketShowCommand: Command {
+    static let description = CommandDescription(
+        path: ["bucket"], summary: "Shows how much of the attachments is in the bucket.",
+        isWatchable: true,
+        details: """
+            This bucket has the only copy of old attachments. For backups, see "clusterctl backups".
+              COLD       attachments in the bucket
+              LOCAL      attachments on the disk of each replica
+              WAITING    the local ones that are old enough for the bucket
+              DELETIONS  objects of deleted attachments that are still there
+            JSON: {state, address, cold_bytes, local_bytes, waiting_bytes, deletions, due_by, groups}.
+            The state is off, on, leaving, or partial if "bucket on" or "bucket off" must be repeated.
+            """)
+
+    init(_ arguments: CommandArguments) {}
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let status = try BucketCalls(options).status()
+        console.write(options.printsJSON ? status.encoded().line : status.line + "\n")
+        guard !options.printsJSON, status.state != .off else { return .good }
+        let titles = ["COLD", "LOCAL", "WAITING", "DELETIONS"]
+        var table = Table(
+            columns: [.init("GROUP"), .init("STATE")] + titles.map { .init($0, .right) })
+        for group in status.groups {
+            table.append([
+                "\(group.group)", group.state.rawValue, Quantity.bytes(group.coldBytes),
+                Quantity.bytes(group.localBytes), Quantity.bytes(group.waitingBytes),
+                String(group.deletionsCount),
+            ])
+        }
+        console.write("\n" + table.text)
+        return .good
+    }
+}
+
+/// `clusterctl bucket on`
+struct BucketOnCommand: Command {
+    static let description = CommandDescription(
+        path: ["bucket", "on"], summary: "Moves old attachments from the disks into a bucket.",
+        operands: [.init("ADDRESS", help: "s3://BUCKET/PREFIX, empty or this cluster's own")],
+        options: [GrowthWait.option(until: "all that is old enough now has moved")],
+        details: """
+            This is no backup: the bucket gets the only copy of each attachment that is older than
+            bucket.afterSeconds. Go on running "clusterctl backup", into another place.
+            Each node needs the server and the key in its secret "bucket"; this command needs neither.
+            It may be interrupted and repeated. JSON: as of "clusterctl bucket".
+            """)
+
+    private let order: BucketOrder
+    private let waitLimit: Duration?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        let maximum = ObjectRequest.addressBytesMaximum
+        guard let address = try BucketAddress(arguments.operands[0]), !address.path.isEmpty,
+            address.description.utf8.count <= maximum
+        else { throw .usage("ADDRESS must be s3://BUCKET/PREFIX, in up to \(maximum) characters") }
+        order = BucketOrder(address: address.description)
+        waitLimit = try arguments.seconds("--wait")
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let calls = try BucketCalls(options)
+        // If the cluster has another address, the order's refusal says more than a test would.
+        if try calls.status().address ?? order.address == order.address {
+            let tests = try calls.testNodes(at: order.address)
+            guard tests.faults.isEmpty else {
+                throw .bad((["nothing was changed:"] + tests.faults).joined(separator: "\n"))
+            }
+            for node in tests.silent {
+                console.writeError("warning: \(node) does not answer, so its key was not tried")
+            }
+        }
+        let first = try calls.ask(AdminRoutes.bucketOn(order))
+        // Only now is there an object that tells two servers apart.
+        for fault in try calls.testNodes(at: order.address).faults {
+            console.writeError("warning: \(fault)")
+        }
+        let (last, outcome) = try calls.wait(from: first, atMost: waitLimit, &console) {
+            $0.state != .on || $0.waitingBytes == 0
+        }
+        console.write(options.printsJSON ? last.encoded().line : last.line + "\n")
+        guard last.state == .on else { throw .bad("the bucket is no longer on for all groups") }
+        return outcome
+    }
+}
+
+/// `clusterctl bucket off`
+struct BucketOffCommand: Command {
+    static let description = CommandDescription(
+        path: ["bucket", "off"], summary: "Brings all attachments back onto the disks.",
+        options: [GrowthWait.option(until: "no group needs the bucket")],
+        details: """
+            It refuses unless the disks have room. Keep the prefix and the nodes' key until it says
+            that no group uses a bucket. Then delete the prefix yourself. Backups are not affected.
+            It may be interrupted and repeated. JSON: as of "clusterctl bucket".
+            """)
+
+    private let waitLimit: Duration?
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        waitLimit = try arguments.seconds("--wait")
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let calls = try BucketCalls(options)
+        let first = try calls.ask(AdminRoutes.bucketOff())
+        let (last, outcome) = try calls.wait(from: first, atMost: waitLimit, &console) {
+            $0.state != .leaving
+        }
+        var text = last.line + "\n"
+        if last.state == .off, let address = first.address { text += "you can delete \(address)/\n" }
+        console.write(options.printsJSON ? last.encoded().line : text)
+        guard last.groups(in: .on).isEmpty else { throw .bad("the bucket was turned on again") }
+        return outcome
+    }
+}
+
+/// `clusterctl bucket check`
+struct BucketCheckCommand: Command {
+    static let description = CommandDescription(
+        path: ["bucket", "check"], summary: "Finds missing and stray objects in the bucket.",
+        options: [
+            .init("--from", "BACKUP", help: "put objects back from this folder or s3:// address"),
+            .init("--accept-loss", help: "delete strays, and attachments that stay incomplete"),
+            BucketOptions.scratchOption,
+        ],
+        details: """
+            Tries each node's key, and compares the names and sizes of the objects with what the
+            groups expect. It reads no contents. To check a backup, use "clusterctl restore --check".
+            It may be interrupted and repeated, and names up to \(BucketFindings.namesMaximum) objects of each kind. Exits with 1
+            if a node cannot use the bucket, or if missing, damaged or stray objects are left.
+            JSON: {address, cold_parts, objects, missing, damaged, stray, unknown, restored, lost,
+            deleted} with counts, findings as a list of {kind, key}, and faults as a list of sentences.
+            """)
+
+    private let source: String?
+    private let acceptsLoss: Bool
+    private let buckets: BucketOptions
+
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        (source, acceptsLoss) = (arguments.options["--from"], arguments.has("--accept-loss"))
+        guard source != "" else { throw .usage("--from is empty") }
+        buckets = try BucketOptions(arguments)
+    }
+
+    func run(
+        _ options: GlobalOptions, _ console: inout some Console
+    ) throws(ControlFailure) -> ControlStatus {
+        let calls = try BucketCalls(options)
+        let status = try calls.status()
+        guard let address = status.address else { throw .bad(status.line) }
+        var check = BucketCheck(of: address, calls)
+        check.acceptsLoss = acceptsLoss
+        if let source { check.repair(from: try StoredBackup(at: source, buckets, &console)) }
+        let findings = try check.run()
+        console.write(options.printsJSON ? findings.json : findings.lines.map { $0 + "\n" }.joined())
+        return findings.isSound ? .good : .bad
+    }
+}
