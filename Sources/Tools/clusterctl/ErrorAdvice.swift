@@ -95,7 +95,10 @@ enum ErrorAdvice {
         ("not_a_voter", "A learner cannot lead.", "Promote it first."),
         ("is_voter", "The node votes in the group already.", "Demote it to make it a learner."),
         ("lagging", "A learner or voter has not caught up.", "Wait and try again."),
-        ("unreachable", "The node does not answer or needs a snapshot, or the bucket fails.", "Start or repair it, or wait."),
+        (
+            "unreachable", "The node does not answer or needs a snapshot, or the bucket fails.",
+            "Start or repair it, or wait."
+        ),
         ("quorum_at_risk", "Too few of the new voters answer.", "Start the silent nodes first."),
         ("no_voters", "The group would have no voter.", "Add another one first."),
         (

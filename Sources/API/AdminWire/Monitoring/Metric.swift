@@ -40,6 +40,10 @@ public enum Metric: String, CaseIterable, Sendable {
     case diskFreeBytes = "rookery_disk_free_bytes"
     case diskUsedBytes = "rookery_disk_used_bytes"
     case diskFull = "rookery_disk_full"
+    case bucketColdBytes = "rookery_bucket_cold_bytes"
+    case bucketWaitingBytes = "rookery_bucket_waiting_bytes"
+    case bucketDeletions = "rookery_bucket_deletions_waiting"
+    case bucketReads = "rookery_bucket_reads_total"
     case lastBackupSeconds = "rookery_last_backup_timestamp_seconds"
     case cpuSeconds = "rookery_cpu_seconds_total"
     case residentBytes = "rookery_resident_bytes"
@@ -131,6 +135,14 @@ public enum Metric: String, CaseIterable, Sendable {
         case .diskFreeBytes: (.gauge, [], "Free space of the data directory's disk.")
         case .diskUsedBytes: (.gauge, [], "Used or reserved space of the data directory's disk.")
         case .diskFull: (.gauge, [], "1 while the node rejects writes.")
+        case .bucketColdBytes:
+            (.gauge, ["group"], "At the leader, attachments in the bucket.")
+        case .bucketWaitingBytes:
+            (.gauge, ["group"], "At the leader, old attachments that have yet to move.")
+        case .bucketDeletions:
+            (.gauge, ["group"], "At the leader, objects that have yet to be deleted.")
+        case .bucketReads:
+            (.counter, ["result"], "Parts wanted from the bucket: read, cached, failed.")
         case .lastBackupSeconds:
             (.gauge, [], "Unix time at which the last backup was completed; 0 if none was.")
         case .cpuSeconds: (.counter, [], "Processor time of all threads.")

@@ -124,6 +124,9 @@ function show({ overview, history, events }) {
   patch(find("#ring .shares"), panels.ringShares(ring));
   patch(find("#ring table"), panels.ringRows(ring, nodes));
   patch(find("#nodes table"), panels.nodeTable(nodes));
+  const bucket = nodes.flatMap((node) => node.bucket ?? []);
+  find("#bucket").hidden = !bucket.length;
+  if (bucket.length) patch(find("#bucket table"), panels.bucketTable(bucket));
   patch(find("#hooks table"), hookTable(nodes));
   showEvents(events);
 }

@@ -164,6 +164,23 @@ export function nodeTable(nodes) {
   ];
 }
 
+/**
+ * The sums of the groups that have a bucket.
+ * @param {{address: string, leaving: boolean, cold_bytes: number, local_bytes: number,
+ *     waiting_bytes: number, deletions: number}[]} groups
+ */
+export function bucketTable(groups) {
+  const titles = ["bucket", "state", "in the bucket", "on the disks", "to move", "to delete"];
+  const sum = (key) => groups.reduce((total, group) => total + group[key], 0);
+  const state = groups.some((group) => group.leaving) ? "being turned off" : "on";
+  const sizes = ["cold_bytes", "local_bytes", "waiting_bytes"].map((key) => bytes(sum(key)));
+  const deletions = plural(sum("deletions"), "object");
+  return [
+    element("thead", "", element("tr", "", ...titles.map((title) => element("th", "", title)))),
+    element("tbody", "", row("", groups[0].address, state, ...sizes, deletions)),
+  ];
+}
+
 export function eventRows(events) {
   const line = (tone, ...cells) =>
     element("tr", tone, ...cells.map((cell) => element("td", "", cell)));

@@ -84,7 +84,7 @@ struct FindStandings: AdminOperation {
                 }
             }
             guard input.deletesStrays, !found.stray.isEmpty else { return [respond(found)] }
-            return [input.subjects[0].ask(.summary(dueBy: .zero))]
+            return [input.subjects[0].ask(.summary(dueBy: WallTime(milliseconds: 0)))]
         case .summary(let bucket, _):
             guard let bucket else { return [.refusing("the bucket has been turned off")] }
             return [input.subjects[0].propose(.doom(found.stray), in: bucket)]
@@ -119,9 +119,9 @@ struct RepairPart: AdminOperation, ResumedSteps {
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         guard let bucket, case .object(let found) = result else {
-            return [part.ask(.summary(dueBy: .zero))]
+            return [part.ask(.summary(dueBy: WallTime(milliseconds: 0)))]
         }
-        let (id, key) = (node.tables.clusterID, part.objectKey)
+        let (id, key) = (node.tables.clusterID ?? .unknown, part.objectKey)
         switch (phase, found) {
         case (.readingOwner, .bytes(let owner)) where owner == id.ownerObject:
             return go(to: .readingObject, .read(key: key), in: bucket)

@@ -56,7 +56,7 @@ struct TestBucket: AdminOperation, ResumedSteps {
             return [.request(.read(key: ObjectRequest.ownerKey), at: input.address, self)]
         }
         if case .failure = found { return [AdminDirective(failing: found)] }
-        let own = node.tables.clusterID.ownerObject.map(ObjectResult.bytes)
+        let own = node.tables.clusterID?.ownerObject.map(ObjectResult.bytes)
         return [respond(BucketAccess(isOwned: found == own))]
     }
 }
@@ -102,8 +102,8 @@ private struct SurveyBucket: AdminSteps {
     }
 
     private func proceed(on node: borrowing NodeInstance) -> AdminDirective {
-        if let group = groups.dropFirst(found.count).first {
-            return .ask(.groupQuery(.attachment(.bucket(.summary(dueBy: dueBy ?? .zero))), group))
+        if let dueBy, let group = groups.dropFirst(found.count).first {
+            return .ask(.groupQuery(.attachment(.bucket(.summary(dueBy: dueBy))), group))
         }
         let status = BucketStatus(groups: found, dueBy: dueBy)
         switch aim {
@@ -122,7 +122,7 @@ private struct SurveyBucket: AdminSteps {
         if let other = found.compactMap(\.address).first(where: { $0 != address }) {
             return .refusing("the cluster uses \(other): run \"clusterctl bucket off\" first")
         }
-        return .run(ClaimPrefix(address: address, hasColdParts: status.coldBytes > 0))
+        return .run(ClaimPrefix(address: address, isInUse: status.state != .off))
     }
 
     /// Groups that are leaving do not count: an earlier order has found room for them, and their
@@ -140,7 +140,8 @@ private struct SurveyBucket: AdminSteps {
             guard let room = node.replicas.tree?.space(of: voter)?.roomBytes, room < bytes else {
                 continue
             }
-            let message = "\(voter) has room for \(room >> 20) MiB and would need \(bytes >> 20 + 1)"
+            let message =
+                "\(voter) has room for \(room >> 20) MiB and would need \(bytes >> 20 + 1)"
             return .refuse(409, AdminError(code: "disk_low", message: message))
         }
         return nil
@@ -159,27 +160,27 @@ private struct ClaimPrefix: ResumedSteps {
     }
 
     let address: String
-    let hasColdParts: Bool
+    let isInUse: Bool
     var phase = Phase.reading
     var result: AwaitedResult?
 
     var change: AuditedChange.Request? { .bucket(action: "on \(address)") }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let (id, key) = (node.tables.clusterID, ObjectRequest.ownerKey)
+        let (id, key) = (node.tables.clusterID ?? .unknown, ObjectRequest.ownerKey)
         guard let own = id.ownerObject else {
             return [.respond(.refusal(503, "not_ready", "the cluster has no id yet"))]
         }
         guard case .object(let found) = result else { return go(to: .reading, .read(key: key)) }
         switch (phase, found) {
         case (_, .bytes(own)): return go(to: .writingAgain, .writeIfAbsent(key: key, own))
-        // With cold parts, a missing owner may mean that this node asks the wrong server.
-        case (.reading, .missing) where !hasColdParts: return go(to: .listing, .list(token: nil))
+        // Once groups use the prefix, a missing owner means a wrong server or lost objects.
+        case (.reading, .missing) where !isInUse: return go(to: .listing, .list(token: nil))
         case (.reading, _), (.readingBack, .bytes):
             return [AdminDirective(wrongOwner: found, of: address, expecting: id)]
         case (.listing, .page(let objects, let next)):
-            // Some tools show an empty folder as an object without a name.
-            guard objects.allSatisfy({ $0.key.isEmpty || $0.key == key }) else {
+            // The write of an interrupted order may have arrived since the read.
+            guard objects.allSatisfy({ $0.key == key }) else {
                 return [.refusing("\(address) is not empty: choose a new prefix")]
             }
             if let next { return go(to: .listing, .list(token: next)) }

@@ -31,9 +31,6 @@ struct MetricsPage {
         _ metric: Metric, plan: NodePlan, replicas: ReplicaSet
     ) -> MetricsText.Reading {
         let (counters, traffic, vitals) = (readings.counters, readings.traffic, readings.vitals)
-        func byGroup(_ value: (GroupStatus) -> UInt64) -> MetricsText.Reading {
-            .counts(groups.map { ($0.group.digits, value($0)) })
-        }
         func waiting(_ destination: String) -> Int {
             readings.hooks.entriesWaiting(for: destination, in: replicas)
         }
@@ -86,6 +83,10 @@ struct MetricsPage {
         case .diskFreeBytes: return .count(readings.space?.freeBytes ?? 0)
         case .diskUsedBytes: return .count(readings.space?.usedBytes ?? 0)
         case .diskFull: return .number(readings.spaceLevel == .full ? 1 : 0)
+        case .bucketColdBytes: return inBucket(\.coldBytes)
+        case .bucketWaitingBytes: return inBucket(\.waitingBytes)
+        case .bucketDeletions: return inBucket(\.deletionsCount)
+        case .bucketReads: return .counts(readings.bucket.reads)
         case .lastBackupSeconds: return .count((readings.lastBackup?.milliseconds ?? 0) / 1_000)
         case .cpuSeconds: return .number(vitals.cpu.seconds)
         case .residentBytes: return .count(vitals.residentBytes)
@@ -94,6 +95,14 @@ struct MetricsPage {
         case .dropped: return .counts(readings.dropped.map { ($0.reason, $0.count) })
         case .buildInfo: return .samples([([plan.version, plan.commit ?? "unknown"], 1)])
         }
+    }
+
+    private func byGroup(_ value: (GroupStatus) -> UInt64) -> MetricsText.Reading {
+        .counts(groups.map { ($0.group.digits, value($0)) })
+    }
+
+    private func inBucket(_ value: (BucketStatus.Group) -> UInt64) -> MetricsText.Reading {
+        .counts(readings.bucket.groups.map { ($0.group.digits, value($0)) })
     }
 
     private var problems: MetricsText.Reading {

@@ -148,6 +148,7 @@ struct NodeMonitor: Sendable {
         health.hooks = readings.hooks.hookStates.map {
             HookStatus($0, readings, replicas: replicas)
         }
+        health.bucket = readings.bucket.groups
         health.filesBytes = UInt64(readings.filesBytes)
         health.figures = recentFigures
         health.refusals = recentRefusals(in: readings.traffic).map(\.code)

@@ -29,6 +29,7 @@ struct NodeReadings: Sendable {
     let noticeFailures: SortedMap<String, HookFailure>
     let pushServices: [PushServiceState]
     let mailProblem: String?
+    let bucket: BucketReadings
     let checks: CheckStatistics
     let counters: GatewayCounters
     let traffic: GatewayTraffic
@@ -74,6 +75,7 @@ struct NodeReadings: Sendable {
         noticeFailures = node.gateway.read { $0.noticeFailures }
         pushServices = node.hooks.services(at: moment.monotonic)
         mailProblem = node.gateway.read { $0.mailProblem(at: moment.monotonic) }
+        bucket = BucketReadings(of: node)
         checks = node.gateway.read { $0.checkStatistics }
         counters = node.gateway.read { $0.counters }
         traffic = node.gateway.read { $0.traffic }

@@ -38,6 +38,10 @@ extension SymptomFinder {
         return files.isEmpty ? [] : [own(.historyKept, "keeps \(Self.list(files))")]
     }
 
+    var bucketSymptoms: [Symptom] {
+        readings.bucket.failure.map { [aged(own(.bucketFailing, $0.cause), since: $0.since)] } ?? []
+    }
+
     private static func list(_ files: some Collection<String>) -> String {
         let rest = files.count - filesNamedMaximum
         return files.prefix(filesNamedMaximum).joined(separator: ", ")

@@ -41,6 +41,7 @@ struct SymptomFinder {
         let now = readings.moment.monotonic
         var seen = serviceSymptoms + diskSymptoms(plan.settings.log) + machineSymptoms
         seen += stallSymptoms + historySymptoms + keptHistorySymptoms + restartSymptoms
+        seen += bucketSymptoms
         seen += linkSymptoms(peers.statuses.filter { readings.nodes.contains($0.peer) })
         seen += backupSymptoms(plan.settings) + readings.findings + purgeSymptoms(replicas)
         for node in readings.nodes where node != plan.node {

@@ -10,6 +10,7 @@ import Base
 struct BucketCheck {
     /// A batch takes no further group once it has read this many pages, of up to 1,024 parts each.
     private static let batchPagesCount = 256
+    private static let markers = [ObjectRequest.ownerKey, "restored"]
 
     var acceptsLoss = false
     private let calls: BucketCalls
@@ -106,7 +107,7 @@ struct BucketCheck {
 
     private mutating func compare(_ objects: [ListedObject]) throws(ControlFailure) {
         var unexpected: [AttachmentPart] = []
-        for object in objects where !Self.isMarker(object.key) {
+        for object in objects where !Self.markers.contains(object.key) {
             findings.objectsCount += 1
             guard let part = AttachmentPart(objectKey: object.key) else {
                 findings.add(.unknown, object.key)
@@ -119,7 +120,9 @@ struct BucketCheck {
             }
         }
         for found in try standings(of: unexpected, deletingStrays: acceptsLoss) {
-            for part in found.stray { findings.add(acceptsLoss ? .deleted : .stray, part.objectKey) }
+            for part in found.stray {
+                findings.add(acceptsLoss ? .deleted : .stray, part.objectKey)
+            }
             for part in found.unknown { findings.add(.unknown, part.objectKey) }
         }
     }
@@ -157,11 +160,6 @@ struct BucketCheck {
         case .damaged: findings.add(.damaged, part.objectKey)
         }
         progress.show(findings.summary)
-    }
-
-    /// Whether the object names the owner or a restore, or stands for a folder.
-    private static func isMarker(_ key: String) -> Bool {
-        ["", ObjectRequest.ownerKey, "restored"].contains(key) || key.hasSuffix("/")
     }
 
     private static func partition(of part: AttachmentPart) -> UInt16 {

@@ -118,7 +118,9 @@ struct BucketOffCommand: Command {
             $0.state != .leaving
         }
         var text = last.line + "\n"
-        if last.state == .off, let address = first.address { text += "you can delete \(address)/\n" }
+        if last.state == .off, let address = first.address {
+            text += "you can delete \(address)/\n"
+        }
         console.write(options.printsJSON ? last.encoded().line : text)
         guard last.groups(in: .on).isEmpty else { throw .bad("the bucket was turned on again") }
         return outcome
@@ -163,7 +165,8 @@ struct BucketCheckCommand: Command {
         check.acceptsLoss = acceptsLoss
         if let source { check.repair(from: try StoredBackup(at: source, buckets, &console)) }
         let findings = try check.run()
-        console.write(options.printsJSON ? findings.json : findings.lines.map { $0 + "\n" }.joined())
+        console.write(
+            options.printsJSON ? findings.json : findings.lines.map { $0 + "\n" }.joined())
         return findings.isSound ? .good : .bad
     }
 }

@@ -146,6 +146,7 @@ struct LogEventTests {
             .roster(.otherCluster(OtherClusters.Sighting(address: "a:1", id: id, ownID: .unknown))),
             .roster(.undecodable(.invalid(what: "x", offset: 0))),
             .audit(AuditedChange(.mailTest, .done)),
+            .audit(AuditedChange(.bucket(action: "off"), .done)),
             .audit(AuditedChange(.reportClosing(.init(3)), .done)),
             .audit(AuditedChange(.pushTest(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
@@ -279,6 +280,7 @@ struct LogEventTests {
     private static let rows = """
         audit.requested_account_change info actor user action result
         audit.requested_backup info actor result
+        audit.requested_bucket_change info actor action result
         audit.requested_cancellation info actor group result
         audit.requested_deletion info actor result
         audit.requested_group_change info actor group peer action result

@@ -17,7 +17,7 @@ struct HelpTests {
 
         "ring", "ring owner", "placement", "cluster create", "plan", "completions", "version",
         "problems", "explain", "top", "events", "page", "metrics", "storage", "storage scrub",
-        "bundle",
+        "bundle", "bucket", "bucket on", "bucket off", "bucket check",
     ]
 
     @Test("every level has help that fits a terminal", arguments: levels)

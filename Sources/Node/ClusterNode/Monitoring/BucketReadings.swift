@@ -1,0 +1,40 @@
+import AdminWire
+import Base
+import CrossGroup
+import HistoryStorage
+import Messages
+import NodeReplicas
+import Replication
+
+/// What a node knows of the bucket for old attachments.
+struct BucketReadings: Sendable {
+    /// The groups that the node leads, and that have a bucket.
+    let groups: [BucketStatus.Group]
+    /// The oldest of the present failures. Their causes are mostly the same.
+    let failure: (cause: String, since: Instant)?
+    /// The reads of cold parts, by their results.
+    let reads: [(String, UInt64)]
+
+    init(of node: borrowing NodeInstance) {
+        let (reports, replicas) = (node.bucketUpkeep.reports, node.replicas)
+        groups = replicas.messages.compactMap { replica in
+            let group = replica.group
+            guard let summary = replica.machine.bucket, replicas.isLeader(of: group),
+                replicas.end(of: group) == nil
+            else { return nil }
+            let waiting = reports.first { $0.group == group }?.waitingBytes ?? 0
+            return BucketStatus.Group(group, summary, waitingBytes: UInt64(waiting))
+        }
+        var failures = reports.compactMap { report -> (cause: String, since: Instant)? in
+            guard let cause = report.failure, let since = report.failingSince else { return nil }
+            return (cause, since)
+        }
+        if let read = node.history.bucketFailure { failures.append((read.reason, read.since)) }
+        failure = failures.min { $0.since < $1.since }
+        let counts = node.history.coldCounts
+        reads = [
+            ("read", counts.readsCount), ("cached", counts.cacheHits),
+            ("failed", counts.failuresCount),
+        ]
+    }
+}
