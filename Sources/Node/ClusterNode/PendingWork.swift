@@ -22,6 +22,7 @@ struct PendingWork: Sendable {
         case reading(ReplicaGroupID, any HistoryReading, for: Requester)
         /// A part of an attachment for this node's gateway.
         case download(RequestID, ReplicaGroupID, MessageQuery)
+        indirect case coldBytes(for: RequestPurpose)
         case lookup(ReplicaGroupID, ReplicaID, RequestID, any HistoryReading)
         case history(HistoryJob)
         case backup(BackupWork)
