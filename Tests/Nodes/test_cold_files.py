@@ -68,6 +68,10 @@ class ColdFiles(unittest.TestCase):
         cluster.run("clusterctl", "user", "export", "anna", "--files", export).check_returncode()
         self.assertTrue((export / self.attachment).read_bytes() == CONTENT)
         cluster.order("backup", backup)
+        del self.bucket.objects[self.parts()[0]]
+        self.assertEqual(cluster.control("bucket", "check")["missing"], 1)
+        self.assertEqual(cluster.order("bucket", "check", "--from", backup)["restored"], 1)
+        self.assertEqual(cluster.control("status")["bucket"]["cold_bytes"], len(CONTENT))
         with ColdCluster(1) as copy:
             copy.restore(backup, self.bucket.environment)
             self.assertEqual(len(copy.on_disk(0, "attachment-")), 3)

@@ -73,6 +73,8 @@ class Examples(unittest.TestCase):
         for example in examples()[name]:
             # Nodes would connect to the machines that an example names.
             line = example.replace("10.0.0.", "127.0.0.")
+            # The mock has only one bucket.
+            line = line.replace("s3://files/", "s3://backups/files/")
             for _ in attempts(f"the success of {line}"):
                 result = subprocess.run(
                     ["sh", "-c", line],
@@ -124,6 +126,8 @@ class Examples(unittest.TestCase):
             user.token, body, headers = key, {"external": user.name}, {"On-Behalf-Of": user.id}
             response = user.exchange(user.http, "POST", "/v1/users/me/identities", body, headers)
             self.assertEqual(response.status, 201, response.read())
+        (secret := cluster.secrets / "bucket").touch(0o600)
+        secret.write_text("\n".join(map("=".join, self.bucket.environment.items())))
         (cluster.folder / "people.csv").write_text("name,email\nida,ida@example.org\n")
         chat = "19/03/2024, 18:02 - Nils Foss: Who has the key?\n"
         (cluster.folder / "WhatsApp Chat with Choir.txt").write_text(chat)

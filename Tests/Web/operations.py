@@ -20,6 +20,8 @@ from playwright.sync_api import expect
 
 # The package `browser` has put Tests/Nodes on the path.
 from harness import nodes, places
+from harness.bucket import MockBucket, refusal
+from harness.cold_files import ColdCluster
 from harness.folders import flip_byte
 from harness.nodes import User, free_ports, message
 from test_check import checked_cluster
@@ -433,6 +435,18 @@ class Problems(OperatorCheck):
         cluster = self.watch(self.create_at([{}], mail=mail))
         self.assertEqual(cluster.run("clusterctl", "mail", "test", "ops@app.example").returncode, 1)
         self.sees("mail_failing", "n1: the mail server takes no mail")
+
+    def test_the_bucket_refuses_the_key(self):
+        bucket = self.enterContext(MockBucket())
+        cluster = self.watch(self.enterContext(ColdCluster(1, shards=1)))
+        expect(self.page.locator("#bucket")).to_be_hidden()
+        cluster.give_key(bucket.environment)
+        cluster.order("bucket", "on", "s3://backups/files")
+        bucket.fault = lambda *_: refusal(403, "InvalidAccessKeyId")
+        anna = cluster.register("anna")
+        cluster.send_file(anna, cluster.create(anna), b"a map")
+        self.sees("bucket_failing", "1 MiB to copy")
+        expect(self.page.locator("#bucket")).to_contain_text("s3://backups/files")
 
     def test_the_app_that_checks_messages_is_out_of_reach(self):
         cluster = self.enterContext(checked_cluster(1, next(free_ports()), onFailure="accept"))

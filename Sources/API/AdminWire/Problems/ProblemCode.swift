@@ -140,7 +140,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .checkFailing:
             "A node's check of a message has failed in the last 10 s, or in the last hour with no answer since."
         case .bucketFailing:
-            "The bucket for old attachments has failed a node for 10 s, lacks an object, or is on for only some groups. It also appears if copying stands still for a day."
+            "A request to the bucket for old attachments has failed, or found an object missing or wrong, with no success for 10 s. It also appears if copying stands still for a day, or if only some groups use the bucket."
         case .hookParked: "A hook has failed for 10 minutes."
         case .pushFailing:
             "A push service is out of reach, fails, or refuses a node's key or its notifications."

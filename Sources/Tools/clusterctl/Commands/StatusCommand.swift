@@ -26,7 +26,7 @@ struct StatusCommand: Command {
             Each line "must not fail" names a node, host or zone without which somebody would not be
             served. With exit status 0 and no such line, any one of them may be lost.
             JSON: must_not_fail is a list of {kind, name, groups}, or null with --node and if no node
-            answers. zones is a list of {name, nodes}.
+            answers. zones is a list of {name, nodes}. bucket, if any, is as of "clusterctl bucket".
             With --may-stop, exits with 0 if the others serve everybody without the nodes and these
             would start again, and otherwise with 1. JSON: {node, nodes, may_stop, obstacles}; node
             is null unless NODE is one node.

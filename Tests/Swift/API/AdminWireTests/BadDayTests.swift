@@ -81,6 +81,22 @@ struct BadDayTests {
         }
     }
 
+    @Test("a failing bucket names what waits, and a group without the bucket is a problem too")
+    func bucket() throws {
+        var cluster = Cluster()
+        var cold = BucketStatus.Group(Self.group, address: "s3://files/chat")
+        (cold.waitingBytes, cold.deletionsCount) = (3 << 20, 2)
+        cluster.survey.reports[0].health?.bucket = [cold]
+        #expect(try cluster.problems().isEmpty)
+        for node in [1, 2] { cluster.see(.bucketFailing, at: node, "no key") }
+        let failing = "warning bucket_failing: n1, n2: no key (waiting: 3 MiB to copy, 2 to delete)"
+        #expect(try cluster.problems() == [failing])
+        var rebuilt = cluster.survey.reports[0].groups[0]
+        rebuilt.group = ReplicaGroupID(101)
+        cluster.survey.reports[0].groups.append(rebuilt)
+        #expect(try cluster.problems().last?.contains("is on only for g100: repeat") == true)
+    }
+
     @Test("any node of a sound cluster may stop", arguments: [1, 2, 3] as [UInt16])
     func sound(node: UInt16) throws { #expect(try Cluster().obstacles(to: node).isEmpty) }
 

@@ -60,7 +60,7 @@ extension Cluster {
         case .push(let notice): hook.receive(notice).map { .pushed($0) }
         case .mail: .mailed(nil)
         case .check, .checkMessage: .failed
-        case .bucket: .bucket(.failure("there is no bucket"))
+        case .bucket(let request): .bucket(bucket.answer(request, of: node))
         }
     }
 

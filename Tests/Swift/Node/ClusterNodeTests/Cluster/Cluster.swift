@@ -71,6 +71,7 @@ struct Cluster {
     var closed: Set<ConnectionID> = []
     var lastConnection: UInt64 = 1
     var hook = TestHook()
+    var bucket = MemoryBucket()
 
     static let wallStart: Int64 = 1_700_000_000_000
 
