@@ -74,7 +74,7 @@ public protocol ReplicatedMachine: Sendable {
     /// Takes time for each attachment.
     var sealedContents: SealedContents { get }
 
-    /// Detaches a backup's state from the bucket of its cluster, and returns whether that changed it.
+    /// Detaches a backup's state from its cluster's bucket, and returns whether that changed it.
     ///
     /// - Parameter address: a prefix without an owner, which gets the cold parts. With nil, all
     ///   parts belong on the disks.

@@ -196,6 +196,30 @@ struct ColdPartTests {
         #expect(steps.map { Int($0.encoded()[0]) } == Array(steps.indices))
     }
 
+    @Test mutating func `answers operators`() throws {
+        try cool([parts[0]])
+        let cases: [(BucketQuery, BucketAnswer)] = [
+            (.summary(dueBy: WallTime(milliseconds: 0)), .summary(group.machine.bucket, waitingBytes: 0)),
+            (.summary(dueBy: group.position.time), .summary(group.machine.bucket, waitingBytes: 9)),
+            (.coldParts(from: .start), .coldParts([parts[0]], next: nil)),
+            (.standings(parts), .standings([.cold, .local, .local, .local])),
+        ]
+        for (query, answer) in cases {
+            #expect(try group.ask(.attachment(.bucket(query))) == .attachment(.bucket(answer)))
+        }
+    }
+
+    @Test func `reads and writes a stored ledger the same`() throws {
+        let head = "01000000610700000000000000010001010900000000000000"
+        let lists = parts.map { "01\(HexDigits.encode($0.encoded()))0500000000000000" }.joined()
+        let bytes = try #require(HexDigits.decode(head + lists + "010000000800000000000000"))
+        let ledger = try BucketLedger(decoding: bytes)
+        #expect(ledger.encoded() == bytes && ledger.address == "a" && ledger.epoch == 7)
+        #expect(ledger.isLeaving && !ledger.isSealOrdered && ledger.returnSeal == 9)
+        let found = [ledger.local, ledger.copied, ledger.doomed, ledger.deleted]
+        for (list, part) in zip(found, parts) { #expect(list.contains(part)) }
+    }
+
     @Test func `recognizes only the keys that it writes`() {
         #expect(AttachmentPart(objectKey: parts[0].objectKey) == parts[0])
         for key in ["", "owner", parts[0].name, "9999/" + parts[0].name] {
