@@ -199,7 +199,10 @@ struct ColdPartTests {
     @Test mutating func `answers operators`() throws {
         try cool([parts[0]])
         let cases: [(BucketQuery, BucketAnswer)] = [
-            (.summary(dueBy: WallTime(milliseconds: 0)), .summary(group.machine.bucket, waitingBytes: 0)),
+            (
+                .summary(dueBy: WallTime(milliseconds: 0)),
+                .summary(group.machine.bucket, waitingBytes: 0)
+            ),
             (.summary(dueBy: group.position.time), .summary(group.machine.bucket, waitingBytes: 9)),
             (.coldParts(from: .start), .coldParts([parts[0]], next: nil)),
             (.standings(parts), .standings([.cold, .local, .local, .local])),
