@@ -78,12 +78,13 @@ struct BackupFolder {
     }
 
     /// Reads every byte of one group of the backup. The files of the others may be damaged.
-    func check(_ group: BackupManifest.Group, of manifest: BackupManifest) throws(ControlFailure) {
+    func check(_ group: BackupManifest.Group, of manifest: BackupManifest) throws(ControlFailure) -> CutCheck {
         try access {
             try expect([group.stateFile])
             var cut = CutCheck(of: manifest.layout)
             try cut.open(group, state: try folder.read(group.stateFile.text))
             try check(group.runs, group.parts)
+            return cut
         }
     }
 

@@ -1,5 +1,6 @@
 import Backup
 import Base
+import HistoryStorage
 import LogStorage
 import SystemIO
 
@@ -96,20 +97,29 @@ struct StoredBackup {
                 + lines.joined())
     }
 
-    /// The checked bytes of some parts. Nothing of them stays in a scratch folder.
+    /// The part's bytes; nil if the backup's copy is damaged. It leaves no file behind.
+    func read(_ part: AttachmentPart) throws(ControlFailure) -> Bytes? {
+        try fetch([BackupFile(part)])
+        return try take(part)
+    }
+
+    /// The same for several parts, which are fetched at once. Throws if one is damaged.
     func read(
         _ parts: [AttachmentPart]
     ) throws(ControlFailure) -> [(part: AttachmentPart, bytes: Bytes)] {
         try fetch(parts.map(BackupFile.init))
         return try files.access {
             try parts.map { part in
-                guard let bytes = part.read(from: files) else {
-                    throw BackupFailure.damaged(part.file, what: "it is missing, or its hash is wrong")
-                }
-                if remote != nil { try files.folder.remove(part.file.text) }
-                return (part, bytes)
+                if let bytes = try take(part) { return (part, bytes) }
+                throw BackupFailure.damaged(part.file, what: "it is missing, or its hash is wrong")
             }
         }
+    }
+
+    private func take(_ part: AttachmentPart) throws(ControlFailure) -> Bytes? {
+        let bytes = part.read(from: files)
+        if remote != nil { _ = try files.access { try files.folder.remove(part.name) } }
+        return bytes
     }
 
     /// Brings the files into `files`, unchecked. A folder has them already.

@@ -33,7 +33,6 @@ struct RestoreCommand: Command {
     private static let pieceBytes = 1 << 20
     /// This many cold parts are in memory and in the scratch folder at a time.
     private static let batchCount = 128
-    private static let progressInterval = Duration.seconds(10)
 
     private let path: String
     private let into: String?
@@ -77,7 +76,7 @@ struct RestoreCommand: Command {
             if !onlyChecks { folders = try directories(of: configuration) }
         }
         try expectEmpty(folders, source)
-        let cut = try read(backup, for: configuration, &console)
+        let cut = try read(backup, for: configuration)
         var summary = BackupSummary(manifest: manifest, differences: GroupDifferences(cut))
         if let configuration, !onlyChecks {
             var locks: [FolderLock] = []
@@ -105,7 +104,7 @@ struct RestoreCommand: Command {
     /// Checks every byte of the backup, and fills the prefix of `--files`. Afterwards the backup's
     /// folder has what the disks need. Other parts only pass through, since they may fit no disk.
     private func read(
-        _ backup: StoredBackup, for configuration: ClusterConfiguration?, _ console: inout some Console
+        _ backup: StoredBackup, for configuration: ClusterConfiguration?
     ) throws(ControlFailure) -> CutCheck {
         let (source, manifest) = (backup.files, backup.manifest)
         try backup.fetch(manifest.groups.map(\.state))
@@ -122,12 +121,9 @@ struct RestoreCommand: Command {
         let local = Set(manifest.parts).subtracting(passing).sorted()
         try backup.fetch(manifest.runs.map(BackupFile.init) + local.map(BackupFile.init))
         try source.access { try source.check(manifest.runs, local) }
-        var reportedAt = SystemClock.instant()
+        let progress = ProgressLines()
         for start in stride(from: 0, to: passing.count, by: Self.batchCount) {
-            if SystemClock.instant() - reportedAt >= Self.progressInterval {
-                console.writeError("\(start) of \(passing.count) parts of old attachments are done")
-                reportedAt = SystemClock.instant()
-            }
+            progress.show("\(start) of \(passing.count) parts of old attachments are done")
             let batch = try backup.read(Array(passing[start...].prefix(Self.batchCount)))
             guard let (prefix, bucket) = target else { continue }
             try source.access { try prefix.fill(batch, bucket.results) }
