@@ -65,6 +65,32 @@ struct ColdPartTests {
         #expect(group.machine.coldBytes == 6 && !group.machine.wantsSeal)
     }
 
+    @Test mutating func `names only the cold parts of a requested range`() throws {
+        let (id, user, size) = (AttachmentID(9), UserID(2), 100_000)
+        let upload = Upload(owner: user, name: "a", type: "b", bytesCount: UInt32(12 * size))
+        _ = try group.apply(.attachment(.create(id, upload, quotaBytes: 1 << 30)))
+        let bytes = Bytes([UInt8](repeating: 7, count: size))
+        for index in 0..<12 {
+            let (start, end) = (UInt64(index * size), UInt64((index + 1) * size))
+            _ = try group.apply(
+                .attachment(.append(id, by: user, offset: start, bytes, chunkEnd: end)))
+        }
+        try seal()
+        let file = group.machine.sealedParts.filter { $0.attachment == id }
+        try cool(file)
+        for (count, following) in [(1_000_000, 2..<10), (499_990, 2..<6), (200_000, 2..<2)] {
+            let query = MessageQuery.attachment(.bytes(id, offset: 100_010, count: UInt32(count)))
+            guard case .reading(let reading) = group.machine.respond(to: query.encoded()) else {
+                Issue.record("the disk was not asked")
+                return
+            }
+            let answer = try reading.run { (place) throws(SealedPlace) in throw place }
+            let cold = ColdRange(
+                10..<size, of: file[1], following: Array(file[following]), at: Self.address)
+            #expect(try MessageAnswer(decoding: answer) == .attachment(.cold(cold)))
+        }
+    }
+
     @Test mutating func `neither copies nor dooms a part without a seal`() throws {
         try group.upload(AttachmentID(5), by: 1)
         let open = AttachmentPart(
