@@ -117,7 +117,9 @@ public struct BackupManifest: Hashable, Sendable {
     }
     public var parts: [AttachmentPart] { groups.flatMap(\.parts) }
     public var files: [FileName] { contents.map(\.name) }
-    public var bytes: Int { parts.reduce(statesAndRuns.map(\.bytes).reduce(0, &+)) { $0 &+ $1.range.count } }
+    public var bytes: Int {
+        parts.reduce(statesAndRuns.map(\.bytes).reduce(0, &+)) { $0 &+ $1.range.count }
+    }
 
     /// The saved state of a group that has lost every replica.
     ///

@@ -53,7 +53,10 @@ public struct RestorePlan: Sendable {
     ///
     /// - Parameter configured: the groups of the new cluster's configuration. They give the voters
     ///   of the coordination group and the number of replicas.
-    public init(of manifest: BackupManifest, on nodes: [NodeDescription], configured: [GroupPlan], files: String? = nil) {
+    public init(
+        of manifest: BackupManifest, on nodes: [NodeDescription], configured: [GroupPlan],
+        files: String? = nil
+    ) {
         let placement = ReplicaPlacement(
             groups: manifest.groups.map(\.id),
             nodes: nodes.filter { $0.roles.contains(.storage) }.map {

@@ -114,7 +114,9 @@ struct AdminEndpoints {
         _ node: NodeConfiguration, each calls: [AdminCall<Answer>]
     ) throws(ControlFailure) -> [NodeAnswer] {
         let client = AdminClient(token: token, trust: trust, timeout: timeout ?? Self.groupTimeout)
-        return try client.ask(node, each: calls.map(\.request)).map { $0.checked(against: clusterID) }
+        return try client.ask(node, each: calls.map(\.request)).map {
+            $0.checked(against: clusterID)
+        }
     }
 
     private func send(

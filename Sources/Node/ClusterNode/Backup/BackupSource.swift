@@ -193,7 +193,8 @@ package struct BackupSource: Sendable {
         switch (work, result) {
         case (.encoding(let group, let number), .encoded(let bytes)):
             encoded(bytes, of: group, backup: number)
-        case (.copying(let connection, let object?), .history(let result)) where result.copied == nil:
+        case (.copying(let connection, let object?), .history(let result))
+        where result.copied == nil:
             directives.append(.fetch(object, for: connection))
         case (.copying(let connection, _), .bucket(let result)):
             directives.append(.answer(.object(result), to: connection))

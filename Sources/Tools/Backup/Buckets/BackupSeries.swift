@@ -75,14 +75,20 @@ public struct BackupSeries: Hashable, Sendable {
     }
 
     /// - Parameter graceStart: a time in ISO 8601, from which on parts count as `recentParts`.
-    public func listing(in store: some ObjectStore, graceStart: String? = nil) throws -> SeriesListing {
+    public func listing(in store: some ObjectStore, graceStart: String? = nil) throws
+        -> SeriesListing
+    {
         let prefix = key(of: "")
         var listing = SeriesListing()
         try store.forEachObject(startingWith: prefix) { object in
             let name = String(object.key.dropFirst(prefix.count))
-            if let part = FileName(name).flatMap(AttachmentPart.init), part.range.count == object.bytes {
+            if let part = FileName(name).flatMap(AttachmentPart.init),
+                part.range.count == object.bytes
+            {
                 listing.parts.insert(part)
-                if let graceStart, object.modified >= graceStart { listing.recentParts.insert(part) }
+                if let graceStart, object.modified >= graceStart {
+                    listing.recentParts.insert(part)
+                }
             } else {
                 listing.objects[name] = object
             }
@@ -109,7 +115,8 @@ public struct SeriesListing: Sendable {
     }
 
     public func has(_ file: BackupFile) -> Bool {
-        AttachmentPart(file.name).map(parts.contains) ?? (objects[file.name.text]?.bytes == file.bytes)
+        AttachmentPart(file.name).map(parts.contains)
+            ?? (objects[file.name.text]?.bytes == file.bytes)
     }
 
     public func missingFiles(of manifest: BackupManifest) -> [BackupFile] {

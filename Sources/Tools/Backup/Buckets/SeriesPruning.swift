@@ -50,7 +50,9 @@ public struct SeriesPruning<Store: ObjectStore> {
         }
         for backup in old {
             do {
-                if let manifest = try series.manifest(of: backup, in: store) { released.add(manifest) }
+                if let manifest = try series.manifest(of: backup, in: store) {
+                    released.add(manifest)
+                }
             } catch SeriesFailure.unreadable {
                 // Its files count as those of no manifest.
                 continue

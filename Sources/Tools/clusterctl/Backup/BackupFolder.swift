@@ -78,7 +78,9 @@ struct BackupFolder {
     }
 
     /// Reads every byte of one group of the backup. The files of the others may be damaged.
-    func check(_ group: BackupManifest.Group, of manifest: BackupManifest) throws(ControlFailure) -> CutCheck {
+    func check(_ group: BackupManifest.Group, of manifest: BackupManifest) throws(ControlFailure)
+        -> CutCheck
+    {
         try access {
             try expect([group.stateFile])
             var cut = CutCheck(of: manifest.layout)

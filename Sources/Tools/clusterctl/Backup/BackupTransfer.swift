@@ -68,7 +68,8 @@ struct BackupTransfer {
                     + " second or two, see \"clusterctl status\""
                 continue
             }
-            let missing = try history.copy(for: &groups, from: sources, usesBucket: usesBucket, in: &session)
+            let missing = try history.copy(
+                for: &groups, from: sources, usesBucket: usesBucket, in: &session)
             guard !missing.isEmpty else {
                 return BackupManifest(cluster: configuration.cluster, time: time, groups: groups)
             }

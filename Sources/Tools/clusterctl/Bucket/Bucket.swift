@@ -43,7 +43,9 @@ final class Bucket: ObjectStore {
         return folders
     }
 
-    func forEachObject(startingWith start: String, _ visit: (StoredObject) -> Void) throws(ControlFailure) {
+    func forEachObject(startingWith start: String, _ visit: (StoredObject) -> Void)
+        throws(ControlFailure)
+    {
         try list(start, delimiter: nil) { page in
             for row in page.objects {
                 let key = String(decoding: row.key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)

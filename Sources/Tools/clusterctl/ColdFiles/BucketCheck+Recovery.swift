@@ -10,12 +10,17 @@ extension BucketCheck {
         guard groups.contains(where: GroupNumbers.storesMessages) else { return }
         do throws(ControlFailure) {
             for line in try afterRecovery(endpoints) {
-                if options.printsJSON { console.writeError(line) } else { console.write(line + "\n") }
+                if options.printsJSON {
+                    console.writeError(line)
+                } else {
+                    console.write(line + "\n")
+                }
             }
         } catch {
             console.writeError(
                 "the recovery is done, but no bucket was checked: \(error.message). If the cluster"
-                    + " has one, repeat \"clusterctl bucket on\" and run \"clusterctl bucket check\"")
+                    + " has one, repeat \"clusterctl bucket on\" and run \"clusterctl bucket check\""
+            )
         }
     }
 }

@@ -48,9 +48,13 @@ struct RestoreCommand: Command {
         namesConfiguration = arguments.has("--config")
         buckets = try BucketOptions(arguments)
         var files: BucketAddress?
-        if let text = arguments.options["--files"] { files = try BucketAddress(ofAttachments: text) }
+        if let text = arguments.options["--files"] {
+            files = try BucketAddress(ofAttachments: text)
+        }
         self.files = files
-        guard files == nil || !onlyChecks else { throw .usage("--check writes nothing: omit --files") }
+        guard files == nil || !onlyChecks else {
+            throw .usage("--check writes nothing: omit --files")
+        }
         guard !path.isEmpty else { throw .usage("FOLDER is empty") }
         guard into.map(BucketAddress.isURL) != true else {
             throw .usage("--into must be a folder of this machine")
@@ -95,7 +99,9 @@ struct RestoreCommand: Command {
         if let files {
             let count = cut.coldParts.count
             summary.facts.append(("files", "\(files), \(Quantity.counted(count, "part", "parts"))"))
-            summary.members += [("files", .text("\(files)")), ("cold_parts", .integer(Int64(count)))]
+            summary.members += [
+                ("files", .text("\(files)")), ("cold_parts", .integer(Int64(count))),
+            ]
         }
         summary.write(options, &console)
         return .good
@@ -172,7 +178,8 @@ struct RestoreCommand: Command {
         into folders: SortedMap<NodeID, Folder>
     ) throws {
         var plan = RestorePlan(
-            of: manifest, on: configuration.descriptions, configured: configuration.groups, files: files?.description)
+            of: manifest, on: configuration.descriptions, configured: configuration.groups,
+            files: files?.description)
         func save(_ snapshot: SnapshotFile) throws(SystemCallFailure) {
             let bytes = snapshot.encode()
             for node in plan.voters(of: snapshot.group) {

@@ -18,7 +18,9 @@ struct ColdBackup {
     let manifest: BackupManifest
 
     /// - Parameter isLeaving: whether `bucket off` is under way.
-    init(at time: WallTime = WallTime(milliseconds: 1_800_000_000_000), isLeaving: Bool = false) throws {
+    init(at time: WallTime = WallTime(milliseconds: 1_800_000_000_000), isLeaving: Bool = false)
+        throws
+    {
         var (machine, index) = (MessageMachine(group: Self.share.group), LogIndex.zero)
         machine.follow(Self.rules)
         func apply(_ command: Bytes) {
@@ -27,7 +29,9 @@ struct ColdBackup {
             let position = AppliedPosition(index: index, time: time, rules: Self.rules)
             _ = machine.apply(command, at: position, into: &effects)
         }
-        func order(_ command: AttachmentCommand) { apply(MessageCommand.attachment(command).encoded()) }
+        func order(_ command: AttachmentCommand) {
+            apply(MessageCommand.attachment(command).encoded())
+        }
         func content(of id: AttachmentID) -> Bytes { Bytes("file \(id.rawValue)") }
         let user = UserID(1)
         for number: UInt64 in 1...4 {

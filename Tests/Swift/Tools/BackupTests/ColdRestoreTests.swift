@@ -21,7 +21,9 @@ struct ColdRestoreTests {
         return (plan, snapshot, try MessageMachine(group: group.id, restoring: bytes))
     }
 
-    @Test("a restore puts cold parts onto the disks, and forgets the bucket", arguments: [false, true])
+    @Test(
+        "a restore puts cold parts onto the disks, and forgets the bucket",
+        arguments: [false, true])
     func ontoDisks(isLeaving: Bool) throws {
         let backup = try ColdBackup(isLeaving: isLeaving)
         let (plan, _, machine) = try restore(backup, files: nil)
@@ -30,7 +32,8 @@ struct ColdRestoreTests {
         #expect(machine.bucket == nil && machine.sealedContents.parts == all)
     }
 
-    @Test("with a new prefix, cold parts stay cold and nothing is doomed", arguments: [false, true])
+    @Test(
+        "with a new prefix, cold parts stay cold and nothing is doomed", arguments: [false, true])
     func intoPrefix(isLeaving: Bool) throws {
         let backup = try ColdBackup(isLeaving: isLeaving)
         let (plan, _, machine) = try restore(backup, files: newAddress)
@@ -54,9 +57,12 @@ struct ColdRestoreTests {
     func refusals() throws {
         var cut = try ColdBackup().cut
         try cut.expectFit(ofFiles: newAddress)
-        #expect(throws: BackupFailure.self) { try cut.expectFit(ofFiles: ColdBackup.address + "/2") }
+        #expect(throws: BackupFailure.self) {
+            try cut.expectFit(ofFiles: ColdBackup.address + "/2")
+        }
         let (id, index) = (ColdBackup.share.group, LogIndex(1))
-        let old = CapturedState(of: MessageMachine(group: id), at: index, time: .zero, rules: MachineRules())
+        let old = CapturedState(
+            of: MessageMachine(group: id), at: index, time: .zero, rules: MachineRules())
         _ = try cut.add(id, at: index, state: old.encode())
         #expect(throws: BackupFailure.self) { try cut.expectFit(ofFiles: newAddress) }
     }
@@ -135,7 +141,9 @@ struct RestoredPrefixTests {
 
     @Test(
         "a used prefix is refused and stays unchanged",
-        arguments: [("owner", "a cluster owns"), ("restored", "another backup"), ("a", "not empty")])
+        arguments: [
+            ("owner", "a cluster owns"), ("restored", "another backup"), ("a", "not empty"),
+        ])
     func used(key: String, reason: String) {
         prefix.objects[key] = Bytes("other")
         prefix.expectRefusal(of: backup, reason)

@@ -18,6 +18,7 @@ struct PurgeCompletionTests {
 
     @Test("the report waits for the deletions that a successor has inherited")
     func split() {
-        #expect(reports([100: 2], [2_000: 0, 2_001: 2], [2_000: 0, 2_001: 0]) == [false, false, true])
+        #expect(
+            reports([100: 2], [2_000: 0, 2_001: 2], [2_000: 0, 2_001: 0]) == [false, false, true])
     }
 }
