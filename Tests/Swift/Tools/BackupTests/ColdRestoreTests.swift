@@ -62,7 +62,8 @@ struct ColdRestoreTests {
         }
         let (id, index) = (ColdBackup.share.group, LogIndex(1))
         let old = CapturedState(
-            of: MessageMachine(group: id), at: index, time: .zero, rules: MachineRules())
+            of: MessageMachine(group: id), at: index, time: WallTime(milliseconds: 0),
+            rules: MachineRules())
         _ = try cut.add(id, at: index, state: old.encode())
         #expect(throws: BackupFailure.self) { try cut.expectFit(ofFiles: newAddress) }
     }
