@@ -22,7 +22,7 @@ public struct NodeHealth: AdminShape {
     public var hooks: [HookStatus] = []
     /// What the node's log, snapshots, runs and attachments take. Nil from earlier releases.
     public var filesBytes: UInt64?
-    /// The groups that the node leads, and that have a bucket.
+    /// The node's groups with a bucket, except those that another node leads.
     public var bucket: [BucketStatus.Group] = []
 
     public init() {}

@@ -124,7 +124,9 @@ function show({ overview, history, events }) {
   patch(find("#ring .shares"), panels.ringShares(ring));
   patch(find("#ring table"), panels.ringRows(ring, nodes));
   patch(find("#nodes table"), panels.nodeTable(nodes));
-  const bucket = nodes.flatMap((node) => node.bucket ?? []);
+  // All replicas report a group that has no leader.
+  const reported = nodes.flatMap((node) => node.bucket ?? []);
+  const bucket = [...new Map(reported.map((entry) => [entry.group, entry])).values()];
   find("#bucket").hidden = !bucket.length;
   if (bucket.length) patch(find("#bucket table"), panels.bucketTable(bucket));
   patch(find("#hooks table"), hookTable(nodes));

@@ -8,7 +8,7 @@ import Replication
 
 /// What a node knows of the bucket for old attachments.
 struct BucketReadings: Sendable {
-    /// The groups that the node leads, and that have a bucket.
+    /// The node's groups with a bucket, except those that another node leads.
     let groups: [BucketStatus.Group]
     /// The oldest of the present failures. Their causes are mostly the same.
     let failure: (cause: String, since: Instant)?
@@ -19,7 +19,8 @@ struct BucketReadings: Sendable {
         let (reports, replicas) = (node.bucketUpkeep.reports, node.replicas)
         groups = replicas.messages.compactMap { replica in
             let group = replica.group
-            guard let summary = replica.machine.bucket, replicas.isLeader(of: group),
+            guard let summary = replica.machine.bucket,
+                replicas.isLeader(of: group) || replicas.leader(of: group) == nil,
                 replicas.end(of: group) == nil
             else { return nil }
             let waiting = reports.first { $0.group == group }?.waitingBytes ?? 0
