@@ -12,7 +12,8 @@ from scene import Sizes, configuration
 
 SHARE_MAXIMUM, MEMORY_GROWTH_MAXIMUM = 0.2, 1.5
 SMALL, LARGE = Sizes(nodes=20, groups=20), Sizes(nodes=200, groups=200)
-MANY_GROUPS = Sizes(nodes=20, groups=300)
+# With one replica of each group, a node among 60 has about as many as with three among 200.
+FEW_GROUPS, MANY_GROUPS = Sizes(nodes=60, groups=60), Sizes(nodes=60, groups=240)
 PLANNED_GROUPS, PLANNED_MEMBERSHIP_GROUPS = 1_536, 512
 # The module's page gives the sources of these three.
 INSTRUCTION_SECONDS, FRAME_SECONDS = 0.5e-9, 16e-6
@@ -110,7 +111,7 @@ def growth(small: Counts, large: Counts, few: Counts, many: Counts) -> dict[str,
     scale = LARGE.nodes / (LARGE.nodes - SMALL.nodes)
     nodes = weighted((scale, large), (-scale, small))
     further = PLANNED_GROUPS - LARGE.groups
-    scale = further / (MANY_GROUPS.groups - SMALL.groups)
+    scale = further / (MANY_GROUPS.groups - FEW_GROUPS.groups)
     groups = weighted((scale, many), (-scale, few))
     # At worst, each heartbeat and each acknowledgement of a revocation list has its own frame.
     groups["frames"] = GROUP_FRAMES * further / LARGE.nodes + PLANNED_MEMBERSHIP_GROUPS
@@ -125,7 +126,8 @@ def check_overhead(path: pathlib.Path, reports: pathlib.Path | None) -> None:
         few_sessions, sessions = counter.sessions(SMALL), counter.sessions(LARGE)
         print_row("sessions of 20 nodes", few_sessions)
         print_row("sessions of 200 nodes", sessions)
-        few, many = (measure(path, counter, sizes, "connects") for sizes in (SMALL, MANY_GROUPS))
+        few = measure(path, counter, FEW_GROUPS, "connects")
+        many = measure(path, counter, MANY_GROUPS, "connects")
         small, large = (measure(path, counter, sizes, "messages") for sizes in (SMALL, LARGE))
     missed = []
     for role in small:

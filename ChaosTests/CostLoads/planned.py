@@ -42,7 +42,8 @@ def partition(chat: str) -> int:
     def rotated(value: int, bits: int) -> int:
         return (value << bits | (value & mask) >> 64 - bits) & mask
 
-    value = (rotated(fifth + 8 ^ rotated(int(chat) * second, 31) * first, 27) * first + fourth) & mask
+    value = (fifth + 8) ^ (rotated(int(chat) * second, 31) * first)
+    value = (rotated(value, 27) * first + fourth) & mask
     value = (value ^ value >> 33) * second & mask
     value = (value ^ value >> 29) * third & mask
     return (value ^ value >> 32) % PARTITIONS
@@ -128,6 +129,9 @@ class PlannedScene(Scene):
         user = self.regulars[index]
         if (lap + index) % 10 == 0:
             user = self.visitors[(5 * index + lap // 10) % len(self.visitors)]
+        elif self.node(index) not in self.traced:
+            # No traced node would learn of this connect.
+            return
         self.joining.append(Socket(self.cluster, self.node(index), user.token))
 
     def add_message(self) -> None:
