@@ -47,7 +47,8 @@ export class Chats {
       this.#syncSoon();
     });
     events.on("expiry", () => this.#expire());
-    const save = () => events.background(this.#save());
+    // In WebKit's back/forward cache, the write would never end and would block the next page.
+    const save = ({ persisted }) => persisted || events.background(this.#save());
     globalThis.addEventListener?.("pagehide", save, { signal: context.link.signal });
   }
 

@@ -43,6 +43,8 @@ class DatabaseStore {
     }
     this.#reading = null;
   };
+  /** WebKit freezes a page in its back/forward cache without the event `freeze`. */
+  #onPageHide = ({ persisted }) => persisted && this.#onFreeze();
 
   constructor(name) {
     this.name = name;
@@ -52,6 +54,7 @@ class DatabaseStore {
     this.#use(await openDatabase(this.name));
     this.#isOpen = true;
     globalThis.document?.addEventListener("freeze", this.#onFreeze);
+    globalThis.addEventListener?.("pagehide", this.#onPageHide);
     return this;
   }
 
@@ -115,6 +118,7 @@ class DatabaseStore {
     this.#database?.close();
     this.#database = null;
     globalThis.document?.removeEventListener("freeze", this.#onFreeze);
+    globalThis.removeEventListener?.("pagehide", this.#onPageHide);
   }
 
   #use(database) {
