@@ -267,7 +267,7 @@ let modules: [Module] = [
         name: "simulate", subject: .faultSuites, kind: .test,
         uses: [
             "FaultTesting", "ClusterNode", "NodeRoster", "Backup", "Hooks", "Gateway",
-            "Replication",
+            "Replication", "Messages",
             "HistoryStorage", "Peering", "CoordinationService", "ClientCore", "Configuration",
             "Coordination", "MessageWire", "AdminWire", "ChatWire", "HTTPWire", "ZooKeeperWire",
             "Placement", "Raft", "LogStorage", "PushWire", "Credentials", "ChatTypes", "Base",

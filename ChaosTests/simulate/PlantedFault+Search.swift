@@ -94,6 +94,15 @@ extension PlantedFault {
             (.plan("conversations"), "an attachment stays while a message has it")
         case .partOffsetIgnored:
             (.plan("conversations"), "a download has the bytes that were asked for")
+        case .copyNotReadBack:
+            (.plan("buckets"), "a part turns cold only after its object was read back")
+        case .coldPartRemovedEarly:
+            (.plan("buckets"), "a part stays while the durable snapshot needs it")
+        case .bucketOwnerIgnored: (.plan("buckets"), "only its owner changes a prefix")
+        case .objectDeletedOnce: (.plan("buckets"), "a late write leaves no object behind")
+        case .coldBytesUnchecked: (.plan("buckets"), "wrong bytes from the bucket are never served")
+        case .bucketFailureStopsUploads:
+            (.plan("buckets"), "sends and uploads do not need the bucket")
         case .purgeTakesNeighbour: (.plan("conversations"), "a purge takes only deleted texts")
         case .partialPurgeHidesFullOne:
             (.swiftTest, "a run is spared only if every purge that it has missed spares it")

@@ -179,9 +179,11 @@ struct Supervisor {
             print("reached: " + counts.joined(separator: ", "))
         }
         let hasCorrespondents = CheckedCase.required.contains { checked[$0.rawValue] ?? 0 > 0 }
+        let hasBucket = checked[CheckedCase.bucketRequests.rawValue] ?? 0 > 0
         let cases = CheckedCase.allCases.filter {
             checked[$0.rawValue] ?? 0 > 0
                 || hasCorrespondents && CheckedCase.ofCorrespondents.contains($0)
+                || hasBucket && CheckedCase.ofBuckets.contains($0)
         }
         if !cases.isEmpty {
             print(

@@ -33,6 +33,8 @@ public struct FaultPlan: Sendable {
     public var hasCorrespondents = false
     /// Whether three further users and a server key fill chats and delete them.
     public var hasDeletions = false
+    /// Whether attachments move into a faulty bucket, and three further users check theirs.
+    public var hasBucket = false
     /// Whether further users and thieves try log-ins, proof, codes and identities.
     public var hasThefts = false
     /// Whether an app checks all messages, and three further users try each of its answers.

@@ -44,6 +44,7 @@ public struct PlanKey: Sendable {
             "correspondents", .flag(\.hasCorrespondents),
             "further users, who try expiry, threads and a sealed chat"),
         PlanKey("deletions", .flag(\.hasDeletions), "further users, who delete their chats"),
+        PlanKey("bucket", .flag(\.hasBucket), "attachments move into a faulty bucket"),
         PlanKey("check", .flag(\.hasCheck), "an app checks messages before they are published"),
         PlanKey("thefts", .flag(\.hasThefts), "further users, whose tokens and codes get stolen"),
         PlanKey("readers", .flag(\.hasReaders), "further users, who check what is unread"),

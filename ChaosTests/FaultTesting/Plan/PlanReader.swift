@@ -78,6 +78,7 @@ private struct PlanReader {
         if plan.hasCheck { checkSenders() }
         if plan.scenes > 0 { checkScenes() }
         if plan.hasDeletions { checkDeletions() }
+        if plan.hasBucket { checkBucket() }
         if plan.hasThefts { checkThefts() }
         if plan.hasReaders { checkReaders() }
         if plan.hasPhones { checkPhones() }
@@ -154,6 +155,19 @@ private struct PlanReader {
             || plan.hasDeletions || plan.hasCheck || plan.scenes > 0
         {
             refuse("phones", "does not fit other keys that add further users")
+        }
+    }
+
+    /// A jump of a clock would bring the second deletion of an object before a late write.
+    private mutating func checkBucket() {
+        if plan.nodes < 3 || plan.splits == 0 || plan.accountSplits > 0 {
+            refuse("bucket", "needs three nodes, \"splits\" and no \"accountSplits\"")
+        }
+        if hasClockJumps { refuse("bucket", "needs \"nemeses\" without jumps of clocks") }
+        if plan.acquaintances > 0 || plan.hasCorrespondents || plan.hasThefts || plan.hasReaders
+            || plan.hasDeletions || plan.hasCheck || plan.hasPhones || plan.scenes > 0
+        {
+            refuse("bucket", "does not fit other keys that add further users")
         }
     }
 

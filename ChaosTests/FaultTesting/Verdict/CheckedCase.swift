@@ -51,6 +51,17 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// Texts and files of deleted chats that had to be on no disk.
     case purgedWithChats
 
+    /// Requests to the bucket, and their faults.
+    case bucketRequests, bucketRefusals, bucketHangs, unansweredChanges, wrongReads, droppedWrites
+    case lateChanges, lateDeletions, writesAfterDeletion
+    /// What has happened to files that have been cold, and to their groups.
+    case partsCooled, coldDownloads, coldDownloadsFailed, coldFilesExpired, coldFilesErased
+    case powerCutsWithColdParts, successorsWithColdParts, newVotersWithColdParts
+    /// The endings of runs with a bucket.
+    case bucketOutages, prefixesOfOthers, cooledBesideLastCopy, bucketsTurnedOff, prefixesEmptied
+    case coldPartsBackedUp, restoresOntoDisks, restoresIntoPrefix
+    case recoveriesFromReplica, recoveriesFromBackup, revivedPartsGivenUp, straysDeleted
+
     /// The readers' rows for which the model has one count, or only bounds.
     case exactRows, boundedRows
     /// Exact rows with messages beyond the recent list, with unread replies before `read`, with
@@ -82,6 +93,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
 
     /// The simulator prints all of these, also if a search has not reached them.
     public static let ofCorrespondents = Array(allCases.prefix { $0 != .green })
+    public static let ofBuckets = Array(
+        allCases.drop { $0 != .bucketRequests }.prefix { $0 != .exactRows })
 
     /// Each run with correspondents must reach these, whatever its faults.
     public static let required: [CheckedCase] = [

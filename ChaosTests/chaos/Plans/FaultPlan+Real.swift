@@ -32,6 +32,7 @@ extension FaultPlan {
         if hasDeletions {
             found.append(problem(with: "deletions", "chaos does not have \"deletions\""))
         }
+        if hasBucket { found.append(problem(with: "bucket", "chaos does not have \"bucket\"")) }
         if hasCheck { found.append(problem(with: "check", "chaos does not have \"check\"")) }
         if hasThefts { found.append(problem(with: "thefts", "chaos does not have \"thefts\"")) }
         if hasPhones { found.append(problem(with: "phones", "chaos does not have \"phones\"")) }

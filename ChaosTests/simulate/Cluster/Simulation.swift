@@ -100,6 +100,7 @@ public struct Simulation: Sendable {
         if plan.hasThefts { perform(Thefts(self)) }
         if plan.hasReaders { perform(Readers(self)) }
         if plan.hasPhones { perform(Phones(self)) }
+        let coldFiles = plan.hasBucket ? perform(ColdFiles(self)) : nil
         while phase != .done, !hasViolations, step() {
             if phase == .restored { (cluster.violations, workload.violations) = ([], []) }
         }
@@ -108,30 +109,38 @@ public struct Simulation: Sendable {
         if plan.splitsAccounts || plan.acquaintances > 0, !cluster.isRestored {
             perform(FinalAudit(world: self, people: people, gone: gone))
         }
-        if plan.leavesLastCopies, !hasViolations {
+        if var coldFiles {
+            coldFiles.world = self
+            end(with: coldFiles, judgedBy: ColdFiles.lastingCheckers)
+        } else if plan.leavesLastCopies, !hasViolations {
             perform(LastCopies(self))
-            return result
+        } else {
+            loseMachines()
         }
+        return result
+    }
+
+    /// The endings in which nodes or their disks are lost.
+    private mutating func loseMachines() {
         if !hasViolations, !cluster.isRestored { perform(DomainLoss(self)) }
         if plan.has(.cancelMove), !hasViolations { perform(StuckMove(self)) }
         if plan.replacesMachines, !hasViolations { perform(NewMachines(self)) }
-        guard !hasViolations else { return result }
+        guard !hasViolations else { return }
         if plan.hasDeadNode {
             perform(DeadNode(self))
         } else if plan.goesBack {
             end(with: Rewind(self))
         } else if plan.has(.wipeGroup) {
             end(
-                with: LostDisks(self), judgedBy: "MajorityKeepsLogs", "OperatorIsTold",
-                "GreenSurvives")
+                with: LostDisks(self),
+                judgedBy: ["MajorityKeepsLogs", "OperatorIsTold", "GreenSurvives"])
         } else if plan.has(.otherLife) {
-            end(with: OtherLife(self), judgedBy: "LivesStayApart")
+            end(with: OtherLife(self), judgedBy: ["LivesStayApart"])
         } else if plan.hasOneFounder {
             end(with: EmptyFounder(self))
         } else if plan.lateNodes > 0, plan.has(.addresses) {
             end(with: SecondCluster(self))
         }
-        return result
     }
 
     private mutating func correspond() {
@@ -144,7 +153,9 @@ public struct Simulation: Sendable {
     /// The last part of a run loses data, which makes most checkers void.
     ///
     /// - Parameter checkers: those that still hold, besides the ones that judge processes.
-    private mutating func end<Part: Caller>(with part: consuming Part, judgedBy checkers: String...)
+    private mutating func end<Part: Caller>(
+        with part: consuming Part, judgedBy checkers: [String] = []
+    )
     where Part.World == Simulation {
         var found: [Violation] = []
         do throws(Violation) { try part.run() } catch { found = [error] }
@@ -233,6 +244,7 @@ public struct Simulation: Sendable {
             BadDayChecks.sweep(&cluster, workload)
         }
         cluster.checkRevokedTokens()
+        if plan.hasBucket { cluster.watchBucket() }
         cluster.checkStatusIfDue()
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
         if plan.isLive, cluster.hook.record.since == nil, cluster.busyReadersCount() != nil {

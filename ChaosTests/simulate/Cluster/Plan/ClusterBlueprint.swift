@@ -49,6 +49,7 @@ struct ClusterBlueprint: Sendable {
         if plan.filePercent > 0 {
             settings.history.unusedAttachmentLifetime = FilesAreWhole.unusedLifetime
         }
+        if plan.hasBucket { SimulatedBucket.prepare(&settings, chance) }
         if plan.isLive { settings.hooks = SimulatedHook.settings(in: plan) }
         if plan.hasCheck { settings.hooks += SimulatedApp.hooks(chance) }
         if plan.hasPush { settings.push = SimulatedReceivers.settings }

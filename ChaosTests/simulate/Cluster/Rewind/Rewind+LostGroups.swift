@@ -55,7 +55,7 @@ extension Rewind {
 
     /// Two disks go first, and the other groups get over that. So the coordination group keeps its
     /// majority when the third one goes. Returns the node that has the last replica.
-    private mutating func loseMajority(of group: ReplicaGroupID) throws(Violation) -> Int {
+    mutating func loseMajority(of group: ReplicaGroupID) throws(Violation) -> Int {
         try awaitGroups(except: nil)
         let voters = random.shuffled(cluster.voters(of: group) ?? []).map(\.index)
         stop(Array(voters.dropFirst()))
@@ -89,7 +89,7 @@ extension Rewind {
     }
 
     /// As an operator who repeats the command until the group has a replica.
-    private mutating func rebuild(
+    mutating func rebuild(
         _ group: ReplicaGroupID, from backup: SimulatedBackup?
     ) throws(Violation) {
         var outcome = "no attempt"

@@ -127,15 +127,20 @@ struct Rewind: Caller {
         stop([voters[0]])
         try live(steps: 12)
         let lost = try remember()
-        start(voters[0], after: Nanoseconds.second)
-        stop(Array(voters.dropFirst()))
-        for node in voters.dropFirst() { cluster.nodes[node].disk = VirtualDisk() }
-        pass(seconds: 12)
+        leaveOnlyFirst(of: voters)
         let began = cluster.now
         try recoverAllGroups()
         try startAll()
         try expectNoSession(from: began, "the recovery", of: group)
         try check(after: lost)
+    }
+
+    /// The first voter returns, and the others stop and lose their disks.
+    mutating func leaveOnlyFirst(of voters: [Int]) {
+        start(voters[0], after: Nanoseconds.second)
+        stop(Array(voters.dropFirst()))
+        for node in voters.dropFirst() { cluster.nodes[node].disk = VirtualDisk() }
+        pass(seconds: 12)
     }
 
     /// As `clusterctl group recover --all` does. The node may crash at any moment after the order.

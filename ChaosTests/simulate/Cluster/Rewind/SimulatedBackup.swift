@@ -16,7 +16,7 @@ struct SimulatedBackup {
     /// In the order of the manifest's groups.
     let states: [Bytes]
     /// The runs and parts.
-    let files: SortedMap<FileName, Bytes>
+    var files: SortedMap<FileName, Bytes>
 
     /// Whether this backup may replace another one.
     func continues(_ earlier: SimulatedBackup) -> Bool {
@@ -33,7 +33,15 @@ struct SimulatedBackup {
 
     /// What `clusterctl restore` would write for one node.
     func disk(of node: NodePlan) throws(Violation) -> VirtualDisk {
-        var plan = RestorePlan(of: manifest, on: node.nodes, configured: node.groups)
+        try restore(node, into: nil).disk
+    }
+
+    /// The same with `--files`, which puts the cold parts at that address.
+    func restore(_ node: NodePlan, into address: String?) throws(Violation) -> (
+        disk: VirtualDisk, coldParts: [AttachmentPart]
+    ) {
+        var plan = RestorePlan(
+            of: manifest, on: node.nodes, configured: node.groups, files: address)
         var (snapshots, disk) = ([SnapshotFile](), VirtualDisk())
         do throws(BackupFailure) {
             for (group, state) in zip(manifest.groups, states) {
@@ -47,13 +55,13 @@ struct SimulatedBackup {
             disk.save(snapshot.encode(), as: snapshot.name)
         }
         for group in manifest.groups where plan.voters(of: group.id).contains(node.node) {
-            for name in group.runs.map(\.name.file) + group.parts.map(\.file)
+            for name in group.runs.map(\.name.file) + plan.localParts(of: group).map(\.file)
             where disk.byteCount(of: name) == 0 {
                 disk.save(files[name] ?? Bytes(), as: name)
             }
         }
         for (name, bytes) in plan.log(of: node.node) { disk.save(bytes, as: name) }
-        return disk
+        return (disk, plan.coldParts)
     }
 }
 
@@ -67,6 +75,8 @@ extension VirtualDisk {
 }
 
 extension Rewind {
+    static let backupNumber: UInt64 = 1
+
     /// One group as its leader had it.
     private struct Capture {
         let index: LogIndex
@@ -102,8 +112,8 @@ extension Rewind {
         return try backup(of: layout, from: captures)
     }
 
-    private mutating func askAll(_ step: BackupRequest.Step) throws(Violation) {
-        let request = Request(AdminRoutes.backup(BackupRequest(step, of: 1)))
+    mutating func askAll(_ step: BackupRequest.Step) throws(Violation) {
+        let request = Request(AdminRoutes.backup(BackupRequest(step, of: Self.backupNumber)))
         let statuses = attempt(cluster.nodes.indices.map { (request, $0) }).map { $0?.status ?? 0 }
         guard statuses.contains(where: { $0 != 200 }) else { return }
         throw Violation("BackupsOpen", "the nodes answer \(step) with \(statuses)")

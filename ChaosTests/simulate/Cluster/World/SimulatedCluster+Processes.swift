@@ -135,6 +135,7 @@ extension SimulatedCluster {
         case .kill, .exit: break
         case .powerLoss: nodes[node].disk.losePower(random: &diskRandom)
         }
+        if end == .powerLoss, !bucketWatch.cooled.isEmpty { count(.powerCutsWithColdParts) }
         // The process restarts, soon or later.
         let scale =
             processRandom.chance(0.5) ? Nanoseconds.millisecond : 30 * Nanoseconds.millisecond

@@ -36,6 +36,7 @@ extension SimulatedCluster {
     /// Does a worker's work at once, and returns when the node gets the result.
     mutating func work(on request: WorkRequest, for node: Int) -> (WorkResult, at: WorldTime) {
         if case .post(let wanted) = request { return post(wanted.body, from: node) }
+        if case .bucket(let wanted) = request { return askBucket(wanted, from: node) }
         if case .push(let notice) = request { return push(notice, from: node) }
         if case .checkMessage(let post) = request { return checkMessage(post.body, from: node) }
         let delay = processRandom.delay(around: 5 * Nanoseconds.millisecond)

@@ -72,8 +72,10 @@ extension SimulatedCluster {
     mutating func checkCoverage(of process: NodeInstance, on node: Int) {
         // `LastCopies` judges the replicas that begin without lost files.
         guard runs.rareFiles.isEmpty else { return }
-        // A part that a later command has removed is not fetched.
+        // A part that a later command has removed is not fetched, and no snapshot waits for one
+        // that is in the bucket.
         if node != runs.victim, let part = missingPart(of: process, on: node),
+            !bucketWatch.written.contains(part),
             nodes.allSatisfy({
                 $0.process.first.map { needs(part, $0) } ?? false || $0.index == node
                     || !isInCluster($0.index)

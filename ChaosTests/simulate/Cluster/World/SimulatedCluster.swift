@@ -67,6 +67,8 @@ public struct SimulatedCluster: Sendable {
     var addresses: AddressBook
     var safety = SafetyLedger()
     var slow: SlowLedger
+    var bucket: SimulatedBucket
+    var bucketWatch = BucketWatch()
     var hook = SimulatedHook()
     var receivers: SimulatedReceivers
     /// How far the membership groups had committed when scenes connected, the earliest first.
@@ -82,6 +84,7 @@ public struct SimulatedCluster: Sendable {
         self.plan = plan
         growth = GrowthLedger(founded: plans[0].groups)
         app = SimulatedApp(chance)
+        bucket = SimulatedBucket(chance)
         slow = SlowLedger(random: chance.stream(.nemesis, member: 40))
         aim = CrashAim(random: chance.stream(.nemesis, member: 3))
         addresses = AddressBook(plans, random: chance.stream(.nemesis, member: 10))

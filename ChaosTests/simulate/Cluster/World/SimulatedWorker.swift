@@ -18,6 +18,7 @@ enum SimulatedWorker {
         case .check(.signature): .checked(.signature(.valid))
         case .check(.code): unreachable("no simulated issuer exchanges codes")
         case .history: unreachable("a node's `HistoryWorker` reads its disk")
+        case .bucket: unreachable("`SimulatedBucket` answers for the bucket")
         case .checkMessage: unreachable("`SimulatedApp` checks messages")
         case .post, .push: unreachable("`SimulatedReceivers` answers for hooks and push services")
         }

@@ -1,0 +1,181 @@
+import Base
+import ClusterNode
+import FaultTesting
+import HistoryStorage
+import LogStorage
+import MessageWire
+import Messages
+import Placement
+import Raft
+import Replication
+import Settings
+
+/// What the checkers of the bucket remember of one cluster. The sets are only for lookups.
+struct BucketWatch: Sendable {
+    /// The simulator tells clusters apart without their ids.
+    enum Life: Sendable { case original, restored, stranger }
+
+    var life = Life.original
+    /// The parts that a node has tried to write.
+    var written: Set<AttachmentPart> = []
+    /// The parts that an applied command has doomed. A recovery may have revived them since.
+    var doomed: Set<AttachmentPart> = []
+    var firstDeletions: [AttachmentPart: WorldTime] = [:]
+    /// The parts that have been cold.
+    var cooled: Set<AttachmentPart> = []
+    var lastVoters = SortedMap<ReplicaGroupID, [RaftMember]>()
+}
+
+/// The attachments of a message group, as one replica has them.
+struct GroupParts {
+    let group: ReplicaGroupID
+    let bucket: BucketSummary?
+    /// The parts that the disks need. During `off`, these include the cold ones.
+    let local: [AttachmentPart]
+    let cold: [AttachmentPart]
+
+    init(of group: ReplicaGroupID, in process: NodeInstance) {
+        (self.group, bucket) = (group, process.bucketState(of: group))
+        (local, cold) = (process.parts(of: group), process.coldParts(of: group))
+    }
+
+    func has(_ part: AttachmentPart) -> Bool { local.contains(part) || cold.contains(part) }
+}
+
+/// The rules of <doc:Buckets> that hold at every moment.
+extension SimulatedCluster {
+    /// The serving groups of which a replica has applied all commits. After a loss of data, only
+    /// leaders count.
+    var currentParts: [GroupParts] {
+        growth.messageGroups.compactMap { group in
+            let node = nodes.indices.first { node in
+                guard !isRestored else { return leads(node, group) }
+                return nodes[node].process.contains {
+                    $0.groups.contains(group)
+                        && $0.applied(of: group) >= raft.commits[group] ?? .zero
+                }
+            }
+            return node.map { GroupParts(of: group, in: nodes[$0].process[0]) }
+        }
+    }
+
+    /// *OnlyOwnerChangesPrefix* and *OnlyDoomedIsDeleted*.
+    mutating func check(_ request: ObjectRequest, from node: Int) {
+        // A batch begins with a request, and may outlast the replica that has chosen its parts.
+        let doomed = nodes[node].process.readFirst { $0.groups.flatMap($0.doomedParts(of:)) }
+        bucketWatch.doomed.formUnion(doomed ?? [])
+        switch request.action {
+        case .read, .list, .writeIfAbsent(ObjectRequest.ownerKey, _): return
+        case .write, .writeIfAbsent:
+            if let part = request.writtenPart { bucketWatch.written.insert(part) }
+        case .delete(let key):
+            guard let part = AttachmentPart(objectKey: key), bucketWatch.doomed.contains(part)
+            else {
+                let text = "n\(node + 1) asks to \(request.text)"
+                return violations.append(Violation("OnlyDoomedIsDeleted", text))
+            }
+            if bucketWatch.firstDeletions[part] == nil { bucketWatch.firstDeletions[part] = now }
+        }
+        guard bucket[request.address].owner != bucketWatch.life else { return }
+        let text = "n\(node + 1) of the \(bucketWatch.life) cluster asks to \(request.text)"
+        violations.append(Violation("OnlyOwnerChangesPrefix", text))
+    }
+
+    /// *ColdPartsAreInBucket*. Call it several times a second.
+    mutating func watchBucket() {
+        landLateChanges()
+        // After a loss of data, `ColdFiles` checks this when the cluster is back.
+        guard !isRestored else { return }
+        for parts in currentParts {
+            countReplicas(of: parts)
+            for part in parts.cold where bucketWatch.cooled.insert(part).inserted {
+                count(.partsCooled)
+            }
+            guard let part = missingObjects(of: parts).first else { continue }
+            violations.append(Violation("ColdPartsAreInBucket", "\(part.file) has no object"))
+        }
+    }
+
+    func missingObjects(of parts: GroupParts) -> [AttachmentPart] {
+        let prefix = bucket[parts.bucket?.address ?? ""]
+        return parts.cold.filter { !prefix.hasIntact($0) }
+    }
+
+    /// Counts the successors and the further voters that have begun with cold parts.
+    private mutating func countReplicas(of parts: GroupParts) {
+        let (group, isCold) = (parts.group, !parts.cold.isEmpty)
+        guard let voters = configurations[group]?.configuration.voters else { return }
+        if let known = bucketWatch.lastVoters[group] {
+            if isCold, !voters.allSatisfy(known.contains) { count(.newVotersWithColdParts) }
+        } else if isCold, GroupNumbers.isSuccessor(group) {
+            count(.successorsWithColdParts)
+        }
+        bucketWatch.lastVoters[group] = voters
+    }
+
+    // MARK: Files that leave a disk
+
+    /// *SnapshotKeepsParts* and *LastCopyStays*. Call it before the node's disk gets the list.
+    mutating func checkRemovedParts(in list: [StorageDirective], on node: Int) {
+        var removed: [AttachmentPart] = []
+        for case .remove(let file) in list {
+            if let part = AttachmentPart(file), hasIntact(part, on: node) { removed.append(part) }
+        }
+        guard !removed.isEmpty else { return }
+        let (needed, groups) = (durablyNeededParts(on: node), isRestored ? [] : currentParts)
+        for part in removed {
+            count(.removalsWatched)
+            let text = "n\(node + 1) removes \(part.file)"
+            transcript.note(now, text)
+            if needed.contains(part) { violations.append(Violation("SnapshotKeepsParts", text)) }
+            guard let parts = groups.first(where: { $0.has(part) }),
+                !bucket[parts.bucket?.address ?? ""].hasIntact(part), holders(of: part) == [node]
+            else { continue }
+            violations.append(Violation("LastCopyStays", text + ", which the bucket lacks"))
+        }
+    }
+
+    /// The nodes whose disks have the part intact.
+    func holders(of part: AttachmentPart) -> [Int] {
+        nodes.indices.filter { hasIntact(part, on: $0) }
+    }
+
+    private func hasIntact(_ part: AttachmentPart, on node: Int) -> Bool {
+        part.read(from: nodes[node].disk) != nil
+    }
+
+    /// The parts that the node's replicas would look for after a power cut.
+    private mutating func durablyNeededParts(on node: Int) -> [AttachmentPart] {
+        let files = nodes[node].disk.durableContents
+        let cluster = LogIdentity.hash(ofClusterName: plans[node].cluster)
+        var parts: [AttachmentPart] = []
+        for (group, durable) in recoverLog(of: node, from: files) ?? SortedMap() {
+            let replica = nodes[node].process.readFirst {
+                $0.consensus(of: group)?.identity.replica
+            }
+            guard GroupNumbers.storesMessages(group), replica == durable.replica,
+                let name = durable.snapshot?.file, let bytes = files[name]
+            else { continue }
+            do {
+                parts += try SnapshotFile.decode(bytes, file: name, cluster: cluster).neededParts()
+            } catch {
+                let text = "n\(node + 1) cannot read \(name): \(error)"
+                violations.append(Violation("SnapshotKeepsParts", text))
+            }
+        }
+        return parts
+    }
+}
+
+extension SnapshotFile {
+    fileprivate func neededParts() throws(DecodeFailure) -> [AttachmentPart] {
+        // A group's first snapshot may be older than its rules.
+        guard format >= .fifth else { return [] }
+        // A captured state is a snapshot's body with a checksum.
+        var writer = ByteWriter()
+        writer.writeRaw(body[0])
+        writer.write(CRC32C.checksum(of: body[0]))
+        let image = try StateImage(captured: writer.take())
+        return try MessageMachine(group: group, restoring: image.machine).sealedContents.parts
+    }
+}

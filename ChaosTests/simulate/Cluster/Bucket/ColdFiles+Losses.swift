@@ -1,0 +1,174 @@
+import AdminWire
+import Backup
+import Base
+import FaultTesting
+import HTTPWire
+import HistoryStorage
+import LogStorage
+
+/// The endings of a plan with `goesBack`: backups, restores and recoveries with cold files.
+extension ColdFiles {
+    private enum Loss: CaseIterable {
+        case restoreOntoDisks, restoreIntoPrefix, recoverFromReplica, recoverFromBackup
+    }
+
+    /// - Parameter file: a cold one, whose deletion the loss undoes.
+    mutating func goBack(deleting file: Int) throws(Violation) {
+        let loss = random.choice(of: Loss.allCases)
+        let group = cluster.growth.messageGroup(of: files[file].id.route)
+        cluster.note("ending: \(loss)")
+        cluster.isRestored = true
+        setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1)
+        // So the saved state has a file that is still on its way into the bucket.
+        try sendFile(by: 0)
+        switch loss {
+        case .restoreOntoDisks: try restoreBeside(into: nil, deleting: file)
+        case .restoreIntoPrefix: try restoreBeside(into: "s3://simulated/restored", deleting: file)
+        case .recoverFromReplica: try recover(group, deleting: file)
+        case .recoverFromBackup: try rebuild(group, deleting: file)
+        }
+    }
+
+    /// Lets `Rewind` act as the operator.
+    private mutating func rewinding<Result>(_ body: (inout Rewind) throws(Violation) -> Result)
+        throws(Violation) -> Result
+    {
+        var rewind = Rewind(world)
+        defer { world = rewind.world }
+        return try body(&rewind)
+    }
+
+    private mutating func startAgain() throws(Violation) {
+        for node in cluster.nodes.indices { start(node, after: 1) }
+        try settle()
+        for person in people.indices { people[person] = try logIn(people[person].name) }
+    }
+
+    // MARK: Backups
+
+    /// *BackupsOpen*: nodes supply all cold parts, also of a file that ends after the capture.
+    private mutating func backUp(deleting file: Int) throws(Violation) -> SimulatedBackup {
+        var backup = try rewinding { rewind throws(Violation) in
+            for step in [BackupRequest.Step.begin, .captureMessages, .keep] {
+                try rewind.askAll(step)
+            }
+            return try rewind.backUp()
+        }
+        try delete(file)
+        pass(seconds: 2)
+        for group in backup.manifest.groups {
+            for part in group.parts where backup.files[part.file] == nil {
+                backup.files[part.file] = try fetch(part, of: group.id)
+                cluster.count(.coldPartsBackedUp)
+            }
+        }
+        try rewinding { rewind throws(Violation) in try rewind.askAll(.end) }
+        return backup
+    }
+
+    private mutating func fetch(_ part: AttachmentPart, of group: ReplicaGroupID) throws(Violation)
+        -> Bytes
+    {
+        let step = BackupRequest(.run(part.file.text, offset: 0), of: Rewind.backupNumber)
+        var bytes = Bytes()
+        try wait(seconds: 10) { caller in
+            let node = caller.leader(of: group) ?? 0
+            let response = caller.attempt([(Request(AdminRoutes.backup(step)), node)])[0]
+            bytes = response?.body ?? Bytes()
+            return response?.status == 200
+                ? nil : Violation("BackupsOpen", "\(part.file) gets \(bytes.text ?? "")")
+        }
+        guard part.matches(bytes) else {
+            throw Violation("FilesAreWhole", "a backup gets other bytes for \(part.file)")
+        }
+        return bytes
+    }
+
+    /// The two clusters share only the bucket, so they can take turns. Each ends files that the
+    /// other must still serve.
+    private mutating func restoreBeside(into target: String?, deleting file: Int) throws(Violation)
+    {
+        let saved = files
+        let backup = try backUp(deleting: file)
+        try awaitUpkeep()
+        var original = self
+        files = saved
+        try runCopy(of: backup, into: target)
+        cluster.note("the original cluster goes on")
+        original.cluster.bucket = cluster.bucket
+        original.cluster.transcript = cluster.transcript
+        original.cluster.violations = cluster.violations
+        original.cluster.safety.counts = cluster.safety.counts
+        self = original
+    }
+
+    private mutating func runCopy(of backup: SimulatedBackup, into target: String?)
+        throws(Violation)
+    {
+        cluster.note("the restored cluster starts")
+        stop(Array(cluster.nodes.indices))
+        cluster.bucketWatch = BucketWatch(life: .restored)
+        address = target ?? address
+        for node in cluster.nodes.indices {
+            let (disk, coldParts) = try backup.restore(cluster.plans[node], into: target)
+            cluster.nodes[node].disk = disk
+            for part in coldParts { prefix.objects[part.objectKey] = backup.files[part.file] }
+        }
+        // A second cluster from the same restore may have claimed the prefix first.
+        let isOwner = target != nil && random.chance(0.7)
+        if target != nil, !isOwner {
+            prefix.handOver(to: .stranger)
+            cluster.count(.prefixesOfOthers)
+        }
+        if isOwner { setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1) }
+        try startAgain()
+        try downloadAll()
+        let wrong = cluster.currentParts.first { $0.bucket?.address != target }
+        if let wrong { throw Violation("BackupsOpen", "\(wrong.group) has the wrong bucket") }
+        while !people.isEmpty { try eraseLastPerson() }
+        if isOwner { try awaitUpkeep() } else { pass(seconds: 4) }
+        cluster.count(target == nil ? .restoresOntoDisks : .restoresIntoPrefix)
+    }
+
+    // MARK: Recoveries
+
+    /// Gives the bucket an object that the recovered group will not know, and the time to delete
+    /// one that it will miss.
+    private mutating func diverge(after deleted: Int) throws(Violation) {
+        let added = try sendFile(by: 0)
+        for file in [deleted, added] { files[file].state = .uncertain }
+        pass(seconds: 3)
+        needsCheck = true
+    }
+
+    private mutating func recover(_ group: ReplicaGroupID, deleting file: Int) throws(Violation) {
+        try settle()
+        guard let present = cluster.voters(of: group) else {
+            throw Violation("WorkCompletes", "\(group) has no leader")
+        }
+        let voters = random.shuffled(present).map(\.index)
+        stop([voters[0]])
+        try delete(file)
+        try diverge(after: file)
+        try rewinding { rewind throws(Violation) in
+            rewind.leaveOnlyFirst(of: voters)
+            try rewind.recoverAllGroups()
+        }
+        try startAgain()
+        cluster.count(.recoveriesFromReplica)
+    }
+
+    private mutating func rebuild(_ group: ReplicaGroupID, deleting file: Int) throws(Violation) {
+        let backup = try backUp(deleting: file)
+        try diverge(after: file)
+        try rewinding { rewind throws(Violation) in
+            let last = try rewind.loseMajority(of: group)
+            rewind.replaceDisks(of: [last])
+            rewind.pass(seconds: 12)
+            try rewind.rebuild(group, from: backup)
+        }
+        try startAgain()
+        try turnOn()
+        cluster.count(.recoveriesFromBackup)
+    }
+}

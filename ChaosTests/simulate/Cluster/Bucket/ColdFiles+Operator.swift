@@ -1,0 +1,198 @@
+import AdminWire
+import Base
+import ClusterNode
+import FaultTesting
+import HTTPWire
+import HistoryStorage
+import MessageWire
+import Settings
+
+/// What the operator orders, and the state that the bucket must reach without faults.
+extension ColdFiles {
+    /// An expiring file takes longest: a hold whose claim got lost keeps it for 15 s.
+    static let waitSeconds: Int64 = 40
+    /// Longer than a node works on one request.
+    static let patience = 12 * Nanoseconds.second
+
+    var orderOn: Request { Request(AdminRoutes.bucketOn(BucketOrder(address: address))) }
+
+    var prefix: SimulatedBucket.Prefix {
+        get { cluster.bucket[address] }
+        set { world.cluster.bucket[address] = newValue }
+    }
+
+    mutating func moveReplica() {
+        let group = random.choice(of: cluster.growth.messageGroups)
+        guard let voters = cluster.voters(of: group),
+            let target = cluster.plans.map(\.node).first(where: { !voters.contains($0) })
+        else { return }
+        let move = ReplicaMove(from: random.choice(of: voters), to: target)
+        cluster.note("operator orders \(move) of \(group)")
+        send(Request(AdminRoutes.moveReplica(group, move)))
+    }
+
+    // MARK: On and off
+
+    mutating func turnOn() throws(Violation) { try repeatOrder(orderOn, until: .on) }
+
+    /// A refusal is no violation, because wrong bytes in `owner` cause one.
+    private mutating func repeatOrder(_ order: Request, until state: BucketStatus.State)
+        throws(Violation)
+    {
+        try wait(seconds: Self.waitSeconds) { caller in
+            let node = caller.chooseNode()
+            let response = caller.world.attempt([(order, node)], within: Self.patience)[0]
+            let text = "n\(node + 1) answers \(order) -> \(response?.body.text ?? "nothing")"
+            caller.cluster.note(text)
+            guard let response, response.status == 200 else {
+                return Violation("WorkCompletes", text)
+            }
+            do throws(AdminFailure) {
+                let status = try BucketStatus.decode(response.body)
+                return status.state == state ? nil : Violation("WorkCompletes", text)
+            } catch {
+                return Violation("AnswersAreWellFormed", "\(text): \(error)")
+            }
+        }
+    }
+
+    /// After `off`, all files must be served without the bucket. The operator then goes on with
+    /// the prefix as it is, with an emptied one, or with another one.
+    mutating func turnOffAndOn() throws(Violation) {
+        setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1)
+        try awaitSettling()
+        let order = Request(AdminRoutes.bucketOff())
+        send(order)
+        pass(nanoseconds: random.delay(around: 300 * Nanoseconds.millisecond))
+        disturb()
+        try repeatOrder(order, until: .off)
+        setBucketFaults([.refuses])
+        for part in cluster.currentParts.flatMap(\.local)
+        where prefix.hasIntact(part) && cluster.holders(of: part).isEmpty {
+            throw Violation("LastCopyStays", "`off` is done, and only the bucket has \(part.file)")
+        }
+        try downloadAll()
+        cluster.count(.bucketsTurnedOff)
+        try wait(seconds: Self.waitSeconds) { $0.lateChange }
+        switch random.below(3) {
+        case 0: needsCheck = true
+        case 1:
+            // A batch of deletions that has read `owner` may still be waiting for answers.
+            pass(seconds: 1)
+            cluster.note("operator empties the prefix")
+            prefix = SimulatedBucket.Prefix()
+            cluster.count(.prefixesEmptied)
+        default: address += "-next"
+        }
+        setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1)
+        try turnOn()
+    }
+
+    private mutating func disturb() {
+        switch random.below(4) {
+        case 0: moveReplica()
+        case 1:
+            let group = random.choice(of: cluster.growth.messageGroups)
+            cluster.note("operator orders split \(group)")
+            send(Request(AdminRoutes.splitGroup(group)))
+        case 2:
+            let node = chooseNode()
+            cluster.end(node, by: .powerLoss)
+        default: break
+        }
+    }
+
+    mutating func awaitSettling() throws(Violation) {
+        try wait(seconds: cluster.plan.healSeconds) {
+            $0.world.isSettled ? nil : Violation("WorkCompletes", "the cluster does not settle")
+        }
+    }
+
+    // MARK: At rest
+
+    /// Ends the bucket's faults. Waits until the prefix has exactly the living parts, and the disks
+    /// have none of them.
+    mutating func awaitUpkeep() throws(Violation) {
+        setBucketFaults([])
+        try wait(seconds: Self.waitSeconds) { caller in
+            let groups = caller.cluster.currentParts
+            guard groups.count == caller.cluster.growth.messageGroups.count else {
+                return Violation("WorkCompletes", "a message group has no leader")
+            }
+            if caller.needsCheck { caller.acceptLoss(in: groups) }
+            return caller.lateChange ?? groups.compactMap(caller.unfinishedUpkeep).first
+                ?? caller.leftover(beside: groups)
+        }
+        for file in files.indices where files[file].state == .ending {
+            files[file].state = .ended
+            guard hasBeenCold(files[file]) else { continue }
+            let isErased = files[file].owner >= people.count
+            cluster.count(isErased ? .coldFilesErased : .coldFilesExpired)
+        }
+    }
+
+    private var lateChange: Violation? {
+        cluster.bucket.lateChanges.first.map { Violation("WorkCompletes", $0.request.text) }
+    }
+
+    private func unfinishedUpkeep(of parts: GroupParts) -> Violation? {
+        guard let bucket = parts.bucket, bucket.address == address, bucket.localBytes == 0 else {
+            let state = parts.bucket.map { "\($0)" } ?? "no bucket"
+            return Violation("OldFilesLeaveDisks", "\(parts.group) has \(state)")
+        }
+        if let part = cluster.missingObjects(of: parts).first {
+            return Violation("ColdPartsAreInBucket", "\(part.file) has no object")
+        }
+        guard bucket.doomedCount + bucket.deletedCount == 0 else {
+            return Violation("EndedFilesLeaveBucket", "\(parts.group) has \(bucket)")
+        }
+        for file in parts.cold.map(\.file) {
+            for node in cluster.nodes.indices where cluster.nodes[node].disk.byteCount(of: file) > 0
+            {
+                return Violation("OldFilesLeaveDisks", "n\(node + 1) keeps the cold \(file)")
+            }
+        }
+        return nil
+    }
+
+    private func leftover(beside groups: [GroupParts]) -> Violation? {
+        let ended = files.filter { $0.state == .ending || $0.state == .ended }.map(\.id)
+        let left = prefix.parts.first { part in
+            // No check deletes an object of a lost history until the group has reached its seal.
+            ended.contains(part.attachment)
+                || !groups.contains { $0.has(part) }
+                    && !(cluster.isRestored && standing(of: part) == .unknown)
+        }
+        return left.map { part in
+            let standing = standing(of: part).map { "\($0)" } ?? "without a leader"
+            return Violation("EndedFilesLeaveBucket", "\(part.objectKey) stays, and is \(standing)")
+        }
+    }
+
+    private func standing(of part: AttachmentPart) -> PartStanding? {
+        let group = cluster.growth.messageGroup(of: part.attachment.route)
+        return leader(of: group).flatMap {
+            cluster.nodes[$0].process[0].standing(of: part, in: group)
+        }
+    }
+
+    func leader(of group: ReplicaGroupID) -> Int? {
+        cluster.nodes.indices.first { cluster.leads($0, group) }
+    }
+
+    /// Makes the repairs of `clusterctl bucket check --accept-loss`. Only a revived part may lack
+    /// its object, so the loss of any other is not accepted.
+    private mutating func acceptLoss(in groups: [GroupParts]) {
+        for part in groups.flatMap(cluster.missingObjects)
+        where cluster.isRestored && cluster.bucketWatch.doomed.contains(part) {
+            cluster.note("operator accepts the loss of \(part.file)")
+            send(Request(AdminRoutes.repairPart(PartRepair(part, bytes: nil))))
+            cluster.count(.revivedPartsGivenUp)
+        }
+        for part in prefix.parts where standing(of: part) == .stray {
+            cluster.note("operator deletes the stray \(part.file)")
+            send(Request(AdminRoutes.partStandings(StandingsQuery([part], deletesStrays: true))))
+            cluster.count(.straysDeleted)
+        }
+    }
+}
