@@ -66,6 +66,7 @@ extension ColdFiles {
         return backup
     }
 
+    /// Nodes pass on what the bucket returns, and `clusterctl` checks the hash.
     private mutating func fetch(_ part: AttachmentPart, of group: ReplicaGroupID) throws(Violation)
         -> Bytes
     {
@@ -75,11 +76,8 @@ extension ColdFiles {
             let node = caller.leader(of: group) ?? 0
             let response = caller.attempt([(Request(AdminRoutes.backup(step)), node)])[0]
             bytes = response?.body ?? Bytes()
-            return response?.status == 200
+            return response?.status == 200 && part.matches(bytes)
                 ? nil : Violation("BackupsOpen", "\(part.file) gets \(bytes.text ?? "")")
-        }
-        guard part.matches(bytes) else {
-            throw Violation("FilesAreWhole", "a backup gets other bytes for \(part.file)")
         }
         return bytes
     }

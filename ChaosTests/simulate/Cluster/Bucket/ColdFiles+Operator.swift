@@ -61,6 +61,8 @@ extension ColdFiles {
     mutating func turnOffAndOn() throws(Violation) {
         setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1)
         try awaitSettling()
+        // An earlier `on` may still be under way.
+        pass(seconds: 1)
         let order = Request(AdminRoutes.bucketOff())
         send(order)
         pass(nanoseconds: random.delay(around: 300 * Nanoseconds.millisecond))
@@ -102,7 +104,7 @@ extension ColdFiles {
         }
     }
 
-    mutating func awaitSettling() throws(Violation) {
+    private mutating func awaitSettling() throws(Violation) {
         try wait(seconds: cluster.plan.healSeconds) {
             $0.world.isSettled ? nil : Violation("WorkCompletes", "the cluster does not settle")
         }

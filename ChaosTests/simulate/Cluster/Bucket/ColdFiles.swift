@@ -87,7 +87,7 @@ struct ColdFiles: Caller {
     }
 
     private mutating func act() throws(Violation) {
-        // The first file stays for the ending.
+        // The first file lives through the whole run.
         let living = files.indices.dropFirst().filter { files[$0].state == .living }
         let late = cluster.bucket.lateChanges.compactMap(\.request.writtenPart?.attachment)
         // Only the second deletion removes an object whose write lands after the first.
