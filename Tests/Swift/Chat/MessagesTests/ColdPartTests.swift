@@ -65,6 +65,32 @@ struct ColdPartTests {
         #expect(group.machine.coldBytes == 6 && !group.machine.wantsSeal)
     }
 
+    @Test mutating func `names only the cold parts of a requested range`() throws {
+        let (id, user, size) = (AttachmentID(9), UserID(2), 100_000)
+        let upload = Upload(owner: user, name: "a", type: "b", bytesCount: UInt32(12 * size))
+        _ = try group.apply(.attachment(.create(id, upload, quotaBytes: 1 << 30)))
+        let bytes = Bytes([UInt8](repeating: 7, count: size))
+        for index in 0..<12 {
+            let (start, end) = (UInt64(index * size), UInt64((index + 1) * size))
+            _ = try group.apply(
+                .attachment(.append(id, by: user, offset: start, bytes, chunkEnd: end)))
+        }
+        try seal()
+        let file = group.machine.sealedParts.filter { $0.attachment == id }
+        try cool(file)
+        for (count, following) in [(1_000_000, 2..<10), (499_990, 2..<6), (200_000, 2..<2)] {
+            let query = MessageQuery.attachment(.bytes(id, offset: 100_010, count: UInt32(count)))
+            guard case .reading(let reading) = group.machine.respond(to: query.encoded()) else {
+                Issue.record("the disk was not asked")
+                return
+            }
+            let answer = try reading.run { (place) throws(SealedPlace) in throw place }
+            let cold = ColdRange(
+                10..<size, of: file[1], following: Array(file[following]), at: Self.address)
+            #expect(try MessageAnswer(decoding: answer) == .attachment(.cold(cold)))
+        }
+    }
+
     @Test mutating func `neither copies nor dooms a part without a seal`() throws {
         try group.upload(AttachmentID(5), by: 1)
         let open = AttachmentPart(
@@ -194,6 +220,33 @@ struct ColdPartTests {
             .returned(ReplicaID(1)), .finish, .lose(parts), .doom(parts), .recopy,
         ]
         #expect(steps.map { Int($0.encoded()[0]) } == Array(steps.indices))
+    }
+
+    @Test mutating func `answers operators`() throws {
+        try cool([parts[0]])
+        let cases: [(BucketQuery, BucketAnswer)] = [
+            (
+                .summary(dueBy: WallTime(milliseconds: 0)),
+                .summary(group.machine.bucket, waitingBytes: 0)
+            ),
+            (.summary(dueBy: group.position.time), .summary(group.machine.bucket, waitingBytes: 9)),
+            (.coldParts(from: .start), .coldParts([parts[0]], next: nil)),
+            (.standings(parts), .standings([.cold, .local, .local, .local])),
+        ]
+        for (query, answer) in cases {
+            #expect(try group.ask(.attachment(.bucket(query))) == .attachment(.bucket(answer)))
+        }
+    }
+
+    @Test func `reads and writes a stored ledger the same`() throws {
+        let head = "01000000610700000000000000010001010900000000000000"
+        let lists = parts.map { "01\(HexDigits.encode($0.encoded()))0500000000000000" }.joined()
+        let bytes = try #require(HexDigits.decode(head + lists + "010000000800000000000000"))
+        let ledger = try BucketLedger(decoding: bytes)
+        #expect(ledger.encoded() == bytes && ledger.address == "a" && ledger.epoch == 7)
+        #expect(ledger.isLeaving && !ledger.isSealOrdered && ledger.returnSeal == 9)
+        let found = [ledger.local, ledger.copied, ledger.doomed, ledger.deleted]
+        for (list, part) in zip(found, parts) { #expect(list.contains(part)) }
     }
 
     @Test func `recognizes only the keys that it writes`() {
