@@ -62,7 +62,9 @@ extension SimulatedCluster {
     /// *OnlyOwnerChangesPrefix* and *OnlyDoomedIsDeleted*.
     mutating func check(_ request: ObjectRequest, from node: Int) {
         // A batch begins with a request, and may outlast the replica that has chosen its parts.
-        let doomed = nodes[node].process.readFirst { $0.groups.flatMap($0.doomedParts(of:)) }
+        let doomed = nodes[node].process.readFirst { process in
+            process.groups.flatMap { process.doomedParts(of: $0) }
+        }
         bucketWatch.doomed.formUnion(doomed ?? [])
         switch request.action {
         case .read, .list, .writeIfAbsent(ObjectRequest.ownerKey, _): return

@@ -5,6 +5,7 @@ import FaultTesting
 import HTTPWire
 import HistoryStorage
 import LogStorage
+import MessageWire
 
 /// The endings of a plan with `goesBack`: backups, restores and recoveries with cold files.
 extension ColdFiles {
