@@ -100,6 +100,23 @@ struct StoredBackup {
     /// The part's bytes; nil if the backup's copy is damaged. It leaves no file behind.
     func read(_ part: AttachmentPart) throws(ControlFailure) -> Bytes? {
         try fetch([BackupFile(part)])
+        return try take(part)
+    }
+
+    /// The same for several parts, which are fetched at once. Throws if one is damaged.
+    func read(
+        _ parts: [AttachmentPart]
+    ) throws(ControlFailure) -> [(part: AttachmentPart, bytes: Bytes)] {
+        try fetch(parts.map(BackupFile.init))
+        return try files.access {
+            try parts.map { part in
+                if let bytes = try take(part) { return (part, bytes) }
+                throw BackupFailure.damaged(part.file, what: "it is missing, or its hash is wrong")
+            }
+        }
+    }
+
+    private func take(_ part: AttachmentPart) throws(ControlFailure) -> Bytes? {
         let bytes = part.read(from: files)
         if remote != nil { _ = try files.access { try files.folder.remove(part.name) } }
         return bytes

@@ -1,5 +1,6 @@
 import AdminWire
 import Backup
+import Base
 
 /// `s3://BUCKET/PATH`, where a command also takes a path of this machine.
 struct BucketAddress: CustomStringConvertible {
@@ -40,6 +41,15 @@ struct BucketAddress: CustomStringConvertible {
                 "the prefix has up to \(Self.pathBytesMaximum) characters out of A-Z, a-z, 0-9,"
                     + " \".\", \"_\" and \"-\", with single slashes between its parts")
         }
+    }
+
+    /// The place of a cluster's attachments. It needs a prefix, and must fit a command.
+    init(ofAttachments text: String) throws(ControlFailure) {
+        let maximum = ObjectRequest.addressBytesMaximum
+        guard let address = try BucketAddress(text), !address.path.isEmpty,
+            address.description.utf8.count <= maximum
+        else { throw .usage("ADDRESS must be s3://BUCKET/PREFIX, in up to \(maximum) characters") }
+        self = address
     }
 
     /// Also true for `s3:/…`, which programs that tidy up paths make of an address.

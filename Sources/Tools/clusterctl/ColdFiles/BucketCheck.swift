@@ -10,7 +10,7 @@ import Base
 struct BucketCheck {
     /// A batch takes no further group once it has read this many pages, of up to 1,024 parts each.
     private static let batchPagesCount = 256
-    private static let markers = [ObjectRequest.ownerKey, "restored"]
+    private static let markers = [ObjectRequest.ownerKey, RestoredPrefix.markerKey]
 
     var acceptsLoss = false
     private let calls: BucketCalls
@@ -24,15 +24,15 @@ struct BucketCheck {
         (self.calls, findings) = (calls, BucketFindings(address: address))
     }
 
-    /// Gives a rebuilt group the bucket of the others, or else `address`, and checks the bucket.
+    /// Gives a rebuilt group the bucket of the others, and checks the bucket.
     ///
     /// - Returns: the lines to print; none if the cluster has no bucket.
-    static func afterRecovery(_ endpoints: AdminEndpoints, address: String? = nil)
+    static func afterRecovery(_ endpoints: AdminEndpoints)
         throws(ControlFailure) -> [String]
     {
         // The reports also come in old formats, and while another group has no leader.
         let reported = BucketStatus(try ClusterReport(endpoints.widened).survey)
-        guard let address = reported.address ?? address else { return [] }
+        guard let address = reported.address else { return [] }
         let calls = BucketCalls(endpoints.widened)
         let status = try calls.status()
         if status.state != .on, status.groups(in: .leaving).isEmpty {

@@ -56,10 +56,7 @@ struct BucketOnCommand: Command {
     private let waitLimit: Duration?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
-        let maximum = ObjectRequest.addressBytesMaximum
-        guard let address = try BucketAddress(arguments.operands[0]), !address.path.isEmpty,
-            address.description.utf8.count <= maximum
-        else { throw .usage("ADDRESS must be s3://BUCKET/PREFIX, in up to \(maximum) characters") }
+        let address = try BucketAddress(ofAttachments: arguments.operands[0])
         order = BucketOrder(address: address.description)
         waitLimit = try arguments.seconds("--wait")
     }

@@ -58,7 +58,10 @@ struct LostGroupRecovery {
             plan.outcome = .done
         }
         console.write(options.printsJSON ? plan.json : plan.text)
-        guard !acceptsLoss else { return .good }
+        guard !acceptsLoss else {
+            BucketCheck.report(afterRecoveryOf: [group], endpoints, options, &console)
+            return .good
+        }
         console.writeError("nothing was changed: repeat it with --accept-loss to go on")
         return .bad
     }
@@ -117,8 +120,8 @@ struct LostGroupRecovery {
         }
         let saved = try folder.access { try manifest.group(group, with: row.partitions) }
         try backup.fetch(saved.contents)
-        try folder.check(saved, of: manifest)
-        return GroupUpload.Source(backup: backup, group: saved)
+        let cut = try folder.check(saved, of: manifest)
+        return GroupUpload.Source(backup: backup, group: saved, usedBucket: cut.usesBucket)
     }
 }
 
@@ -159,8 +162,11 @@ private struct Plan {
             "tokens and server keys that were revoked since the backup are valid again: afterwards"
             + " run \"clusterctl token void\", and check \"clusterctl key list\""
         let hooks = "event ids are used again: receivers of hooks must forget those they have seen"
-        guard source != nil else { return isMembership ? [] : [hooks] }
-        return [erasures, isMembership ? tokens : hooks]
+        let bucket =
+            "attachments that were in a bucket go onto the disks: if \"clusterctl bucket\" then"
+            + " shows none, run \"bucket on\" and \"bucket check\""
+        guard let source else { return isMembership ? [] : [hooks] }
+        return [erasures, isMembership ? tokens : hooks] + (source.usedBucket ? [bucket] : [])
     }
 
     var text: String {
