@@ -38,7 +38,7 @@ extension ColdFiles {
         let downloads = cluster.nodes.indices.map { (download(of: file), $0) }
         _ = world.attempt(downloads, within: 0)
         try expectWriting()
-        for response in world.attempt(downloads, within: Self.patience) {
+        for response in world.attempt(downloads, within: Self.longTimeout) {
             try judge(response, for: file)
             guard response?.status != 503 else { continue }
             let text = "in an outage, \(file.id.text) gets \(response?.status ?? 0) and not 503"

@@ -12,7 +12,7 @@ extension ColdFiles {
     /// An expiring file takes longest: a hold whose claim got lost keeps it for 15 s.
     static let waitSeconds: Int64 = 40
     /// Longer than a node works on one request.
-    static let patience = 12 * Nanoseconds.second
+    static let longTimeout = 12 * Nanoseconds.second
 
     var orderOn: Request { Request(AdminRoutes.bucketOn(BucketOrder(address: address))) }
 
@@ -41,7 +41,7 @@ extension ColdFiles {
     {
         try wait(seconds: Self.waitSeconds) { caller in
             let node = caller.chooseNode()
-            let response = caller.world.attempt([(order, node)], within: Self.patience)[0]
+            let response = caller.world.attempt([(order, node)], within: Self.longTimeout)[0]
             let text = "n\(node + 1) answers \(order) -> \(response?.body.text ?? "nothing")"
             caller.cluster.note(text)
             guard let response, response.status == 200 else {
