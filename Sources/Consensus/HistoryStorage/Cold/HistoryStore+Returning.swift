@@ -42,7 +42,7 @@ extension HistoryStore {
     /// Returns stop when space gets low, so they never take the room that messages need.
     mutating func returnPartsIfDue() {
         guard space.isAmple else { return }
-        var due = groups.keys.filter { groups[$0]?.parts.returning.first != nil }
+        var due = dirtyGroups().filter { groups[$0]?.parts.returning.first != nil }
         while cold.returns.count < Self.returnsMaximum, !due.isEmpty {
             let index = random.below(due.count)
             let group = due[index]

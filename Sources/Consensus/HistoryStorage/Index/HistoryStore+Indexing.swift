@@ -51,7 +51,8 @@ extension HistoryStore {
 
     /// Announcements need no deadline, since the store proceeds whenever the disk was measured.
     mutating func announceSearchesIfDue(_ group: ReplicaGroupID, at now: Instant) {
-        guard let due = groups[group]?.searches?.nextAnnouncement, due <= now else { return }
+        let next = groups.update(group) { $0.searches?.nextAnnouncement }
+        guard case let due?? = next, due <= now else { return }
         groups.update(group) { $0.searches?.nextAnnouncement = now + Self.announcementInterval }
         directives.append(.announce(group, HistoryMessage(job: HistoryJob(0), .searched)))
     }
@@ -63,23 +64,20 @@ extension HistoryStore {
         runs.compactMap { run in indexBytes[run.name].map { Run(run.name, bytes: $0) } }
     }
 
-    private func unindexedRun(of state: Group) -> Run? {
-        state.runs.intact.last { indexBytes[$0.name] == nil }
-    }
-
     /// One index is written at a time. But one that searches miss does not wait for one that nobody
     /// needs yet, which may be large and gets only idle time.
     mutating func indexIfDue() {
         guard let indexer, space.isAmple else { return }
         var due: [Run] = []
-        for (group, state) in groups where state.searches != nil {
-            guard let run = unindexedRun(of: state), run.bytes < space.freeBytes else {
-                if state.searches?.missesIndex == true {
-                    groups.update(group) { $0.searches?.missesIndex = false }
-                }
-                continue
+        let (indexed, freeBytes) = (indexBytes, space.freeBytes)
+        groups.updateEach { _, state in
+            guard state.searches != nil else { return }
+            let unindexed = state.runs.intact.last { indexed[$0.name] == nil }
+            if let run = unindexed, run.bytes < freeBytes {
+                due.append(run)
+            } else {
+                state.searches?.missesIndex = false
             }
-            due.append(run)
         }
         let running = indexing.compactMap(indexOutput).map { $0.name }
         guard running.count < 2, !running.contains(where: isMissed),

@@ -113,6 +113,11 @@ struct PartSet: Sendable {
         removed.isEmpty && [stored, damaged, spare].allSatisfy { $0.first == nil }
     }
 
+    /// Whether no part is left to fetch or to remove.
+    var isTidy: Bool {
+        removed.isEmpty && [spare, missing, lacking, returning].allSatisfy { $0.first == nil }
+    }
+
     /// All that may have a file.
     var all: [AttachmentPart] { stored.all + damaged.all + spare.all + removed.values.joined() }
 

@@ -5,6 +5,7 @@ import Base
 // - Each job that the store or a group waits for exists, and `nextDeadline` misses no timer.
 //   Otherwise seals, merges or repairs would stop for good.
 // - A group without a replica here writes and fetches nothing.
+// - A group with work has `mayHaveWork` set, or the store would skip it.
 // - `RunSet` and `PartSet` have the rules for the files of a group.
 extension HistoryStore {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
@@ -16,6 +17,9 @@ extension HistoryStore {
                 group.sealing, group.fetching, group.partFetching, group.searching, group.verifying,
             ]
             invariant(group.isOpen || own.allSatisfy { $0 == nil }, "the closed \(id) has a job")
+            invariant(
+                group.mayHaveWork || !group.hasWork(as: id, under: settings),
+                "the work of \(id) is skipped")
             awaited += own
             group.runs.checkInvariants(of: id)
             group.parts.checkInvariants()

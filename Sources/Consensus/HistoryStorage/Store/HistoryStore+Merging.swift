@@ -51,9 +51,10 @@ extension HistoryStore {
     }
 
     /// The smallest of the groups' first merges, unless a shared run waits for its last readers.
-    private func nextMerge() -> (group: ReplicaGroupID, runs: [Run])? {
+    private mutating func nextMerge() -> (group: ReplicaGroupID, runs: [Run])? {
         var smallest: (group: ReplicaGroupID, runs: [Run])?
-        for (group, state) in groups where !isFrozen(state) {
+        for group in dirtyGroups() {
+            guard let state = groups[group], !isFrozen(state) else { continue }
             var merges = state.merges(in: scope(of: group), under: settings)
             merges.removeAll { runs in runs.contains { isListed($0, byAncestorOf: state) } }
             for runs in merges where 2 * runs.bytes < space.freeBytes {

@@ -72,13 +72,13 @@ public struct HistoryStore: Sendable {
     }
 
     struct Group: Sendable {
-        var runs = RunSet()
-        var parts = PartSet()
-        var purge: (any HistoryPurge)?
+        var runs = RunSet() { didSet { mayHaveWork = true } }
+        var parts = PartSet() { didSet { mayHaveWork = true } }
+        var purge: (any HistoryPurge)? { didSet { mayHaveWork = true } }
         /// Nil until the replica knows that users search the group.
         var searches: Searches?
         /// Nil also for a successor that has not received a snapshot with a seal yet.
-        var descent: Descent?
+        var descent: Descent? { didSet { mayHaveWork = true } }
         /// Of the awaited snapshot.
         var awaited = SealedContents()
         /// Whether the node has a replica.
@@ -86,7 +86,7 @@ public struct HistoryStore: Sendable {
         /// Whether that replica's group has ended.
         var isEnded = false
         /// Seals without a run, the oldest first.
-        var unwritten: [any MachineSealing] = []
+        var unwritten: [any MachineSealing] = [] { didSet { mayHaveWork = true } }
         /// When the writing of the last seal began.
         var sealedAt: Instant?
         var sealing: HistoryJob?
@@ -101,17 +101,19 @@ public struct HistoryStore: Sendable {
         /// Whether the group is known to have had no recovery.
         var hasOneHistory = false
         /// A half-fetched run that no job continues at the moment.
-        var partial: RunOutput?
+        var partial: RunOutput? { didSet { mayHaveWork = true } }
         /// Selects the replica that is asked first.
         var attempt = 0
         /// Seals in holes for which all replicas were asked in vain.
-        var unsupplied: [UInt64] = []
+        var unsupplied: [UInt64] = [] { didSet { mayHaveWork = true } }
         /// Seals in holes for which another replica has asked in vain.
-        var lostSeals: [ClosedRange<UInt64>] = []
+        var lostSeals: [ClosedRange<UInt64>] = [] { didSet { mayHaveWork = true } }
         /// What the other nodes are fetching.
         var loans: SortedMap<NodeID, Loan> = SortedMap()
         /// Whether `arrived` was reported for the awaited seal.
         var hasArrived = false
+        /// A dirty flag: each change that can make `hasWork` true sets it, and `tend` clears it.
+        var mayHaveWork = true
 
         /// Whether no replica has supplied a run or a part that is still needed.
         var isUnsupplied: Bool { !unsupplied.isEmpty || parts.unsupplied.first != nil }
@@ -425,66 +427,14 @@ public struct HistoryStore: Sendable {
     /// Removes what is no longer needed, and begins the jobs that are due.
     mutating func proceed(at now: Instant) {
         guard leftovers == nil else { return }
-        for group in groups.keys where groups[group]?.isOpen == true {
-            tidy(group, at: now)
-            sealIfDue(group, at: now)
-            fetchIfDue(group, at: now)
-            fetchPartIfDue(group, at: now)
+        for group in groups.keys {
+            tend(group, at: now)
             announceSearchesIfDue(group, at: now)
         }
         returnPartsIfDue()
         mergeIfDue()
         indexIfDue()
         updateDeadline()
-    }
-
-    private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
-        if !isMergingPaused, groups[group].map(isFrozen) == false {
-            let parts = groups.update(group) {
-                $0.parts.takeUseless(keptThrough: $0.runs.keptCount, awaited: $0.runs.awaited)
-            }
-            release(parts ?? [])
-        }
-        adoptLastCopies(of: group)
-        guard var state = groups[group] else { return }
-        let holes = state.runs.holes
-        state.unsupplied.removeAll { seal in !holes.contains { $0.contains(seal) } }
-        state.lostSeals.removeAll { seals in !holes.contains { $0.overlaps(seals) } }
-        if holes.isEmpty { state.runs.forgetEdges() }
-        tidyPartial(of: &state, holes: holes)
-        let awaited = hasAllObtainableFiles(group) ? state.runs.awaited : nil
-        let repaired = state.runs.takeRepaired()
-        let useless = state.runs.takeUselessAhead(
-            at: awaited == nil ? state.runs.seal : state.runs.wanted,
-            purge: state.purge)
-        let displaced = state.runs.takeDisplaced(sparing: runsInUse(state, at: now))
-        let arrived = state.hasArrived ? nil : awaited
-        state.hasArrived = state.hasArrived || awaited != nil
-        groups[group] = state
-        if !useless.isEmpty { distrust(useless, of: group) }
-        release(repaired + useless + displaced)
-        if isPlanted(.sharedRunRemovedEarly) {
-            remove(displaced.map(\.name).filter(scope(of: group).shares).map(\.file))
-        }
-        for run in repaired where !groups.values.contains(where: { $0.runs.damaged.contains(run) })
-        {
-            noteRepair(of: run.name.file)
-        }
-        if let arrived { directives.append(.arrived(group, arrived)) }
-    }
-
-    /// Removes a half-fetched run when others cover its seals, or when a purge covers it.
-    private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
-        guard let partial = state.partial else { return }
-        let (name, wanted) = (partial.name, state.runs.wanted)
-        let isCovered =
-            name.last.number <= wanted.number && !holes.contains { $0.overlaps(name.seals) }
-        let isForeign = wanted.number > 0 && name.last.lineage != wanted.lineage
-        guard isCovered || isForeign || name.awaitsPurge(state.purge) else {
-            return
-        }
-        state.partial = nil
-        remove([partial.file])
     }
 
     func output(of job: HistoryJob) -> RunOutput? {

@@ -54,6 +54,16 @@ struct RunSet: Sendable {
         return holes.filter { $0.lowerBound <= end }
     }
 
+    /// Whether exactly the needed runs are here, all intact, and no snapshot is awaited.
+    var isTidy: Bool {
+        guard damaged.isEmpty, displaced.isEmpty, ahead.isEmpty, awaited == nil,
+            foreignEdges.isEmpty, holes.isEmpty
+        else { return false }
+        return !zip(intact, intact.dropFirst()).contains { earlier, later in
+            earlier.name.contains(later.name) || later.name.contains(earlier.name)
+        }
+    }
+
     /// Stops the process if a replica could read a run that is not known to be of its history.
     func checkInvariants(of group: ReplicaGroupID) {
         invariant(keptCount <= seal.number, "\(group) keeps seal \(keptCount) of \(seal.number)")

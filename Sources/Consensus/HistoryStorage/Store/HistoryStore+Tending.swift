@@ -1,0 +1,89 @@
+import Base
+import LogStorage
+import Settings
+
+/// After most events the store looks for work in its groups. It skips a group that had none and has
+/// not changed since, so that an event costs little more on a node with many groups.
+///
+/// The flag is read through `update`, because a subscript would copy the whole `Group`.
+extension HistoryStore {
+    /// Removes the files that a replica no longer needs, and begins its next seal and fetches.
+    mutating func tend(_ group: ReplicaGroupID, at now: Instant) {
+        guard groups.update(group, { $0.isOpen && $0.mayHaveWork }) == true else { return }
+        tidy(group, at: now)
+        sealIfDue(group, at: now)
+        fetchIfDue(group, at: now)
+        fetchPartIfDue(group, at: now)
+        let settings = settings
+        groups.update(group) { $0.mayHaveWork = $0.hasWork(as: group, under: settings) }
+    }
+
+    /// The groups in which `mayHaveWork` is set, ascending.
+    mutating func dirtyGroups() -> [ReplicaGroupID] {
+        var dirty: [ReplicaGroupID] = []
+        groups.updateEach { group, state in
+            if state.mayHaveWork { dirty.append(group) }
+        }
+        return dirty
+    }
+
+    private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
+        if !isMergingPaused, groups[group].map(isFrozen) == false {
+            let parts = groups.update(group) {
+                $0.parts.takeUseless(keptThrough: $0.runs.keptCount, awaited: $0.runs.awaited)
+            }
+            release(parts ?? [])
+        }
+        adoptLastCopies(of: group)
+        guard var state = groups[group] else { return }
+        let holes = state.runs.holes
+        state.unsupplied.removeAll { seal in !holes.contains { $0.contains(seal) } }
+        state.lostSeals.removeAll { seals in !holes.contains { $0.overlaps(seals) } }
+        if holes.isEmpty { state.runs.forgetEdges() }
+        tidyPartial(of: &state, holes: holes)
+        let awaited = hasAllObtainableFiles(group) ? state.runs.awaited : nil
+        let repaired = state.runs.takeRepaired()
+        let useless = state.runs.takeUselessAhead(
+            at: awaited == nil ? state.runs.seal : state.runs.wanted,
+            purge: state.purge)
+        let displaced = state.runs.takeDisplaced(sparing: runsInUse(state, at: now))
+        let arrived = state.hasArrived ? nil : awaited
+        state.hasArrived = state.hasArrived || awaited != nil
+        groups[group] = state
+        if !useless.isEmpty { distrust(useless, of: group) }
+        release(repaired + useless + displaced)
+        if isPlanted(.sharedRunRemovedEarly) {
+            remove(displaced.map(\.name).filter(scope(of: group).shares).map(\.file))
+        }
+        for run in repaired where !groups.values.contains(where: { $0.runs.damaged.contains(run) })
+        {
+            noteRepair(of: run.name.file)
+        }
+        if let arrived { directives.append(.arrived(group, arrived)) }
+    }
+
+    /// Removes a half-fetched run when others cover its seals, or when a purge covers it.
+    private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
+        guard let partial = state.partial else { return }
+        let (name, wanted) = (partial.name, state.runs.wanted)
+        let isCovered =
+            name.last.number <= wanted.number && !holes.contains { $0.overlaps(name.seals) }
+        let isForeign = wanted.number > 0 && name.last.lineage != wanted.lineage
+        guard isCovered || isForeign || name.awaitsPurge(state.purge) else {
+            return
+        }
+        state.partial = nil
+        remove([partial.file])
+    }
+}
+
+extension HistoryStore.Group {
+    /// Whether anything is left to seal, fetch, merge or remove. Work that has to wait counts too,
+    /// so the answer does not depend on the time, the free space or other groups.
+    func hasWork(as group: ReplicaGroupID, under settings: HistorySettings) -> Bool {
+        guard unwritten.isEmpty, partial == nil, unsupplied.isEmpty, lostSeals.isEmpty,
+            runs.isTidy, parts.isTidy
+        else { return true }
+        return !merges(in: RunScope(of: group, descent: descent), under: settings).isEmpty
+    }
+}
