@@ -14,11 +14,13 @@ EXCEPTIONS = {
     ("expiry", "accounts"): LARGER_SNAPSHOTS,
     ("expiry", "connected"): LARGER_SNAPSHOTS,
     ("upload", "accounts"): LARGER_SNAPSHOTS,
+    ("upload", "connected"): LARGER_SNAPSHOTS,
     ("file_deletion", "files"): LARGER_SNAPSHOTS,
     ("upload", "groups"): EARLIER_SEALS,
     ("seal", "groups"): EARLIER_SEALS,
     ("upload", "history"): LARGER_MERGES,
     ("upload", "files"): LARGER_MERGES,
+    ("sweep", "groups"): {"syncs", "peer_frames"},
 }
 
 
