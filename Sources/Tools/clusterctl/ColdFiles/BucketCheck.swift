@@ -30,9 +30,10 @@ struct BucketCheck {
     static func afterRecovery(_ endpoints: AdminEndpoints)
         throws(ControlFailure) -> [String]
     {
-        // The reports also come in old formats, and while another group has no leader.
-        let reported = BucketStatus(try ClusterReport(endpoints.widened).survey)
-        guard let address = reported.address else { return [] }
+        // The reports also come in old formats, and before the group has elected a leader.
+        let reports = try ClusterReport(endpoints.widened).survey.reports
+        let groups = reports.flatMap { $0.health?.bucket ?? [] }
+        guard let address = groups.first?.address else { return [] }
         let calls = BucketCalls(endpoints.widened)
         let status = try calls.status()
         if status.state != .on, status.groups(in: .leaving).isEmpty {
