@@ -214,8 +214,9 @@ extension NodeInstance {
     }
 
     private mutating func advanceBucket(at moment: Moment) {
-        guard let owner = tables.clusterID?.ownerObject else { return }
         let led = isFenced || stopping != nil ? [] : BucketUpkeep.led(among: replicas)
+        guard !led.isEmpty || bucketUpkeep.hasGroups, let owner = tables.clusterID?.ownerObject
+        else { return }
         let (settings, now) = (plan.settings.bucket, agreed(moment))
         bucketUpkeep.isDeletingPaused = backup.isOpen
         let wanted = bucketUpkeep.advance(led, owner: owner, settings, at: now)

@@ -20,7 +20,7 @@ struct BucketSchedule: Sendable {
     }
 
     private static let batchPartsMaximum = 64
-    /// So many copied parts are cooled at once, which bounds the work of one seal.
+    /// With this many copied parts, cooling begins early. That bounds the work of one seal.
     private static let cooledPartsMaximum = 8_192
     private static let standstillMaximum: Duration = .seconds(24 * 60 * 60)
 
@@ -66,14 +66,15 @@ struct BucketSchedule: Sendable {
 
     // MARK: Choosing
 
-    mutating func next(in machine: MessageMachine, mayDelete: Bool, at now: Moment) -> BucketBatch
-        .Work?
-    {
+    mutating func next(
+        in machine: MessageMachine, mayDelete: Bool, at now: Moment
+    ) -> BucketBatch.Work? {
         guard let ledger = machine.bucketLedger else { return nil }
         for turn in 1...passes.count {
             let chore = Chore.allCases[(lastChore.rawValue + turn) % passes.count]
-            guard self[chore].notBefore <= now.monotonic, (chore == .claim) != ledger.isClaimed,
-                mayDelete || !chore.deletes, let parts = parts(for: chore, ledger, machine, at: now)
+            let isAllowed = ledger.isClaimed ? chore != .claim : chore == .claim
+            guard isAllowed, mayDelete || !chore.deletes, self[chore].notBefore <= now.monotonic,
+                let parts = parts(for: chore, ledger, machine, at: now)
             else { continue }
             lastChore = chore
             return (chore, parts)
@@ -97,17 +98,21 @@ struct BucketSchedule: Sendable {
             let rest = now.monotonic + min(idleDelay, settings.secondDeletionDelay)
             return continuePass(of: chore, ledger.deleted, restingUntil: rest) { $1 <= end }
         case .copy:
-            guard mayCopy, !wantsSeal else { return nil }
-            return partsToCopy(ledger, through: machine.lastSeal.number, at: now)
+            guard mayCopy, !wantsSeal,
+                let parts = partsToCopy(ledger, through: machine.lastSeal.number, at: now)
+            else { return nil }
+            // A part has no file until its seal is written, so it would count as unreadable.
+            let unwritten = machine.sealing?.seal.number ?? .max
+            return parts.allSatisfy { $0.seal < unwritten } ? parts : nil
         case .cool:
             let isOverdue = !ledger.copied.isEmpty && coolingDeadline <= now.monotonic
             let isDue = wantsSeal || isOverdue || ledger.copied.count >= Self.cooledPartsMaximum
             return mayCopy && isDue ? [] : nil
         case .probe:
             if let suspect, machine.standing(of: suspect) == .cold { return [suspect] }
-            return machine.coldPart(seed: epoch ^ UInt64(bitPattern: now.wall.milliseconds)).map {
-                [$0]
-            } ?? []
+            let part = machine.coldPart(seed: epoch ^ UInt64(bitPattern: now.wall.milliseconds))
+            // Without a part, the batch still checks the owner.
+            return part.map { [$0] } ?? []
         }
     }
 

@@ -42,6 +42,7 @@ public struct BucketUpkeep: Sendable {
     public init() {}
 
     public var isIdle: Bool { batch == nil }
+    public var hasGroups: Bool { !schedules.isEmpty }
     public var reports: [BucketReport] { schedules.values.map(\.report) }
 
     /// Call it about once a second, and when `handle` has left it idle.

@@ -16,6 +16,7 @@ struct BucketUpkeepTests {
     /// A result replaces the request's effect.
     private var fault: @Sendable (ObjectRequest.Action) -> ObjectResult? = { _ in nil }
     private var unreadable: AttachmentID?
+    private var writesSeals = true
     private var writesCount = 0
     private var seconds: Int64 = 0
     private var index: UInt64 = 0
@@ -45,6 +46,10 @@ struct BucketUpkeepTests {
             MessageCommand.attachment(command).encoded(), at: position, into: &effects)
         guard machine.wantsSeal else { return }
         _ = machine.apply(machine.sealCommand(stamp: index), at: position, into: &effects)
+        if writesSeals { writeSeal() }
+    }
+
+    private mutating func writeSeal() {
         if let rows = machine.sealing?.packRows() { _ = machine.adopt(rows: rows) }
     }
 
@@ -76,7 +81,8 @@ struct BucketUpkeepTests {
         switch directive {
         case .request(let request, let ticket): return (.answered(perform(request.action)), ticket)
         case .load(let part, _, let ticket):
-            return (.loaded(part.attachment == unreadable ? Bytes() : Self.content), ticket)
+            let hasFile = part.attachment != unreadable && part.seal != machine.sealing?.seal.number
+            return (.loaded(hasFile ? Self.content : Bytes()), ticket)
         case .propose(let command, _, let ticket):
             apply(.bucket(command))
             return ticket.map { (.proposed(isApplied: true), $0) }
@@ -121,6 +127,16 @@ struct BucketUpkeepTests {
         #expect(coldCount == 100 && upkeep.reports.map(\.waitingBytes) == [3])
         pass(seconds: 20)
         #expect(coldCount == 101 && failure.isEmpty)
+    }
+
+    @Test mutating func `waits until the files of a seal are written`() {
+        writesSeals = false
+        pass(seconds: 3)
+        #expect(machine.lastSeal.number == 1 && failure.isEmpty)
+        writesSeals = true
+        writeSeal()
+        pass(seconds: 2)
+        #expect(coldCount == 100)
     }
 
     @Test(arguments: [ObjectResult.missing, .bytes("abd"), .failure("timeout")])
