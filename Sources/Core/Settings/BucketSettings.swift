@@ -7,7 +7,8 @@ public struct BucketSettings: Hashable, Sendable {
 
     /// The age at which an attachment is copied into the bucket.
     public var after: Duration = .seconds(7 * 24 * 60 * 60)
-    /// The shortest interval at which a leader records how far it has copied.
+    /// The pause between a leader's passes over the parts to copy. It also bounds how long a
+    /// copied part waits to become cold.
     public var coolingInterval: Duration = .seconds(60 * 60)
     /// The time between the two deletions of an object. It must exceed the longest delay with
     /// which an earlier leader's write can reach the bucket.

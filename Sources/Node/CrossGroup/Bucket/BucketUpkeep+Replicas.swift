@@ -13,7 +13,7 @@ extension BucketUpkeep {
     public static func led(among replicas: ReplicaSet) -> [MessageMachine] {
         replicas.servedGroups.compactMap { group in
             guard replicas.withMachine(of: group, { $0.bucketLedger != nil }) == true,
-                replicas.isCaughtUpLeader(of: group), !replicas.hasEnded(group)
+                replicas.isCaughtUpLeader(of: group)
             else { return nil }
             return replicas.withMachine(of: group) { (machine: borrowing MessageMachine) in
                 copy machine

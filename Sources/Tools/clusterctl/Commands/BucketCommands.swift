@@ -66,13 +66,19 @@ struct BucketOnCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let calls = try BucketCalls(options)
         // If the cluster has another address, the order's refusal says more than a test would.
-        if try calls.status().address ?? order.address == order.address {
+        let present = try calls.status().address
+        if present ?? order.address == order.address {
             let tests = try calls.testNodes(at: order.address)
             guard tests.faults.isEmpty else {
                 throw .bad((["nothing was changed:"] + tests.faults).joined(separator: "\n"))
             }
             for node in tests.silent {
                 console.writeError("warning: \(node) does not answer, so its key was not tried")
+            }
+            if present == nil, tests.isOwned {
+                console.writeError(
+                    "warning: the prefix was used before, so it may still have erased files:"
+                        + " run \"clusterctl bucket check\"")
             }
         }
         let first = try calls.ask(AdminRoutes.bucketOn(order))

@@ -65,6 +65,17 @@ struct BucketCommandTests {
         #expect(bodies(of: "on", in: cluster).isEmpty && bodies(of: "parts", in: cluster).isEmpty)
     }
 
+    @Test(arguments: [BucketStatus.State.off, .on], [false, true])
+    func `on warns of an earlier use's files`(state: BucketStatus.State, isOwned: Bool) throws {
+        let access = BucketAccess(isOwned: isOwned)
+        let cluster = try TestCluster([
+            script(["": [status(state)], "/test": [access], "/on": [status(.on)]])
+        ])
+        let (outcome, _, errors) = cluster.run("bucket", "on", Self.address)
+        #expect(outcome == .good)
+        #expect(errors.contains("erased files") == (state == .off && isOwned))
+    }
+
     @Test func `on outlasts a split, and waits only for what was old at its start`() throws {
         let split = AdminError(code: "not_ready", message: "split")
         let cluster = try TestCluster([
