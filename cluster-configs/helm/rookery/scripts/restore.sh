@@ -13,7 +13,7 @@ sync "$data"
 
 write_initial_file "" ""
 clusterctl restore "$RESTORE" --config "$file" --scratch /scratch --into /scratch/nodes \
-    ${FILES:+--files "$FILES"}
+    ${ROOKERY_RESTORE_FILES:+--files "$ROOKERY_RESTORE_FILES"}
 # The files of an earlier attempt stay until their replacement has been fetched and checked.
 rm --recursive --force "${data:?}/$node"
 cp --recursive "/scratch/nodes/$node" "$data/$node"

@@ -40,8 +40,8 @@ spec:
           {{- include "rookery.container" . | nindent 10 }}
           {{- include "rookery.command" (list . "restore.sh") | nindent 10 }}
           {{- include "rookery.bucketEnvironment" . | nindent 10 }}
-            {{- include "rookery.variables" (dict
-              "RESTORE" .Values.restore "FILES" (.Values.restoreFiles | default "") "ORDINAL" $ordinal) | indent 12 }}
+            {{- include "rookery.variables" (dict "RESTORE" .Values.restore "ORDINAL" $ordinal
+              "ROOKERY_RESTORE_FILES" (.Values.restoreFiles | default "")) | indent 12 }}
           resources: {{ .Values.resources | default dict | toJson }}
           volumeMounts:
             {{- include "rookery.mounts" . | nindent 12 }}
