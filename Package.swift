@@ -238,8 +238,8 @@ let modules: [Module] = [
         name: "Backup", subject: .tools, kind: .pure,
         uses: [
             "Replication", "HistoryStorage", "Coordination", "Messages", "Membership", "Placement",
-            "Controller", "ZooKeeperWire", "Raft", "LogStorage", "Base", "Settings",
-        ], testUses: ["CrossGroup", "MessageWire", "MembershipWire", "ChatTypes"]),
+            "Controller", "MessageWire", "ZooKeeperWire", "Raft", "LogStorage", "Base", "Settings",
+        ], testUses: ["CrossGroup", "MembershipWire", "ChatTypes"]),
     Module(
         name: "ChatExports", subject: .tools, kind: .io, uses: ["SystemIO", "ChatTypes", "Base"],
         optimization: .size),
@@ -267,7 +267,7 @@ let modules: [Module] = [
         name: "simulate", subject: .faultSuites, kind: .test,
         uses: [
             "FaultTesting", "ClusterNode", "NodeRoster", "Backup", "Hooks", "Gateway",
-            "Replication",
+            "Replication", "Messages",
             "HistoryStorage", "Peering", "CoordinationService", "ClientCore", "Configuration",
             "Coordination", "MessageWire", "AdminWire", "ChatWire", "HTTPWire", "ZooKeeperWire",
             "Placement", "Raft", "LogStorage", "PushWire", "Credentials", "ChatTypes", "Base",
@@ -283,7 +283,7 @@ let modules: [Module] = [
         name: "costs", subject: .faultSuites, kind: .test,
         uses: [
             "Configuration", "ClusterNode", "Gateway", "PushWire", "Placement", "HistoryStorage",
-            "LogStorage", "Raft", "SystemIO", "Settings", "Base",
+            "LogStorage", "Raft", "Credentials", "SystemIO", "Settings", "Base",
         ], isProgram: true, hasTests: false, cTargets: ["CostProbes"]),
 ]
 

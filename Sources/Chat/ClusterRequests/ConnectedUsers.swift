@@ -19,10 +19,13 @@ public struct ConnectedUsers: Sendable {
         @inlinable public subscript(user: UserID) -> Bool? { hasTable ? table[user] : lookUp(user) }
 
         @usableFromInline @inline(never)
-        func lookUp(_ user: UserID) -> Bool? { locations[0].hasSocket(user, on: node) }
+        func lookUp(_ user: UserID) -> Bool? {
+            locations.read(at: 0) { $0.hasSocket(user, on: node) }
+        }
     }
 
-    /// One element, so that the copy for each turn's streams costs one reference.
+    /// One element, so that the copy for each turn's streams costs one reference. Frequent
+    /// look-ups use `read`, because the subscript would copy the element.
     private var locations = [SessionLocations()]
     /// A small cluster also keeps a table for each node, which is quicker to ask about each reader
     /// of an entry. Only used for look-ups.
@@ -53,15 +56,15 @@ public struct ConnectedUsers: Sendable {
     }
 
     public func isConnected(_ user: UserID) -> Bool {
-        locations[0].hasSocket(user, countingLostNodes: false)
+        locations.read(at: 0) { $0.hasSocket(user, countingLostNodes: false) }
     }
 
     public func isConnected(_ user: UserID, to node: NodeID) -> Bool {
-        locations[0].hasSocket(user, on: node) == true
+        locations.read(at: 0) { $0.hasSocket(user, on: node) } == true
     }
 
     /// The nodes on which the user has a session, ascending.
-    public func nodes(of user: UserID) -> [NodeID] { locations[0].nodes(of: user) }
+    public func nodes(of user: UserID) -> [NodeID] { locations.read(at: 0) { $0.nodes(of: user) } }
 
     /// Speeds up the next accesses to these users, if the table exceeds the processor's cache.
     public mutating func prefetch(_ users: [UserID]) { locations[0].prefetch(users) }
@@ -109,25 +112,33 @@ public struct ConnectedUsers: Sendable {
 
     // MARK: - Users of other nodes
 
-    public mutating func set(_ user: UserID, on node: NodeID, isHere: Bool) {
-        store(isHere ? true : nil, for: user, on: node)
+    /// Begins or ends a session. Returns whether the user had a socket on the node before.
+    @discardableResult
+    public mutating func set(_ user: UserID, on node: NodeID, isHere: Bool) -> Bool {
+        update(user, on: node) { _ in isHere ? true : nil }
     }
 
-    public mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool) {
-        guard locations[0].hasSocket(user, on: node) != nil else { return }
-        store(hasSocket, for: user, on: node)
+    /// Changes a session if it exists. Returns whether the user had a socket on the node before.
+    @discardableResult
+    public mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool) -> Bool {
+        update(user, on: node) { $0 == nil ? nil : hasSocket }
     }
 
     public mutating func replace(_ users: [UserID], suspended: [UserID], on node: NodeID) {
         locations[0].removeAll(on: node)
         byNode.removeValue(forKey: node)
-        for user in users { store(true, for: user, on: node) }
-        for user in suspended { store(false, for: user, on: node) }
+        for user in users { update(user, on: node) { _ in true } }
+        for user in suspended { update(user, on: node) { _ in false } }
     }
 
-    private mutating func store(_ hasSocket: Bool?, for user: UserID, on node: NodeID) {
-        locations[0].set(user, on: node, hasSocket: hasSocket)
-        if !isLarge { byNode[node, default: HashTable()][user] = hasSocket }
+    /// Each node does this for all sessions of the cluster, so it searches the table only once.
+    @inline(__always) @discardableResult
+    private mutating func update(
+        _ user: UserID, on node: NodeID, _ change: (_ hasSocket: Bool?) -> Bool?
+    ) -> Bool {
+        let old = locations[0].update(user, on: node, change)
+        if !isLarge { byNode[node, default: HashTable()][user] = change(old) }
+        return old == true
     }
 
     // MARK: - Lost nodes
@@ -142,11 +153,11 @@ public struct ConnectedUsers: Sendable {
 
     /// Whether the user has a socket, or had one on a lost node and may still come back.
     public func mayBeConnected(_ user: UserID) -> Bool {
-        locations[0].hasSocket(user, countingLostNodes: true)
+        locations.read(at: 0) { $0.hasSocket(user, countingLostNodes: true) }
     }
 
     /// When `takeLostUsers` has work.
-    public var nextDeadline: Instant? { locations[0].nextSweep }
+    public var nextDeadline: Instant? { locations.read(at: 0) { $0.nextSweep } }
 
     /// Takes some users of lost nodes whose time to come back is over, with the time of the loss.
     public mutating func takeLostUsers(at now: Instant) -> HashTable<UserID, WallTime> {

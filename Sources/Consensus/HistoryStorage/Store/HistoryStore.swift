@@ -21,6 +21,8 @@ public struct HistoryStore: Sendable {
         case disk([StorageDirective])
         /// Report with `completed(_:with:at:)`.
         case work(HistoryJob, HistoryWork)
+        /// Report with `completed(_:with:at:)`, too.
+        case bucket(HistoryJob, ObjectRequest)
         /// Send it to one of the group's other replicas: the same for the same `attempt`.
         case ask(ReplicaGroupID, HistoryMessage, attempt: Int)
         case answer(ReplicaGroupID, HistoryMessage, to: RunPeer)
@@ -53,6 +55,7 @@ public struct HistoryStore: Sendable {
         case partFetching(PartFetching)
         case searching(Searching)
         case reading(Reading)
+        case coldReading(ColdReading)
         case copying(Copying)
         case supplying(Supplying)
         case verifying(Verifying)
@@ -69,13 +72,13 @@ public struct HistoryStore: Sendable {
     }
 
     struct Group: Sendable {
-        var runs = RunSet()
-        var parts = PartSet()
-        var purge: (any HistoryPurge)?
+        var runs = RunSet() { didSet { mayHaveWork = true } }
+        var parts = PartSet() { didSet { mayHaveWork = true } }
+        var purge: (any HistoryPurge)? { didSet { mayHaveWork = true } }
         /// Nil until the replica knows that users search the group.
         var searches: Searches?
         /// Nil also for a successor that has not received a snapshot with a seal yet.
-        var descent: Descent?
+        var descent: Descent? { didSet { mayHaveWork = true } }
         /// Of the awaited snapshot.
         var awaited = SealedContents()
         /// Whether the node has a replica.
@@ -83,7 +86,7 @@ public struct HistoryStore: Sendable {
         /// Whether that replica's group has ended.
         var isEnded = false
         /// Seals without a run, the oldest first.
-        var unwritten: [any MachineSealing] = []
+        var unwritten: [any MachineSealing] = [] { didSet { mayHaveWork = true } }
         /// When the writing of the last seal began.
         var sealedAt: Instant?
         var sealing: HistoryJob?
@@ -98,17 +101,19 @@ public struct HistoryStore: Sendable {
         /// Whether the group is known to have had no recovery.
         var hasOneHistory = false
         /// A half-fetched run that no job continues at the moment.
-        var partial: RunOutput?
+        var partial: RunOutput? { didSet { mayHaveWork = true } }
         /// Selects the replica that is asked first.
         var attempt = 0
         /// Seals in holes for which all replicas were asked in vain.
-        var unsupplied: [UInt64] = []
+        var unsupplied: [UInt64] = [] { didSet { mayHaveWork = true } }
         /// Seals in holes for which another replica has asked in vain.
-        var lostSeals: [ClosedRange<UInt64>] = []
+        var lostSeals: [ClosedRange<UInt64>] = [] { didSet { mayHaveWork = true } }
         /// What the other nodes are fetching.
         var loans: SortedMap<NodeID, Loan> = SortedMap()
         /// Whether `arrived` was reported for the awaited seal.
         var hasArrived = false
+        /// A dirty flag: each change that can make `hasWork` true sets it, and `tend` clears it.
+        var mayHaveWork = true
 
         /// Whether no replica has supplied a run or a part that is still needed.
         var isUnsupplied: Bool { !unsupplied.isEmpty || parts.unsupplied.first != nil }
@@ -140,6 +145,12 @@ public struct HistoryStore: Sendable {
     var fetchesFreeAt = Instant(nanoseconds: 0)
     var space = (freeBytes: Int.max, isAmple: true)
     var directives = DirectiveQueue<Directive>()
+    /// One element, on the heap, so that the node stays small.
+    private var boxedCold: [ColdState]
+    var cold: ColdState {
+        get { boxedCold[0] }
+        _modify { yield &boxedCold[0] }
+    }
 
     public internal(set) var counts = HistoryCounts()
     /// Whether the last attempt to write a seal found no space.
@@ -165,6 +176,7 @@ public struct HistoryStore: Sendable {
         self.transfer = transfer
         self.indexer = indexer
         self.random = random
+        boxedCold = [ColdState(cache: ColdCache(bytesMaximum: 0))]
         var (parts, names) = ([AttachmentPart](), [FileName]())
         for file in files.contents.keys where RunName.isHistory(file) {
             if let part = AttachmentPart(file) { parts.append(part) } else { names.append(file) }
@@ -198,6 +210,11 @@ public struct HistoryStore: Sendable {
         }
     }
 
+    /// Gives the store memory for the cold parts that were read last. It begins without any.
+    public mutating func cacheColdParts(bytesMaximum: Int) {
+        cold.cache = ColdCache(bytesMaximum: bytesMaximum)
+    }
+
     /// Mutating, so that the store is not copied each time that a turn asks.
     public var hasDirectives: Bool { mutating get { !directives.isEmpty } }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
@@ -228,7 +245,7 @@ public struct HistoryStore: Sendable {
             $0.attempt = attempt
             $0.offering = nil
             $0.runs.open(at: seal, in: scope, trustsAll: trustsAll)
-            $0.parts.replace(with: contents.parts, at: seal.number)
+            $0.parts.replace(with: contents, at: seal.number)
             $0.purge = contents.purge
         }
         if groups[group]?.unpurged.isEmpty == false { isPurging = true }
@@ -285,7 +302,7 @@ public struct HistoryStore: Sendable {
         groups.update(group) {
             // Only a received snapshot is ahead of the replica's own seals.
             if seal.number > $0.runs.seal.number {
-                $0.parts.replace(with: $0.awaited.parts, at: seal.number)
+                $0.parts.replace(with: $0.awaited, at: seal.number)
                 $0.purge = $0.awaited.purge
             }
             $0.runs.keep(seal)
@@ -303,7 +320,7 @@ public struct HistoryStore: Sendable {
         inherit(contents, after: groups[group]?.runs.seal ?? .none, by: group)
         groups.update(group) {
             $0.runs.expect(seal)
-            $0.parts.expect(contents.parts)
+            $0.parts.expect(contents)
             $0.awaited = contents
             $0.hasArrived = false
         }
@@ -339,6 +356,7 @@ public struct HistoryStore: Sendable {
     /// - Parameter isAmple: whether merges may use space.
     public mutating func measured(freeBytes: Int, isAmple: Bool, at now: Instant) {
         space = (freeBytes, isAmple)
+        forgetOldBucketFailure(at: now)
         proceed(at: now)
     }
 
@@ -352,7 +370,7 @@ public struct HistoryStore: Sendable {
         case .offer(let files):
             receive(Offer(files: files, question: message.job, peer: peer), for: group, at: now)
         case .offerReply(let reply): note(reply, to: message.job, of: group, at: now)
-        case .run, .piece, .chunks, .nothing, .gone, .lost:
+        case .run, .piece, .chunks, .nothing, .gone, .lost, .unneeded:
             guard timers[message.job]?.isAsking == true else { return }
             if case .fetching(let fetching)? = jobs[message.job], !fetching.awaits(message.content)
             {
@@ -395,6 +413,7 @@ public struct HistoryStore: Sendable {
         case .partFetching(let fetching): continuePartFetching(job, fetching, event, at: now)
         case .searching(let searching): continueSearching(job, searching, event, at: now)
         case .reading(let reading): continueReading(job, reading, event, at: now)
+        case .coldReading(let reading): continueColdReading(job, reading, event, at: now)
         case .copying(let copying): continueCopying(job, copying, event, at: now)
         case .supplying(let supplying): continueSupplying(job, supplying, event)
         case .verifying(let verifying): continueVerifying(job, verifying, event, at: now)
@@ -408,65 +427,14 @@ public struct HistoryStore: Sendable {
     /// Removes what is no longer needed, and begins the jobs that are due.
     mutating func proceed(at now: Instant) {
         guard leftovers == nil else { return }
-        for group in groups.keys where groups[group]?.isOpen == true {
-            tidy(group, at: now)
-            sealIfDue(group, at: now)
-            fetchIfDue(group, at: now)
-            fetchPartIfDue(group, at: now)
+        for group in groups.keys {
+            tend(group, at: now)
             announceSearchesIfDue(group, at: now)
         }
+        returnPartsIfDue()
         mergeIfDue()
         indexIfDue()
         updateDeadline()
-    }
-
-    private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
-        if !isMergingPaused, groups[group].map(isFrozen) == false {
-            let parts = groups.update(group) {
-                $0.parts.takeUseless(keptThrough: $0.runs.keptCount)
-            }
-            release(parts ?? [])
-        }
-        adoptLastCopies(of: group)
-        guard var state = groups[group] else { return }
-        let holes = state.runs.holes
-        state.unsupplied.removeAll { seal in !holes.contains { $0.contains(seal) } }
-        state.lostSeals.removeAll { seals in !holes.contains { $0.overlaps(seals) } }
-        if holes.isEmpty { state.runs.forgetEdges() }
-        tidyPartial(of: &state, holes: holes)
-        let awaited = hasAllObtainableFiles(group) ? state.runs.awaited : nil
-        let repaired = state.runs.takeRepaired()
-        let useless = state.runs.takeUselessAhead(
-            at: awaited == nil ? state.runs.seal : state.runs.wanted,
-            purge: state.purge)
-        let displaced = state.runs.takeDisplaced(sparing: runsInUse(state, at: now))
-        let arrived = state.hasArrived ? nil : awaited
-        state.hasArrived = state.hasArrived || awaited != nil
-        groups[group] = state
-        if !useless.isEmpty { distrust(useless, of: group) }
-        release(repaired + useless + displaced)
-        if isPlanted(.sharedRunRemovedEarly) {
-            remove(displaced.map(\.name).filter(scope(of: group).shares).map(\.file))
-        }
-        for run in repaired where !groups.values.contains(where: { $0.runs.damaged.contains(run) })
-        {
-            noteRepair(of: run.name.file)
-        }
-        if let arrived { directives.append(.arrived(group, arrived)) }
-    }
-
-    /// Removes a half-fetched run when others cover its seals, or when a purge covers it.
-    private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
-        guard let partial = state.partial else { return }
-        let (name, wanted) = (partial.name, state.runs.wanted)
-        let isCovered =
-            name.last.number <= wanted.number && !holes.contains { $0.overlaps(name.seals) }
-        let isForeign = wanted.number > 0 && name.last.lineage != wanted.lineage
-        guard isCovered || isForeign || name.awaitsPurge(state.purge) else {
-            return
-        }
-        state.partial = nil
-        remove([partial.file])
     }
 
     func output(of job: HistoryJob) -> RunOutput? {
@@ -475,7 +443,8 @@ public struct HistoryStore: Sendable {
         case .merging(let merging): merging.output
         case .fetching(let fetching): fetching.download?.output
         case .supplying(let supplying): supplying.output
-        case .indexing, .partFetching, .searching, .reading, .copying, .verifying, .scrubbing, nil:
+        case .indexing, .partFetching, .searching, .reading, .coldReading, .copying, .verifying,
+            .scrubbing, nil:
             nil
         }
     }

@@ -14,6 +14,9 @@ extension NodeInstance {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
         sendTestMail(at: moment, into: &directives)
+        while let (connection, request) = admin.takeObjectRequest() {
+            startWork(.bucket(request), for: .admin(connection), into: &directives)
+        }
         guard
             let (connection, steps) = admin.takeOperation(
                 pages: monitor.pages, at: agreed(moment), into: &directives)
@@ -66,6 +69,9 @@ extension NodeInstance {
             case .write(let operations, let next):
                 admin.suspend(next, of: connection)
                 writeTables(operations, for: .order(for: connection), at: moment)
+            case .request(let action, let address, let next):
+                admin.suspend(next, of: connection)
+                admin.send(ObjectRequest(action, at: address), for: connection)
             case .refuse(let status, let error):
                 note(steps.change, .failed(error.message))
                 admin.respond(AdminAnswer(status: status, body: error.encoded()), to: connection)
@@ -139,7 +145,7 @@ extension NodeInstance {
         let facts = BackupSource.Facts(
             isRegistered: isReady && !isFenced, format: tables.format,
             led: ledGroups)
-        backup.serve(request, for: connection, facts, history, at: moment.monotonic)
+        backup.serve(request, for: connection, facts, history, replicas, at: moment.monotonic)
         history.isMergingPaused = backup.isOpen
     }
 
@@ -157,9 +163,12 @@ extension NodeInstance {
                 (status.captures, status.runs) = (backup.captures, runs)
                 admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: connection)
             case .answer(let answer, let connection): admin.respond(answer, to: connection)
-            case .copy(let step, let connection):
-                startWork(
-                    .history(step), for: .backup(.copying(for: connection)), into: &directives)
+            case .copy(let step, let object, let connection):
+                let purpose = BackupWork.copying(for: connection, orElse: object)
+                startWork(.history(step), for: .backup(purpose), into: &directives)
+            case .fetch(let object, let connection):
+                let purpose = BackupWork.copying(for: connection, orElse: nil)
+                startWork(.bucket(object), for: .backup(purpose), into: &directives)
             case .remove(let change): removeFromOutbox(change, at: moment)
             case .encode(let state, let group, let number):
                 startWork(

@@ -1,4 +1,5 @@
 import Base
+import ClusterRequests
 import CrossGroup
 import HistoryStorage
 import LogStorage
@@ -22,6 +23,8 @@ extension NodeInstance {
                 directives.append(.storage(.bulk, steps))
             case .work(let job, let step):
                 startWork(.history(step), for: .history(job), into: &directives)
+            case .bucket(let job, let request):
+                startWork(.bucket(request), for: .history(job), into: &directives)
             case .ask(let group, let question, let attempt):
                 let sources = history.sources(of: group, replicas: replicas, at: moment.monotonic)
                     .filter { peers.isOpen($0.node, .bulk) }
@@ -51,13 +54,24 @@ extension NodeInstance {
             case .supply(let report): rebuilder.handle(.supplied(report), at: moment.monotonic)
             case .wantLogCheck: history.scrub(storage.check, at: moment.monotonic)
             case .logChecked(let damage): for file in damage { repair(file, at: moment) }
+            case .observe(.purged):
+                storage.log.renewFiles()
+                purge.runsWerePurged()
+                reportPurgeIfFinished(into: &directives)
             case .observe(let observation):
-                if observation == .purged { storage.log.renewFiles() }
                 repairs.note(observation, at: moment.wall)
                 directives.append(.observe(.history(observation)))
             }
         }
         history.reuse(taken.finish())
+    }
+
+    mutating func reportPurgeIfFinished(into directives: inout [NodeDirective]) {
+        guard purge.isWaiting else { return }
+        let groups = replicas.groups.map { group in
+            (group, replicas.withMachine(of: group) { $0.bucket?.doomedCount ?? 0 } ?? 0)
+        }
+        if purge.finish(groups) { directives.append(.observe(.history(.purged))) }
     }
 
     // MARK: Readings
@@ -87,6 +101,12 @@ extension NodeInstance {
         return true
     }
 
+    mutating func readCold(_ range: ColdRange, for purpose: RequestPurpose, at moment: Moment) {
+        let ticket = work.begin(for: .coldBytes(for: purpose)).rawValue
+        let group = group(of: range.part.attachment.route)
+        history.read(cold: range, of: group, ticket: ticket, at: moment.monotonic)
+    }
+
     mutating func readingEnded(
         _ ticket: WorkID, with bytes: Bytes, isRefusal: Bool, at moment: Moment
     ) {
@@ -97,6 +117,9 @@ extension NodeInstance {
         case .download(let request, let group, _):
             let response = decode(.done(bytes), from: group, as: .query)
             answer(request, with: response, at: moment)
+        case .coldBytes(let purpose):
+            let page: MessageAnswer = isRefusal ? .refused(.unreadable) : .attachment(.bytes(bytes))
+            finish(purpose, with: .page(page), at: moment)
         case .lookup(let group, let replica, let lookup, _):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)
@@ -164,6 +187,57 @@ extension NodeInstance {
     mutating func finishRepairs(rewritten: FileName? = nil) {
         for file in repairs.finish(rewritten: rewritten, storage: storage) {
             history.noteRepair(of: file)
+        }
+    }
+}
+
+/// What `BucketUpkeep` wants from the rest of the node.
+extension NodeInstance {
+    /// Call it about once a second.
+    mutating func tendBucket(at moment: Moment) {
+        guard isReady, tables.format >= .fifth else { return }
+        advanceBucket(at: moment)
+        guard stopping == nil else { return }
+        let wanted = bucketUpkeep.leave(replicas) {
+            history.hasAllParts(of: $0, keptThrough: $1, where: $2)
+        }
+        bucketDirectives += wanted
+    }
+
+    mutating func continueBucket(
+        _ ticket: BucketUpkeep.Ticket, with event: BucketUpkeep.Event, at moment: Moment
+    ) {
+        bucketUpkeep.isDeletingPaused = backup.isOpen
+        let wanted = bucketUpkeep.handle(event, for: ticket, at: moment.monotonic)
+        bucketDirectives += wanted
+        if bucketUpkeep.isIdle { advanceBucket(at: moment) }
+    }
+
+    private mutating func advanceBucket(at moment: Moment) {
+        let led = isFenced || stopping != nil ? [] : BucketUpkeep.led(among: replicas)
+        guard !led.isEmpty || bucketUpkeep.hasGroups, let owner = tables.clusterID?.ownerObject
+        else { return }
+        let (settings, now) = (plan.settings.bucket, agreed(moment))
+        bucketUpkeep.isDeletingPaused = backup.isOpen
+        let wanted = bucketUpkeep.advance(led, owner: owner, settings, at: now)
+        bucketDirectives += wanted
+    }
+
+    mutating func carryOutBucket(at moment: Moment, into directives: inout [NodeDirective]) {
+        let taken = bucketDirectives
+        bucketDirectives = []
+        for directive in taken {
+            switch directive {
+            case .request(let request, let ticket):
+                startWork(.bucket(request), for: .upkeep(ticket), into: &directives)
+            case .load(let part, let group, let ticket):
+                read(WholePartReading(part), of: group, for: .upkeep(ticket), at: moment)
+            case .propose(let command, let group, let ticket):
+                let purpose = ticket.map(RequestPurpose.upkeep) ?? .unawaited
+                submit(
+                    .groupCommand(.attachment(.bucket(command)), group), for: purpose, at: moment)
+            case .observe(let group, let event): observations.append(.bucket(group, event))
+            }
         }
     }
 }

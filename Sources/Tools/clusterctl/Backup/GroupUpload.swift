@@ -12,6 +12,8 @@ struct GroupUpload {
     struct Source {
         let backup: StoredBackup
         let group: BackupManifest.Group
+        /// Whether the group kept attachments in a bucket.
+        let usedBucket: Bool
 
         var time: WallTime { backup.manifest.time }
     }

@@ -1,4 +1,6 @@
+import AdminWire
 import Backup
+import Base
 
 /// `s3://BUCKET/PATH`, where a command also takes a path of this machine.
 struct BucketAddress: CustomStringConvertible {
@@ -32,13 +34,22 @@ struct BucketAddress: CustomStringConvertible {
                 "a bucket's name has 3 to 63 characters out of a-z, 0-9, \".\" and \"-\", and"
                     + " begins and ends with a letter or a digit")
         }
-        guard path.allSatisfy(Self.isPathPart),
+        guard path.allSatisfy(BucketOrder.isPathPart),
             path.joined(separator: "/").utf8.count <= Self.pathBytesMaximum
         else {
             throw refusal(
                 "the prefix has up to \(Self.pathBytesMaximum) characters out of A-Z, a-z, 0-9,"
                     + " \".\", \"_\" and \"-\", with single slashes between its parts")
         }
+    }
+
+    /// The place of a cluster's attachments. It needs a prefix, and must fit a command.
+    init(ofAttachments text: String) throws(ControlFailure) {
+        let maximum = ObjectRequest.addressBytesMaximum
+        guard let address = try BucketAddress(text), !address.path.isEmpty,
+            address.description.utf8.count <= maximum
+        else { throw .usage("ADDRESS must be s3://BUCKET/PREFIX, in up to \(maximum) characters") }
+        self = address
     }
 
     /// Also true for `s3:/…`, which programs that tidy up paths make of an address.
@@ -72,11 +83,5 @@ struct BucketAddress: CustomStringConvertible {
         }
         return (3...63).contains(name.count) && isPlain(name.first) && isPlain(name.last)
             && name.allSatisfy { isPlain($0) || $0 == "." || $0 == "-" }
-    }
-
-    /// These characters need no escapes in a URL, in XML or in a shell.
-    private static func isPathPart(_ part: String) -> Bool {
-        !["", ".", ".."].contains(part)
-            && part.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) }
     }
 }

@@ -33,6 +33,7 @@ struct GroupRecoverCommand: Command {
             decided. In format 2 the command says what is left to you.
             --backup and --empty need format 4, and are refused while a node that answers has data
             of the group. The backup must be of this cluster, and from after the group's split.
+            If attachments are in a bucket, the command ends with "bucket check".
             JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome
             is null without --accept-loss, and unprotected is a list of sentences. With --backup
             or --empty also {source, backup_time}.
@@ -79,6 +80,10 @@ struct GroupRecoverCommand: Command {
             for index in recoveries.indices { try carryOut(&recoveries[index], endpoints) }
         }
         console.write(options.printsJSON ? json(recoveries) : text(recoveries))
+        if acceptsLoss {
+            let groups = recoveries.map(\.group)
+            BucketCheck.report(afterRecoveryOf: groups, endpoints, options, &console)
+        }
         guard !recoveries.isEmpty, !acceptsLoss else { return .good }
         console.writeError("nothing was changed: repeat it with --accept-loss to go on")
         return .bad

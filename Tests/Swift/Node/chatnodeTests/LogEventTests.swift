@@ -99,6 +99,7 @@ struct LogEventTests {
             .history(.damaged(file, what: "x")), .history(.outOfSpace(run.name)),
             .history(.scrubbed(bytes: 9)), .history(.purged),
             .history(.indexDropped(file, what: "x")),
+            .history(.coldReadFailed(file, what: "x")),
             .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
             .started(NodeID(1), Incarnation(1), id), .identified(id), .stopping, .fenced, .unfenced,
             .ringFollowed(RingEpoch(2), arcsHere: 5), .clockOff(milliseconds: -6_000),
@@ -146,6 +147,7 @@ struct LogEventTests {
             .roster(.otherCluster(OtherClusters.Sighting(address: "a:1", id: id, ownID: .unknown))),
             .roster(.undecodable(.invalid(what: "x", offset: 0))),
             .audit(AuditedChange(.mailTest, .done)),
+            .audit(AuditedChange(.bucket(action: "off"), .done)),
             .audit(AuditedChange(.reportClosing(.init(3)), .done)),
             .audit(AuditedChange(.pushTest(UserID(17)), .done)),
             .audit(AuditedChange(.account(UserID(17), action: "disable"), .done)),
@@ -221,7 +223,8 @@ struct LogEventTests {
                 "coordination.rejected_session", "coordination.rejected_write",
                 "gateway.failed_check", "gateway.failed_notice", "gateway.failed_reset_code",
                 "gateway.impossible_change",
-                "history.dropped_index", "history.failed_read", "history.postponed_run",
+                "history.dropped_index", "history.failed_cold_read", "history.failed_read",
+                "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_decoding_answer",
                 "node.failed_hashing", "node.failed_issuer_code", "node.failed_issuer_keys",
@@ -279,6 +282,7 @@ struct LogEventTests {
     private static let rows = """
         audit.requested_account_change info actor user action result
         audit.requested_backup info actor result
+        audit.requested_bucket_change info actor action result
         audit.requested_cancellation info actor group result
         audit.requested_deletion info actor result
         audit.requested_group_change info actor group peer action result
@@ -339,6 +343,7 @@ struct LogEventTests {
         history.detected_damage error file reason
         history.dropped_index warn file reason
         history.failed_bucket warn group reason
+        history.failed_cold_read warn file reason
         history.failed_read error group chat
         history.fetched_run info file peer bytes
         history.finished_purge info
