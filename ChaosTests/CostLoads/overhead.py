@@ -136,6 +136,7 @@ def check_overhead(path: pathlib.Path, reports: pathlib.Path | None) -> None:
         print(f"\noverhead of a {role} of g0")
         for name, counts in (parts | {"all": total}).items():
             print_row(name, counts)
+        print(f"without the kernel, that is {share(total | {'frames': 0}):.1%}")
         own = OWN_SOCKETS_BYTES + small[role]["memory"]
         factor = (own + total["memory"]) / (own + few_sessions["memory"])
         print(f"with its own sockets, its memory grows {factor:.2f} times")
