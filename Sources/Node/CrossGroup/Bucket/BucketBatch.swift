@@ -26,6 +26,8 @@ struct BucketBatch: Sendable {
     let epoch: UInt64
     /// How many parts waited for a seal when the batch began.
     let copiedCount: Int
+    /// Whether the group's previous batch has failed at the owner.
+    var followsOwnerFailure = false
     private let address: String
     private let owner: Bytes
     private var startedCount = 0
@@ -94,7 +96,9 @@ struct BucketBatch: Sendable {
         }
         if isPlanted(.bucketOwnerIgnored) { ownerFailure = nil }
         if ownerFailure != nil { isStopped = true }
-        if result == .missing, copiedCount > 0 { return [propose(.recopy)] }
+        // A bucket that keeps failing may be gone, and be replaced by one that has only the owner.
+        let mayBeEmpty = result == .missing || ownerFailure != nil && followsOwnerFailure
+        if mayBeEmpty, copiedCount > 0 { return [propose(.recopy)] }
         if isPlanted(.objectDeletedOnce), work.chore == .deleteAgain {
             (done, startedCount) = (work.parts, work.parts.count)
         }

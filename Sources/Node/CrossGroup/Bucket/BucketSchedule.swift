@@ -37,7 +37,7 @@ struct BucketSchedule: Sendable {
     private var nextQuietSeal: Instant
     private var nextCount: Instant
     private var lastProgress: Instant
-    private var ownerFailure: String?
+    private(set) var ownerFailure: String?
     private var unreadable: AttachmentPart?
     /// The part whose probe has failed. It is probed until it is intact or has ended.
     private var suspect: AttachmentPart?

@@ -75,7 +75,8 @@ public struct BucketUpkeep: Sendable {
                     in: machine, mayDelete: mayDelete, at: now)
             else { continue }
             (batchesCount, lastGroup) = (batchesCount + 1, machine.group)
-            let begun = BucketBatch(batchesCount, work, of: machine.group, ledger, owner: owner)
+            var begun = BucketBatch(batchesCount, work, of: machine.group, ledger, owner: owner)
+            begun.followsOwnerFailure = schedules[machine.group]?.ownerFailure != nil
             batch = begun
             return directives + [begun.firstRequest]
         }

@@ -200,6 +200,15 @@ struct BucketUpkeepTests {
         #expect(coldCount == 100 && objects.count == 101)
     }
 
+    @Test mutating func `copies again after a lost bucket was replaced`() {
+        copyAllButTheFirst()
+        fault = { _ in .failure("no such bucket") }
+        pass(seconds: 15)
+        (objects, fault) = (["owner": "us"], { _ in nil })
+        pass(seconds: 15)
+        #expect(coldCount == 100 && objects.count == 101)
+    }
+
     @Test mutating func `deletes after a backup, and again after a late write`() throws {
         pass(seconds: 2)
         let part = try #require(machine.coldParts.first)
