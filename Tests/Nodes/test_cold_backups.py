@@ -36,6 +36,7 @@ class ColdBackups(unittest.TestCase):
         self.assert_a_deleted_object_needs_another_capture()
         self.assert_a_purge_waits_for_the_deletion()
         self.assert_a_copy_erases_only_its_own_files()
+        self.assert_a_gap_in_the_backup_stops_no_other_repair()
 
     def parts(self, prefix):
         objects = self.bucket.objects.copy()
@@ -98,6 +99,14 @@ class ColdBackups(unittest.TestCase):
             if not self.parts("files-2/"):
                 break
         self.assertEqual(len(self.parts("files/")), 15)
+
+    def assert_a_gap_in_the_backup_stops_no_other_repair(self):
+        objects, live = self.bucket.objects, self.parts("files/")
+        del objects[live[b"file 1"]], objects[self.parts("nightly/")[b"file 1"]]
+        objects[live[b"file 2"]] = (bytes(1 << 20), *objects[live[b"file 2"]][1:])
+        found = self.cluster.control("bucket", "check", "--from", BACKUPS, "--accept-loss")
+        self.assertEqual([found[kind] for kind in ("missing", "restored", "lost")], [1, 1, 0])
+        self.assertEqual(self.cluster.order("bucket", "check", "--accept-loss")["lost"], 1)
 
 
 if __name__ == "__main__":

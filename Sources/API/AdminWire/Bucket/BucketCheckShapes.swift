@@ -164,6 +164,21 @@ public struct PartStandings: AdminShape {
     }
 }
 
+public struct PartQuery: AdminInput {
+    public let part: AttachmentPart
+
+    public init(_ part: AttachmentPart) { self.part = part }
+
+    public var parts: AdminParts { AdminParts(query: "key=\(part.objectKey)") }
+
+    public init(parts: AdminParts) throws(AdminFailure) {
+        guard let named = AttachmentPart(objectKey: parts.value(of: "key") ?? "") else {
+            throw .invalidField("key", expected: "the key of a part")
+        }
+        part = named
+    }
+}
+
 /// Puts the object of a cold part back. Without bytes, it accepts the loss of the attachment.
 public struct PartRepair: AdminInput {
     public let part: AttachmentPart
@@ -178,9 +193,7 @@ public struct PartRepair: AdminInput {
     }
 
     public init(parts: AdminParts) throws(AdminFailure) {
-        guard let part = AttachmentPart(objectKey: parts.value(of: "key") ?? "") else {
-            throw .invalidField("key", expected: "the key of a part")
-        }
+        let part = try PartQuery(parts: parts).part
         let acceptsLoss = parts.body.isEmpty && parts.value(of: "accept_loss") == "true"
         guard acceptsLoss || part.matches(parts.body) else {
             throw .invalidField("body", expected: "the bytes of the part")

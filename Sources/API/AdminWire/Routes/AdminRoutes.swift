@@ -120,6 +120,8 @@ public enum AdminRoutes {
         .post, "/admin/v1/bucket/objects")
     public static let partStandings = AdminRoute<StandingsQuery, PartStandings>(
         .post, "/admin/v1/bucket/standings")
+    /// The part's file on this node's disk; 404 unless it is there and intact.
+    public static let localPart = AdminRoute<PartQuery, Bytes>(.get, "/admin/v1/bucket/local")
     public static let repairPart = AdminRoute<PartRepair, RepairOutcome>(
         .post, "/admin/v1/bucket/repair")
 

@@ -71,6 +71,7 @@ enum AdminDirective: Sendable {
     case changeSetting(SettingsStatus.Setting)
     case finishUpgrade(UpgradeOrder)
     case backup(BackupRequest)
+    case readFile(of: AttachmentPart)
     case rebuild(GroupRebuilder.Request)
     case testPush(PushTest)
     case testMail(to: EmailAddress)

@@ -93,6 +93,15 @@ struct FindStandings: AdminOperation {
     }
 }
 
+struct ReadLocalPart: AdminOperation {
+    static let route = AdminRoutes.localPart
+    let input: PartQuery
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.readFile(of: input.part)]
+    }
+}
+
 /// Trusts no listing. It ends an attachment only if the part was cold, then the owner was this
 /// cluster, and then a read did not find the object, all in one epoch of the bucket.
 struct RepairPart: AdminOperation, ResumedSteps {
@@ -129,11 +138,13 @@ struct RepairPart: AdminOperation, ResumedSteps {
             return [AdminDirective(wrongOwner: found, of: bucket.address, expecting: id)]
         case (_, .bytes(let read)) where part.matches(read):
             return [respond(phase == .readingBack ? .restored : .unchanged)]
-        case (.readingObject, .bytes), (.readingObject, .missing):
+        case (.readingObject, _):
+            // The read also fails if the object is longer than any part.
             if let bytes { return go(to: .writing, .write(key: key, bytes), in: bucket) }
-            guard found == .missing else { return [respond(.damaged)] }
+            if case .bytes = found { return [respond(.damaged)] }
+            guard found == .missing else { return [AdminDirective(failing: found)] }
             guard bucket.isLeaving else { return [part.propose(.lose([part]), in: bucket)] }
-            // A replica may have fetched the part before the bucket lost it.
+            // The leader may have fetched the part before the bucket lost it.
             let id = part.attachment
             let query = AttachmentQuery.bytes(id, offset: part.offset, count: part.bytesCount)
             return [.ask(.query(.attachment(query), chat: id.route))]

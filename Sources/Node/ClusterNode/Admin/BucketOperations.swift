@@ -11,7 +11,8 @@ extension AdminOperations {
     /// The bucket for old attachments. Each operation may be interrupted and repeated.
     static let bucket: [any AdminOperation.Type] = [
         ShowBucket.self, TurnBucketOn.self, TurnBucketOff.self, TestBucket.self,
-        ListColdParts.self, ListObjects.self, FindStandings.self, RepairPart.self,
+        ListColdParts.self, ListObjects.self, FindStandings.self, ReadLocalPart.self,
+        RepairPart.self,
     ]
 }
 
@@ -141,7 +142,7 @@ private struct SurveyBucket: AdminSteps {
                 continue
             }
             let message =
-                "\(voter) has room for \(room >> 20) MiB and would need \(bytes >> 20 + 1)"
+                "\(voter) has room for \(room >> 20) MiB and would need \((bytes >> 20) + 1) MiB"
             return .refuse(409, AdminError(code: "disk_low", message: message))
         }
         return nil

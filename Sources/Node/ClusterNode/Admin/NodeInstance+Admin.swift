@@ -107,6 +107,7 @@ extension NodeInstance {
                 carryOutOrder(
                     .finishUpgrade(order, status, plan, tables, for: connection), at: moment)
             case .backup(let request): serve(request, for: connection, at: moment)
+            case .readFile(let part): backup.serve(part, from: history, for: connection)
             case .rebuild(let request):
                 rebuilder.handle(.requested(request, by: connection), at: moment.monotonic)
             case .testPush(let test): admin.pushTests.begin(test, for: connection)

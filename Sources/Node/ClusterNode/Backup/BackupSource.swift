@@ -156,6 +156,13 @@ package struct BackupSource: Sendable {
         directives.append(.respond(to: connection, runs: runs))
     }
 
+    /// Responds with the part's file, for `bucket check`. No backup needs to be open.
+    mutating func serve(
+        _ part: AttachmentPart, from history: HistoryStore, for connection: ConnectionID
+    ) {
+        directives.append(.copy(history.copying(part), orElse: nil, for: connection))
+    }
+
     /// The request for a part that the disk lacks; nil unless its group is here and has a bucket.
     /// The attachment may have ended since the capture, so the part need not be cold now.
     private static func object(of part: AttachmentPart, in replicas: ReplicaSet) -> ObjectRequest? {

@@ -97,9 +97,9 @@ struct StoredBackup {
                 + lines.joined())
     }
 
-    /// The part's bytes; nil if the backup's copy is damaged. It leaves no file behind.
+    /// The part's bytes; nil if the backup's copy is missing or damaged. It leaves no file behind.
     func read(_ part: AttachmentPart) throws(ControlFailure) -> Bytes? {
-        try fetch([BackupFile(part)])
+        guard try download([BackupFile(part)]) == nil else { return nil }
         return try take(part)
     }
 
@@ -124,7 +124,13 @@ struct StoredBackup {
 
     /// Brings the files into `files`, unchecked. A folder has them already.
     func fetch(_ wanted: [BackupFile]) throws(ControlFailure) {
-        guard let remote else { return }
+        guard let missing = try download(wanted) else { return }
+        throw .bad("\(files.name): the backup lacks the file \(missing.name)")
+    }
+
+    /// Stops at the first file that the bucket lacks, and returns it.
+    private func download(_ wanted: [BackupFile]) throws(ControlFailure) -> BackupFile? {
+        guard let remote else { return nil }
         let bytes = wanted.reduce(0) { min($0 + min($1.bytes, .max / 2), .max / 2) }
         try remote.scratch.expectSpace(for: bytes)
         let downloads = wanted.map { file in
@@ -132,7 +138,6 @@ struct StoredBackup {
                 key: remote.series.key(of: file.name.text), bytes: file.bytes,
                 path: files.folder.path(of: file.name.text))
         }
-        guard let missing = try remote.bucket.download(downloads) else { return }
-        throw .bad("\(files.name): the backup lacks the file \(wanted[missing].name)")
+        return try remote.bucket.download(downloads).map { wanted[$0] }
     }
 }

@@ -17,6 +17,8 @@ struct BucketCalls {
         endpoints = try options.forSeveralWrites.endpoints()
     }
 
+    var configuration: ClusterConfiguration { endpoints.configuration }
+
     func status() throws(ControlFailure) -> BucketStatus {
         try ask(AdminRoutes.bucket(BucketProgressQuery()))
     }
@@ -56,6 +58,20 @@ struct BucketCalls {
         )
     }
 
+    /// The part's bytes from the disk of any node; nil if all but `silent` say that they lack it.
+    func localCopy(of part: AttachmentPart, except silent: [NodeID]) throws(ControlFailure)
+        -> Bytes?
+    {
+        let nodes = endpoints.allNodes.filter { !silent.contains($0.id) }
+        let answers = try endpoints.ask(all: nodes, AdminRoutes.localPart(PartQuery(part)))
+        let copies = NodeResponses(answers) { answer throws(AdminCallFailure) in try answer.body() }
+        if let copy = copies.answered.first { return copy.value }
+        guard let failed = copies.failed.first(where: { !$0.failure.isNotFound }) else {
+            return nil
+        }
+        throw failed.failure.asControlFailure("\(failed.node.id) may have \(part.name): ")
+    }
+
     /// Shows the progress until `isOver` or the limit. Without a limit it returns at once.
     func wait(
         from first: BucketStatus, atMost limit: Duration?, _ console: inout some Console,
@@ -88,7 +104,7 @@ struct BucketCalls {
         let survey = try ClusterReport(endpoints.widened.limited(to: .seconds(3))).survey
         let replicas = survey.reports.flatMap { $0.holdings?.replicas ?? [] }
         let missing = replicas.reduce(0) { $0 &+ $1.missingParts }
-        let codes: [ProblemCode?] = [.bucketFailing, .nodeSilent, .diskFull]
+        let codes: [ProblemCode?] = [.bucketFailing, .nodeSilent, .diskFull, .diskFullSoon]
         return (missing == 0 ? [] : ["\(Quantity.counted(missing, "part", "parts")) to fetch"])
             + Diagnosis.problems(in: survey)
             .filter { codes.contains(ProblemCode(rawValue: $0.code)) }.map(\.what)

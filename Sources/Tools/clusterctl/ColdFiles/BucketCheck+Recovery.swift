@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import Placement
 
@@ -22,5 +23,25 @@ extension BucketCheck {
                     + " has one, repeat \"clusterctl bucket on\" and run \"clusterctl bucket check\""
             )
         }
+    }
+
+    /// Gives a rebuilt group the bucket of the others, and checks the bucket.
+    ///
+    /// - Returns: the lines to print; none if the cluster has no bucket.
+    private static func afterRecovery(_ endpoints: AdminEndpoints) throws(ControlFailure)
+        -> [String]
+    {
+        // The reports also come in old formats, and while a group has no leader.
+        let reports = try ClusterReport(endpoints.widened).survey.reports
+        guard reports.contains(where: { $0.health?.bucket.isEmpty == false }) else { return [] }
+        // A report can be stale, and name a prefix that the operator is deleting after `off`.
+        let calls = BucketCalls(endpoints.widened)
+        let status = try calls.status()
+        guard let address = status.address else { return [] }
+        if status.state == .partial, status.groups(in: .leaving).isEmpty {
+            _ = try calls.ask(AdminRoutes.bucketOn(BucketOrder(address: address)))
+        }
+        var check = BucketCheck(of: address, calls)
+        return try check.run().lines
     }
 }

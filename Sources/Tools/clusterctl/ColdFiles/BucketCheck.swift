@@ -1,6 +1,7 @@
 import AdminWire
 import Backup
 import Base
+import Configuration
 
 /// Compares the objects in the bucket with the groups' cold parts, a few groups at a time.
 ///
@@ -17,6 +18,7 @@ struct BucketCheck {
     private let progress = ProgressLines()
     private var source: (backup: StoredBackup, parts: Set<AttachmentPart>)?
     private var findings: BucketFindings
+    private var silentNodes: [NodeID] = []
     /// The cold parts of the batch that the listing has not shown yet.
     private var unseen = Set<AttachmentPart>()
 
@@ -24,34 +26,23 @@ struct BucketCheck {
         (self.calls, findings) = (calls, BucketFindings(address: address))
     }
 
-    /// Gives a rebuilt group the bucket of the others, and checks the bucket.
-    ///
-    /// - Returns: the lines to print; none if the cluster has no bucket.
-    static func afterRecovery(_ endpoints: AdminEndpoints)
-        throws(ControlFailure) -> [String]
-    {
-        // The reports also come in old formats, and before the group has elected a leader.
-        let reports = try ClusterReport(endpoints.widened).survey.reports
-        let groups = reports.flatMap { $0.health?.bucket ?? [] }
-        guard let address = groups.first?.address else { return [] }
-        let calls = BucketCalls(endpoints.widened)
-        let status = try calls.status()
-        if status.state != .on, status.groups(in: .leaving).isEmpty {
-            _ = try calls.ask(AdminRoutes.bucketOn(BucketOrder(address: address)))
-        }
-        var check = BucketCheck(of: address, calls)
-        return try check.run().lines
-    }
-
-    mutating func repair(from backup: StoredBackup) {
+    mutating func repair(from backup: StoredBackup) throws(ControlFailure) {
+        // Another cluster's backup has none of the parts, so they would all count as lost.
+        let cluster = calls.configuration.cluster
+        try backup.files.access { try backup.manifest.expect(cluster: cluster) }
         source = (backup, Set(backup.manifest.parts))
     }
 
     mutating func run() throws(ControlFailure) -> BucketFindings {
         let tests = try calls.testNodes(at: findings.address)
-        findings.faults = tests.faults
+        (findings.faults, silentNodes) = (tests.faults, tests.silent)
         if !tests.isOwned, tests.faults.isEmpty {
             findings.faults = ["\(findings.address)/owner is missing, or names another cluster"]
+        }
+        if acceptsLoss, !silentNodes.isEmpty, try !calls.status().groups(in: .leaving).isEmpty {
+            findings.faults.append(
+                "start or remove \(Diagnosis.names(silentNodes)): during \"bucket off\", a node"
+                    + " that does not answer may have the last copy of a part")
         }
         guard findings.faults.isEmpty || !acceptsLoss else {
             throw .bad((["nothing was deleted:"] + findings.faults).joined(separator: "\n"))
@@ -147,13 +138,15 @@ struct BucketCheck {
     private mutating func repair(_ part: AttachmentPart, whichIs fault: BucketFindings.Kind)
         throws(ControlFailure)
     {
-        var bytes: Bytes?
-        if let source, source.parts.contains(part) {
-            bytes = try source.backup.read(part)
-            // The backup is damaged, so the operator has not expected this loss.
-            guard bytes != nil else { return findings.add(fault, part.objectKey) }
+        guard source != nil || acceptsLoss else { return findings.add(fault, part.objectKey) }
+        let isBackedUp = source?.parts.contains(part) == true
+        var bytes: Bytes? = isBackedUp ? try source?.backup.read(part) : nil
+        // A replica that lags, has left its group, or has fetched the part for `off` has the file.
+        if bytes == nil { bytes = try calls.localCopy(of: part, except: silentNodes) }
+        // If the backup's copy is damaged, the operator has not expected this loss.
+        guard bytes != nil || acceptsLoss && !isBackedUp else {
+            return findings.add(fault, part.objectKey)
         }
-        guard bytes != nil || acceptsLoss else { return findings.add(fault, part.objectKey) }
         switch try calls.ask(AdminRoutes.repairPart(PartRepair(part, bytes: bytes))) {
         case .unchanged: break
         case .restored: findings.add(.restored, part.objectKey)

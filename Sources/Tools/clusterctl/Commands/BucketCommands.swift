@@ -160,7 +160,10 @@ struct BucketCheckCommand: Command {
         guard let address = status.address else { throw .bad(status.line) }
         var check = BucketCheck(of: address, calls)
         check.acceptsLoss = acceptsLoss
-        if let source { check.repair(from: try StoredBackup(at: source, buckets, &console)) }
+        if let source {
+            let backup = try StoredBackup(at: source, buckets.with(calls.configuration), &console)
+            try check.repair(from: backup)
+        }
         let findings = try check.run()
         console.write(
             options.printsJSON ? findings.json : findings.lines.map { $0 + "\n" }.joined())

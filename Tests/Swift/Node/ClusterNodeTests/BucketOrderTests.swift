@@ -154,10 +154,13 @@ struct BucketOrderTests {
     @Test("during off, a part that has returned to the disks is not given up")
     mutating func lossWhileLeaving() throws {
         let part = try cool()
+        let local = AdminRoutes.localPart(PartQuery(part))
+        #expect(try cluster.ask(local, at: 1).status == 404)
         cluster.kill(2)
         cluster.tend(seconds: 5)
         try order(AdminRoutes.bucketOff())
         cluster.tend(seconds: 10)
+        for node in 0..<2 { #expect(try cluster.ask(local, at: node).body == Self.content) }
         cluster.bucket.objects[place(of: part)] = nil
         #expect(try order(AdminRoutes.repairPart(PartRepair(part, bytes: nil))) == .restored)
         #expect(cluster.bucket.objects[place(of: part)] == Self.content)

@@ -121,6 +121,31 @@ struct BucketCommandTests {
         #expect(bodies(of: "repair", in: cluster).count == (acceptsLoss ? 2 : 0))
     }
 
+    @Test(arguments: [200, 503])
+    func `accept-loss gives up no part that a disk has or may have`(answer: Int) throws {
+        var standings = PartStandings()
+        standings.cold = [part(1)]
+        let key = part(1).objectKey
+        let lacking = script([
+            "/parts": [ColdPartsPage([part(1)], lastPartition: 1_023, next: nil)],
+            "/objects": [ObjectsPage([], next: nil)], "/standings": [standings],
+            "/repair?key=\(key)": [RepairOutcome.restored],
+        ])
+        var keeping = lacking
+        keeping["GET /admin/v1/bucket/local?key=\(key)"] = [.init(status: answer, body: "map")]
+        let cluster = try TestCluster([lacking, keeping])
+        let isGood = cluster.run("bucket", "check", "--accept-loss").status == .good
+        let repairs: [Bytes] = answer == 200 ? ["map"] : []
+        #expect(isGood == (answer == 200) && bodies(of: "repair", in: cluster) == repairs)
+    }
+
+    @Test func `during off, accept-loss needs an answer from each node`() throws {
+        let cluster = try TestCluster([script(["": [status(.leaving)]]), nil])
+        let result = cluster.run("bucket", "check", "--accept-loss")
+        #expect(result.status == .bad && result.errors.contains("start or remove n2"))
+        #expect(bodies(of: "parts", in: cluster).isEmpty)
+    }
+
     @Test func `check takes a large cluster in batches, also if a group splits`() throws {
         let whole = ColdPartsPage([part(1)], lastPartition: 1_023, next: .init(partition: 0))
         let halves = [

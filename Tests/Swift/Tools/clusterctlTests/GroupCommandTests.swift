@@ -146,7 +146,8 @@ struct GroupCommandTests {
         let (status, output, _) = cluster.run("group", "recover", "100", "--accept-loss")
         #expect(status == .good)
         #expect(output.hasPrefix("g100 goes on from n3"))
-        let request = try #require(cluster.responders[2]?.requests.last)
+        let changes = cluster.responders[2]?.requests.filter { $0.method == .post }
+        let request = try #require(changes?.last)
         let change = try GroupChange.decode(request.body)
         #expect(change.action == .recover)
         #expect(change.node == NodeID(3))
