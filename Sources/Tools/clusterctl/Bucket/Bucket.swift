@@ -11,7 +11,7 @@ final class Bucket: ObjectStore {
         let path: String
     }
 
-    /// For manifests, states and lists of erasures. Whatever one request can write must be readable.
+    /// For manifests, states and lists of erasures. All that can be written must be readable.
     private static let readBytesMaximum = SeriesWriter<Bucket>.fileBytesMaximum
     /// A page has 1,000 objects, and the largest manifest names 149 million parts.
     private static let pagesMaximum = 500_000

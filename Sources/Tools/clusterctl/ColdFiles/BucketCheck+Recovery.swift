@@ -19,7 +19,7 @@ extension BucketCheck {
         } catch {
             console.writeError(
                 "the recovery is done, but no bucket was checked: \(error.message). If the cluster"
-                    + " has one, repeat \"clusterctl bucket on\" and run \"clusterctl bucket check\""
+                    + " has one, repeat \"clusterctl bucket on\" and run \"bucket check\""
             )
         }
     }
