@@ -119,11 +119,12 @@ extension Rewind {
         throw Violation("BackupsOpen", "the nodes answer \(step) with \(statuses)")
     }
 
-    /// The controller may be moving the group's leadership.
+    /// The controller may be moving the group's leadership, or its last seal may have no run yet.
     private mutating func capture(_ id: ReplicaGroupID) throws(Violation) -> Capture {
         for _ in 0..<20 {
             if let leader = cluster.nodes.first(where: { cluster.leads($0.index, id) }),
-                let process = leader.process.first, let captured = process.captured(id)
+                let process = leader.process.first, let captured = process.captured(id),
+                process.runs(of: id).map(\.name.last.number).max() ?? 0 >= captured.seal.number
             {
                 return Capture(
                     index: captured.index, state: captured.encode(), runs: process.runs(of: id),
