@@ -258,6 +258,7 @@ class Buckets(unittest.TestCase):
         before = dict(self.bucket.objects)
         for cause, answer in [
             ("the bucket is full (507 StorageFull: No & no.)", refusal(507, "StorageFull")),
+            ("the object is archived", refusal(403, "InvalidObjectState")),
             ("in 5 attempts: the server fails", refusal(503, "SlowDown")),
             ("refuses this to these keys", refusal(403, "AccessDenied")),
             ("does not list", (200, b"")),

@@ -132,6 +132,10 @@ class ColdFiles(unittest.TestCase):
             self.assertEqual(self.status_of_download(), 206)
             if keys:
                 break
+        # A missing object makes the node read its secret without a signal.
+        other.objects = {}
+        self.cluster.give_key(self.bucket.environment)
+        self.assert_served(self.cluster)
 
 
 if __name__ == "__main__":

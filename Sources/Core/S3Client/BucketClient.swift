@@ -194,6 +194,8 @@ public final class BucketClient {
             return finished.append(Finished(id: pending.id, result: .success(nil)))
         }
         var failed = FailedAttempt(refusal)
+        // Some services take one write a second for each key, and a claim writes its key twice.
+        if case .create = pending.request { failed.retryAfter = failed.retryAfter ?? .seconds(1) }
         if refusal.isStaleKey, case .role = environment.credentials {
             roleKey = nil
             failed.cause = "the server refuses the key of AWS_ROLE_ARN (\(refusal.answer))"

@@ -51,6 +51,8 @@ struct BucketRefusal: CustomStringConvertible {
         if isFull { return "the bucket is full" }
         return switch (status, code) {
         case (_, "NoSuchBucket"): "there is no such bucket: create it, or correct its name"
+        case (_, "InvalidObjectState"):
+            "the object is archived: restore it, and remove the bucket's lifecycle rule"
         case (_, "RequestTimeTooSkewed"): "the clocks of this machine and the server differ"
         case (_, "ExpiredToken"), (_, "InvalidToken"), (_, "InvalidTokenId"):
             "the server refuses AWS_SESSION_TOKEN"

@@ -40,25 +40,18 @@ extension HistoryStore {
         /// A request keeps its place until it ends, even if its job has given up.
         var requests: [HistoryJob] = []
         var waitersCount = 0
-        var failure: (reason: String, since: Instant, last: Instant)?
+        var health = BucketHealth()
         var counts = ColdCounts()
     }
 
     /// Further downloads are refused at once, so that a hung bucket cannot crowd out other work.
     private static var waitersMaximum: Int { 512 }
-    /// Reading ahead leaves the other places to parts for which a client waits.
-    private static var readAheadRequestsMaximum: Int { BucketSettings.downloadsMaximum * 3 / 4 }
-    /// Leaves a second of `readingTimeout` for the replicas.
-    private static var bucketTimeoutSeconds: Int { 7 }
-    private static var failureLifetime: Duration { .seconds(60) }
 
     public var coldCounts: ColdCounts { cold.counts }
 
     /// Why this node's reads from the bucket fail. Nil after a success, or a minute without reads.
-    public var bucketFailure: (reason: String, since: Instant, last: Instant)? { cold.failure }
-
-    mutating func forgetOldBucketFailure(at now: Instant) {
-        if let last = cold.failure?.last, now - last > Self.failureLifetime { cold.failure = nil }
+    public var bucketFailure: (reason: String, since: Instant, last: Instant)? {
+        cold.health.failure
     }
 
     // MARK: Downloads
@@ -79,7 +72,8 @@ extension HistoryStore {
         } else {
             return directives.append(.read(ticket: ticket, Bytes(), isRefusal: true))
         }
-        for part in wanted.following where cold.requests.count < Self.readAheadRequestsMaximum {
+        for part in wanted.following
+        where cold.requests.count < cold.health.readAheadRequestsMaximum {
             guard cold.cache.reserve(part, at: now) else { continue }
             _ = download(part, of: group, from: wanted.address, at: now)
         }
@@ -95,7 +89,7 @@ extension HistoryStore {
         let job = enqueue(
             ColdReading(part: part, group: group, address: address, deadline: deadline))
         cold.downloads[part] = job
-        pause(job, until: now + .seconds(Self.bucketTimeoutSeconds))
+        pause(job, until: now + cold.health.timeout)
         return job
     }
 
@@ -114,7 +108,7 @@ extension HistoryStore {
     }
 
     private mutating func sendQueuedRequests() {
-        while cold.requests.count < BucketSettings.downloadsMaximum, !cold.queue.isEmpty {
+        while cold.requests.count < cold.health.requestsMaximum, !cold.queue.isEmpty {
             let job = cold.queue.removeFirst()
             guard let reading = coldReading(job) else { unreachable("\(job) has ended unnoticed") }
             cold.requests.append(job)
@@ -125,6 +119,7 @@ extension HistoryStore {
 
     public mutating func completed(_ job: HistoryJob, with result: ObjectResult, at now: Instant) {
         cold.requests.removeAll { $0 == job }
+        if case .bytes = result { cold.health.noteArrival() }
         sendQueuedRequests()
         guard let reading = coldReading(job), reading.stage == .bucket else { return }
         defer { updateDeadline() }
@@ -132,7 +127,7 @@ extension HistoryStore {
             reading.part.matches(bytes)
                 || isPlanted(.coldBytesUnchecked) && bytes.count == reading.part.range.count
         {
-            cold.failure = nil
+            cold.health.noteSuccess(of: reading.part)
             cold.counts.readsCount += 1
             cold.counts.readBytes += UInt64(bytes.count)
             return deliver(bytes, job, reading, at: now)
@@ -145,7 +140,9 @@ extension HistoryStore {
         if !reading.isReturn || groups[reading.group]?.parts.missing.contains(reading.part) != true
         {
             let fault = result == .missing ? "is missing" : "has wrong bytes"
-            noteFailure("the object \(reading.part.objectKey) \(fault)", of: reading, at: now)
+            let reason = "the object \(reading.part.objectKey) \(fault)"
+            noteFailure(reason, of: reading, at: now)
+            if !reading.isReturn { cold.health.noteBadObject(of: reading.part, reason, at: now) }
         }
         guard reading.isReturn else { return askReplica(job, reading, at: now) }
         groups.update(reading.group) { $0.parts.noteAbsenceInBucket(of: reading.part) }
@@ -153,8 +150,7 @@ extension HistoryStore {
     }
 
     private mutating func noteFailure(_ reason: String, of reading: ColdReading, at now: Instant) {
-        let since = cold.failure?.since ?? now
-        cold.failure = (reason, since, now)
+        cold.health.noteFailure(reason, at: now)
         cold.counts.failuresCount += 1
         directives.append(.observe(.coldReadFailed(reading.part.file, what: reason)))
     }
@@ -167,7 +163,8 @@ extension HistoryStore {
         switch (reading.stage, event) {
         case (.bucket, _):
             cold.queue.removeAll { $0 == job }
-            let reason = "a download got no answer within \(Self.bucketTimeoutSeconds) seconds"
+            let reason = "a download got no answer within \(BucketHealth.timeoutSeconds) seconds"
+            cold.health.noteTimeout(at: now)
             noteFailure(reason, of: reading, at: now)
             askReplica(job, reading, at: now)
         case (.replicas, .answered(.chunks(let answer), _)):

@@ -356,7 +356,7 @@ public struct HistoryStore: Sendable {
     /// - Parameter isAmple: whether merges may use space.
     public mutating func measured(freeBytes: Int, isAmple: Bool, at now: Instant) {
         space = (freeBytes, isAmple)
-        forgetOldBucketFailure(at: now)
+        cold.health.forgetOldFailures(at: now)
         proceed(at: now)
     }
 

@@ -81,9 +81,11 @@ final class BucketWorker: ThreadBody {
             }
         }
 
-        /// After a failure, an operator may correct the secret and send no signal.
+        /// After a failure, an operator may correct the secret and send no signal. A missing
+        /// object counts too, because the secret may name the wrong server.
         private mutating func report(_ result: ObjectResult, of work: WorkID) {
             if case .failure = result { isKeyCurrent = false }
+            if case .missing = result { isKeyCurrent = false }
             worker.results.post(.workCompleted(work, .bucket(result)))
         }
 

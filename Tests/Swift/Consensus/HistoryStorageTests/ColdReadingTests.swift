@@ -55,6 +55,33 @@ struct ColdReadingTests {
         #expect(node.store.bucketFailure == nil)
     }
 
+    @Test mutating func `report a bad object although others are read`() {
+        for isRepeat in [false, true] {
+            node.readCold(1)
+            node.answerRequests(with: .missing)
+            node.readCold(2)
+            node.answerRequests()
+            #expect((node.store.bucketFailure != nil) == isRepeat)
+        }
+        node.readCold(1)
+        node.answerRequests()
+        #expect(node.store.bucketFailure == nil)
+    }
+
+    @Test mutating func `fail quickly after a timeout, until an object arrives`() {
+        node.readCold(1)
+        node.pass(.seconds(8))
+        for id: UInt64 in 2...9 { node.readCold(id) }
+        node.pass(.seconds(1))
+        #expect(node.results.count == 9 && node.requests.count == 4)
+        node.answerRequests()
+        node.readCold(1, following: [2, 3])
+        #expect(node.requests.count == 1)
+        node.pass(.seconds(3))
+        node.answerRequests()
+        #expect(node.results.last == "part 1")
+    }
+
     @Test mutating func `fall back on a replica that has the file`() {
         node.peer = [.withColdParts(), .withParts()]
         node.readCold(1)
