@@ -109,7 +109,8 @@ extension NodeInstance {
             case .confirm(let epoch, let range):
                 gateway.call { $0.revocationsRead(of: range, in: epoch, at: moment, into: &$1) }
             case .serve: fenceGateway(at: moment)
-            case .acknowledge(let index, let group): acknowledge(index, to: group)
+            case .acknowledge(let index, let group, let isPeriodic):
+                acknowledge(index, to: group, isPeriodic: isPeriodic)
             case .askTreeIndex(let requester): askTreeIndex(for: requester, at: moment)
             case .reply(let result, let requester, let group):
                 router.reply(result, to: requester, in: group, at: moment.monotonic)
@@ -118,10 +119,14 @@ extension NodeInstance {
         revocations.reuse(taken.finish())
     }
 
-    private mutating func acknowledge(_ index: LogIndex, to group: ReplicaGroupID) {
+    private mutating func acknowledge(_ index: LogIndex, to group: ReplicaGroupID, isPeriodic: Bool)
+    {
         guard let leader = router.leader(of: group) else { return }
         if leader == plan.node { return revocations.acknowledged(index, of: group, by: leader) }
-        peers.sendBulk(.revocationsKnown, index.encoded(), of: group, to: leader)
+        let isLarge = peers.nodes.count > plan.settings.peering.smallClusterNodesMaximum
+        peers.sendBulk(
+            .revocationsKnown, index.encoded(), of: group, to: leader,
+            isDeferrable: isPeriodic && isLarge)
     }
 
     /// Without a coordination group, every configured node must know of a revocation.

@@ -32,9 +32,10 @@ package struct PeerLinks: Sendable {
             frameBytesMaximum: frameBytesMaximum, deferralMaximum: Self.deferral(among: nodes))
     }
 
-    /// Deferrable sections cause at most 2,500 frames a second, however many peers a node has.
+    /// Deferrable sections cause at most 1,333 frames a second with up to 200 nodes. The upper
+    /// limit is half of the default silence after which a subscriber looks for another leader.
     private static func deferral(among nodes: [NodeID]) -> Duration {
-        max(RoutedRequest.deferralMaximum, .microseconds(400 * nodes.count))
+        max(RoutedRequest.deferralMaximum, .microseconds(750 * min(nodes.count, 200)))
     }
 
     package var hasDirectives: Bool { !directives.isEmpty }

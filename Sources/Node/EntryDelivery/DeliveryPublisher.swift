@@ -27,6 +27,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     private var recentHead = 0
     private var start: LogIndex
     private var subscribers: SortedMap<NodeID, Subscriber> = SortedMap()
+    /// Set in a large cluster while all subscribers have the same cursor, so that a turn need not
+    /// visit each of them. Their own `cursor` is out of date until `unshareCursor`.
+    private var shared: (cursor: LogIndex, nextProgress: Instant)?
 
     /// - Parameter applied: this node no longer has the effects up to here.
     init(settings: DeliverySettings, applied: LogIndex) {
@@ -35,6 +38,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     }
 
     var nextDeadline: Instant? {
+        if let shared { return shared.nextProgress }
         var earliest: Instant?
         for (_, subscriber) in subscribers {
             earliest = earliest.map { min($0, subscriber.nextProgress) } ?? subscriber.nextProgress
@@ -64,7 +68,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         recent = ChunkedArray()
         recentHead = 0
         start = applied
-        subscribers = SortedMap()
+        unsubscribeAll()
     }
 
     // MARK: On the leader
@@ -72,6 +76,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     /// The group has ended there. Its log goes on with entries of Raft, but its stream does not.
     /// Each subscriber gets a batch that reaches the end, also an empty one.
     mutating func end(at index: LogIndex) {
+        unshareCursor()
         start = min(start, index)
         for node in subscribers.keys {
             subscribers.update(node) { subscriber in
@@ -87,6 +92,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     mutating func subscribe(
         _ node: NodeID, _ request: DeliverySubscribe, present: LogIndex, at now: Instant
     ) {
+        unshareCursor()
         // What was sent on the way arrives, as long as the connection lasts.
         guard subscribers[node]?.stream != request.stream else {
             return subscribers.update(node) { $0.nextProgress = now } ?? ()
@@ -96,8 +102,12 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             stream: request.stream, nextProgress: now)
     }
 
-    mutating func unsubscribe(_ node: NodeID) { subscribers.removeValue(forKey: node) }
-    mutating func unsubscribeAll() { subscribers = SortedMap() }
+    mutating func unsubscribe(_ node: NodeID) {
+        unshareCursor()
+        subscribers.removeValue(forKey: node)
+    }
+
+    mutating func unsubscribeAll() { (subscribers, shared) = (SortedMap(), nil) }
 
     /// The batches to send now, one for each subscriber at most.
     ///
@@ -124,7 +134,24 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             }
             subscribers.update(node) { $0 = subscriber }
         }
+        if turn.connected.isLarge { shareCursor(applied, visited: nodes) }
         return batches
+    }
+
+    /// Shares the cursor if all subscribers have reached it, and stops sharing otherwise.
+    private mutating func shareCursor(_ cursor: LogIndex, visited: [NodeID]) {
+        if shared != nil {
+            let isBehind = visited.contains { subscribers[$0]?.cursor ?? cursor < cursor }
+            if isBehind { unshareCursor(except: visited) }
+        } else if subscribers.values.allSatisfy({ $0.cursor == cursor && $0.sentThrough != nil }) {
+            shared = nextDeadline.map { (cursor, $0) }
+        }
+    }
+
+    private mutating func unshareCursor(except visited: [NodeID] = []) {
+        guard let cursor = shared?.cursor else { return }
+        shared = nil
+        subscribers.updateEach { if !visited.contains($0) { $1.cursor = cursor } }
     }
 
     /// Moves the cursors of the subscribers for which the new effects have no event, and returns
@@ -132,7 +159,35 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     private mutating func skipUnconcerned(
         _ turn: StreamTurn, _ applied: LogIndex, _ machine: borrowing Machine
     ) -> [NodeID] {
+        if let (cursor, due) = shared, turn.now < due, start <= cursor, cursor <= applied,
+            let nodes = concernedNodes(after: cursor, turn, applied, machine)?.sortedKeys()
+        {
+            for node in nodes { subscribers.update(node) { $0.cursor = cursor } }
+            shared = (applied, due)
+            return nodes
+        }
+        unshareCursor()
         let cursor = subscribers.values.reduce(start) { max($0, min($1.cursor, applied)) }
+        guard let concerned = concernedNodes(after: cursor, turn, applied, machine) else {
+            return subscribers.keys
+        }
+        var others: [NodeID] = []
+        subscribers.updateEach { node, subscriber in
+            let isDue = subscriber.sentThrough == nil || subscriber.nextProgress <= turn.now
+            if isDue || subscriber.cursor != cursor || concerned[node] != nil {
+                others.append(node)
+            } else {
+                subscriber.cursor = max(cursor, applied)
+            }
+        }
+        return others
+    }
+
+    /// The nodes for which the effects after `cursor` may have an event; nil for all nodes.
+    private func concernedNodes(
+        after cursor: LogIndex, _ turn: StreamTurn, _ applied: LogIndex,
+        _ machine: borrowing Machine
+    ) -> HashTable<NodeID, Bool>? {
         var concerned = HashTable<NodeID, Bool>()
         var eventsForAll: [Machine.Event] = []
         for position in firstPosition(after: cursor)..<recent.count {
@@ -145,18 +200,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
                     for node in turn.connected.nodes(of: user) { concerned[node] = true }
                     return false
                 }, to: &eventsForAll)
-            guard eventsForAll.isEmpty else { return subscribers.keys }
+            guard eventsForAll.isEmpty else { return nil }
         }
-        var others: [NodeID] = []
-        subscribers.updateEach { node, subscriber in
-            let isDue = subscriber.sentThrough == nil || subscriber.nextProgress <= turn.now
-            if isDue || subscriber.cursor != cursor || concerned[node] != nil {
-                others.append(node)
-            } else {
-                subscriber.cursor = max(cursor, applied)
-            }
-        }
-        return others
+        return concerned
     }
 
     /// Where a subscriber's next batch starts, and whether to send it even if it is empty.

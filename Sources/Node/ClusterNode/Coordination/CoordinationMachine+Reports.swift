@@ -6,9 +6,11 @@ import ZooKeeperWire
 /// What the node and its operators read from the tree.
 extension CoordinationMachine {
     /// The content of `/zookeeper/config`; nil if that is not a list of servers.
-    var listedServers: ServerList? {
+    var listedServers: ServerList? { serversText.flatMap { ServerList($0) } }
+
+    var serversText: Bytes? {
         do throws(ZooKeeperError) {
-            return ServerList(try data(at: "/zookeeper/config", for: []).data ?? Bytes())
+            return try data(at: "/zookeeper/config", for: []).data ?? Bytes()
         } catch {
             return nil
         }

@@ -11,14 +11,28 @@ import ZooKeeperWire
 
 /// The members of the coordination group, as ZooKeeper's clients see and change them.
 extension CoordinationServer {
+    /// Comparing these is much cheaper than parsing a list of hundreds of servers each second.
+    struct ServerListInputs: Equatable, Sendable {
+        let text: Bytes
+        let configuration: RaftConfiguration
+        let nodes: [NodeDescription]
+    }
+
     /// The leader writes the members into the tree whenever they differ from it.
-    func publishServers(nodes: [NodeDescription], replicas: ReplicaSet) -> CoordinationDirective? {
+    mutating func publishServers(nodes: [NodeDescription], replicas: ReplicaSet)
+        -> CoordinationDirective?
+    {
         guard case .own(let term) = leadership,
             let raft = replicas.readCoordination({ $0.raft }), raft.commitIndex == raft.lastIndex,
-            let old = replicas.tree?.listedServers
+            let text = replicas.tree?.serversText
         else { return nil }
+        let inputs = ServerListInputs(text: text, configuration: raft.configuration, nodes: nodes)
+        guard inputs != unchangedServers.value, let old = ServerList(text) else { return nil }
         var list = old.listing(raft.configuration, of: nodes)
-        guard list.servers != old.servers else { return nil }
+        guard list.servers != old.servers else {
+            unchangedServers.value = inputs
+            return nil
+        }
         list.version = max(old.version + 1, raft.configurationIndex.rawValue)
         let command = CoordinationCommand.publishConfiguration(list.text, requester: nil)
         return propose(command.encoded(), of: .housekeeping(term))

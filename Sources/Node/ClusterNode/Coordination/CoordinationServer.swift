@@ -35,6 +35,8 @@ struct CoordinationServer: Sendable {
     /// The node that this one has transferred the group to, until it is told of silent sessions.
     private var nextLeader: NodeID?
     private var connections: Set<ConnectionID> = []
+    /// The inputs with which `publishServers` last found nothing to write.
+    var unchangedServers = Boxed<ServerListInputs?>(nil)
     private var proposals: ProposalRouter
     private var directives = DirectiveQueue<CoordinationServiceDirective>()
 

@@ -74,7 +74,9 @@ extension NodeInstance {
     }
 
     mutating func publishServers(at moment: Moment) {
-        carryOut(coordination?.publishServers(nodes: tables.nodes, replicas: replicas), at: moment)
+        let nodes = tables.nodes
+        let directive = coordination?.publishServers(nodes: nodes, replicas: replicas)
+        carryOut(directive, at: moment)
     }
 
     /// The leader asks all nodes without a replica to create one. It adds the first learner that is

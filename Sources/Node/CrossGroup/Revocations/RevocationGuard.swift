@@ -25,8 +25,8 @@ public struct RevocationGuard: Sendable {
         case confirm(TokenEpoch, PartitionRange)
         /// This node may serve more users now: see `mayServe` and `unread`.
         case serve
-        /// Tell the leader of the group.
-        case acknowledge(LogIndex, ReplicaGroupID)
+        /// Tell the leader of the group. A periodic acknowledgement covers no new revocation.
+        case acknowledge(LogIndex, ReplicaGroupID, isPeriodic: Bool)
         /// Find the log index of the coordination tree to read, and report to `mustApply`.
         case askTreeIndex(Requester)
         case reply(RequestResult, to: Requester, in: ReplicaGroupID)

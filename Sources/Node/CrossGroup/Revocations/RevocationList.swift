@@ -23,6 +23,8 @@ struct RevocationList: Sendable {
     /// How far the stream has come since it was interrupted last.
     private var streamed = LogIndex.zero
     private var acknowledgeAt: Instant
+    /// Whether the stream's next acknowledgement is due only because the interval has passed.
+    private var isPeriodic = false
 
     init(of share: GroupShare, at now: Instant) {
         self.share = share
@@ -39,6 +41,7 @@ struct RevocationList: Sendable {
         var list = self
         (list.share, list.retryAt, list.acknowledgeAt) = (successor, now, now)
         (list.mustRead, list.isReading, list.isReadStale) = (mustRead || isReading, false, false)
+        list.isPeriodic = false
         return list
     }
 
@@ -76,7 +79,7 @@ struct RevocationList: Sendable {
         self.epoch = epoch
         guard !mustRead else { return beginRead(into: &directives) }
         known = max(known, streamed)
-        directives.append(.acknowledge(known, share.group))
+        directives.append(.acknowledge(known, share.group, isPeriodic: false))
         if !isRead {
             isRead = true
             directives.append(.serve)
@@ -94,7 +97,7 @@ struct RevocationList: Sendable {
 
     mutating func tokensVoided() { mustRead = true }
 
-    mutating func revocationArrived(at now: Instant) { acknowledgeAt = now }
+    mutating func revocationArrived(at now: Instant) { (acknowledgeAt, isPeriodic) = (now, false) }
 
     /// A node that has not read the list acknowledges what the stream brings: it accepts no token
     /// of the group before a read that covers all that the stream has left out.
@@ -108,7 +111,8 @@ struct RevocationList: Sendable {
         }
         guard acknowledgeAt <= now else { return }
         acknowledgeAt = now + Self.acknowledgementInterval
-        directives.append(.acknowledge(isRead ? known : index, share.group))
+        directives.append(.acknowledge(isRead ? known : index, share.group, isPeriodic: isPeriodic))
+        isPeriodic = true
     }
 }
 

@@ -31,7 +31,7 @@ struct RevocationGuardTests {
                 case .confirm(let epoch, .allPartitions): "confirm \(epoch)"
                 case .confirm(let epoch, let partitions): "confirm \(epoch) for \(partitions)"
                 case .serve: "serve"
-                case .acknowledge(let index, let other): "acknowledge \(index)\(named(other))"
+                case .acknowledge(let index, let other, _): "acknowledge \(index)\(named(other))"
                 case .askTreeIndex: "ask for the tree"
                 case .reply(.unknown, _, _): "unknown"
                 case .reply: "reply"
@@ -80,6 +80,24 @@ struct RevocationGuardTests {
         #expect(!scene.tokens.mayServe)
         scene.tokens.readIfDue(at: scene.now)
         #expect(scene.lines() == ["read after i9"])
+    }
+
+    @Test("only an acknowledgement without a new revocation is periodic, and may be deferred")
+    func periodicAcknowledgements() {
+        var tokens = RevocationGuard(first: Self.group, at: Self.start)
+        let revocation = Revocation(
+            user: UserID(1), index: LogIndex(3), newestDevice: DeviceID(1), valid: [],
+            isDisabled: false, lastIssued: WallTime(milliseconds: 0))
+        for second: UInt64 in 1...4 {
+            let now = Self.start + .seconds(second)
+            if second == 3 { tokens.arrived(revocation, in: Self.group, at: now) }
+            tokens.advanced(Self.group, through: LogIndex(second), at: now)
+        }
+        var flags: [Bool] = []
+        for case .acknowledge(_, _, let isPeriodic) in tokens.takeDirectives() {
+            flags.append(isPeriodic)
+        }
+        #expect(flags == [false, true, false, true])
     }
 
     @Test("a list that did not arrive is read again soon")
