@@ -153,6 +153,8 @@ private struct SurveyBucket: AdminSteps {
 private struct ClaimPrefix: ResumedSteps {
     enum Phase {
         case reading
+        /// The operator of an outer prefix would one day delete this one with it.
+        case readingOuter(String)
         case listing
         case writing
         case readingBack
@@ -174,9 +176,13 @@ private struct ClaimPrefix: ResumedSteps {
         }
         guard case .object(let found) = result else { return go(to: .reading, .read(key: key)) }
         switch (phase, found) {
+        case (.readingOuter(let outer), .bytes(let owner)) where owner.count == own.count:
+            return [.refusing("\(address) is inside \(outer), a cluster's prefix: choose another")]
+        // A failure is no obstacle, because the key may be limited to the prefix.
+        case (.readingOuter(let outer), _): return readOwner(above: outer)
         case (_, .bytes(own)): return go(to: .writingAgain, .writeIfAbsent(key: key, own))
         // Once groups use the prefix, a missing owner means a wrong server or lost objects.
-        case (.reading, .missing) where !isInUse: return go(to: .listing, .list(token: nil))
+        case (.reading, .missing) where !isInUse: return readOwner(above: address)
         case (.reading, _), (.readingBack, .bytes):
             return [AdminDirective(wrongOwner: found, of: address, expecting: id)]
         case (.listing, .page(let objects, let next)):
@@ -193,6 +199,16 @@ private struct ClaimPrefix: ResumedSteps {
             return [.refusing("the server ignores If-None-Match, which keeps clusters apart")]
         case (_, _): return [AdminDirective(failing: found)]
         }
+    }
+
+    /// Goes on to the listing if only the bucket itself is above the prefix.
+    private func readOwner(above inner: String) -> [AdminDirective] {
+        let names = inner.split(separator: "/").dropFirst().dropLast()
+        guard names.count > 1 else { return go(to: .listing, .list(token: nil)) }
+        let outer = "s3://" + names.joined(separator: "/")
+        var next = self
+        next.phase = .readingOuter(outer)
+        return [.request(.read(key: ObjectRequest.ownerKey), at: outer, next)]
     }
 
     private func go(to phase: Phase, _ action: ObjectRequest.Action) -> [AdminDirective] {

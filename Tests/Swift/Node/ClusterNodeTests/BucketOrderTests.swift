@@ -88,6 +88,15 @@ struct BucketOrderTests {
         #expect(try order(Self.show).state == .off)
     }
 
+    @Test("a prefix inside that of another cluster is refused")
+    mutating func innerPrefix() throws {
+        cluster.bucket.objects[Self.owner] = "0123456789abcdef-0123456789abcdef\n"
+        let inner = AdminRoutes.bucketOn(BucketOrder(address: "\(Self.address)/eu/test"))
+        #expect(try refusal(of: inner).contains("is inside \(Self.address),"))
+        let beside = AdminRoutes.bucketOn(BucketOrder(address: "\(Self.address)-2/eu/test"))
+        #expect(try order(beside).state == .on)
+    }
+
     @Test("a server that ignores the condition is refused also when it has the owner")
     mutating func ignoredCondition() throws {
         cluster.bucket.ignoresCondition = true
