@@ -88,6 +88,15 @@ struct BucketOrderTests {
         #expect(try order(Self.show).state == .off)
     }
 
+    @Test("a prefix inside that of another cluster is refused")
+    mutating func innerPrefix() throws {
+        cluster.bucket.objects[Self.owner] = "0123456789abcdef-0123456789abcdef\n"
+        let inner = AdminRoutes.bucketOn(BucketOrder(address: "\(Self.address)/eu/test"))
+        #expect(try refusal(of: inner).contains("is inside \(Self.address),"))
+        let beside = AdminRoutes.bucketOn(BucketOrder(address: "\(Self.address)-2/eu/test"))
+        #expect(try order(beside).state == .on)
+    }
+
     @Test("a server that ignores the condition is refused also when it has the owner")
     mutating func ignoredCondition() throws {
         cluster.bucket.ignoresCondition = true
@@ -154,10 +163,13 @@ struct BucketOrderTests {
     @Test("during off, a part that has returned to the disks is not given up")
     mutating func lossWhileLeaving() throws {
         let part = try cool()
+        let local = AdminRoutes.localPart(PartQuery(part))
+        #expect(try cluster.ask(local, at: 1).status == 404)
         cluster.kill(2)
         cluster.tend(seconds: 5)
         try order(AdminRoutes.bucketOff())
         cluster.tend(seconds: 10)
+        for node in 0..<2 { #expect(try cluster.ask(local, at: node).body == Self.content) }
         cluster.bucket.objects[place(of: part)] = nil
         #expect(try order(AdminRoutes.repairPart(PartRepair(part, bytes: nil))) == .restored)
         #expect(cluster.bucket.objects[place(of: part)] == Self.content)
