@@ -14,7 +14,7 @@ SHARE_MAXIMUM, MEMORY_GROWTH_MAXIMUM = 0.2, 1.5
 SMALL, LARGE = Sizes(nodes=20, groups=20), Sizes(nodes=200, groups=200)
 # With one replica of each group, a node among 60 has about as many as with three among 200.
 FEW_GROUPS, MANY_GROUPS = Sizes(nodes=60, groups=60), Sizes(nodes=60, groups=240)
-PLANNED_GROUPS, PLANNED_MEMBERSHIP_GROUPS = 1_536, 512
+PLANNED_GROUPS = 1_536
 # The module's page gives the sources of these three.
 INSTRUCTION_SECONDS, FRAME_SECONDS = 0.5e-9, 16e-6
 OWN_SOCKETS_BYTES = 25_000 * 18.3 * 1_024
@@ -113,8 +113,8 @@ def growth(small: Counts, large: Counts, few: Counts, many: Counts) -> dict[str,
     further = PLANNED_GROUPS - LARGE.groups
     scale = further / (MANY_GROUPS.groups - FEW_GROUPS.groups)
     groups = weighted((scale, many), (-scale, few))
-    # At worst, each heartbeat and each acknowledgement of a revocation list has its own frame.
-    groups["frames"] = GROUP_FRAMES * further / LARGE.nodes + PLANNED_MEMBERSHIP_GROUPS
+    # At worst, each heartbeat has its own frame. A group's other periodic sections are deferred.
+    groups["frames"] = GROUP_FRAMES * further / LARGE.nodes
     return {"200 nodes with 200 groups": nodes, f"{further:,} further groups": groups}
 
 

@@ -160,15 +160,16 @@ class PlannedScene(Scene):
         """Nodes do their periodic work early in each second, so only the period "rest" has it."""
         if has_messages:
             self.add_talkers()
-        self.cluster.run((SECOND // 2 - self.cluster.now) % SECOND)
+        self.cluster.run((SECOND // 5 - self.cluster.now) % SECOND)
         leaders = self.settled_leaders()
         self.leader = leaders[0]
-        self.load(100)
+        # Each load runs before it is counted, so that its deferred work has begun.
+        self.load(310)
         self.load(WINDOW_MILLISECONDS, name="connects")
         self.load(1_000 - WINDOW_MILLISECONDS, name="rest")
         if has_messages:
             with self.cluster.awaiting("read receipt", len(self.talkers)):
-                self.load(90, MESSAGES)
+                self.load(180, MESSAGES)
                 self.load(WINDOW_MILLISECONDS, MESSAGES, "messages")
         seen = self.cluster.seen
         self.cluster.wait("delivery", lambda: seen["entry"] >= 2 * self.messages_count)

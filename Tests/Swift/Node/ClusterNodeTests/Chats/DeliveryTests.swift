@@ -67,6 +67,27 @@ struct DeliveryTests {
         #expect(phone.positions(of: scene.chat) == [2])
     }
 
+    @Test("loses nothing in a large cluster when the entries of one turn need several batches")
+    func sharedCursor() throws {
+        var scene = try Scene {
+            $0.gateway.smallClusterNodesMaximum = 2
+            $0.delivery.batchEffectsMaximum = 1
+        }
+        let node = try scene.cluster.follower(of: scene.group)
+        var phone = try Phone(scene.persons[node], at: node, in: &scene.cluster)
+        scene.cluster.pass(.milliseconds(300))
+        try scene.post(1...2, at: node)
+        for number: UInt64 in 3...8 {
+            let draft = try MessageDraft(decoding: scene.cluster.draft(number, "\(number)"))
+            let frame = SendFrame(id: .number(Int64(number)), chat: scene.chat, draft: draft)
+            phone.say(.send(frame), in: &scene.cluster)
+        }
+        scene.cluster.pass(.milliseconds(300))
+        try phone.read(&scene.cluster)
+        #expect(phone.positions(of: scene.chat) == (2...9).map { UInt64($0) })
+        #expect(phone.gaps(of: scene.chat).isEmpty)
+    }
+
     @Test("continues after a change of leader without a gap or a repeat")
     func survivesLeaderChange() throws {
         var scene = try Scene()
