@@ -77,14 +77,20 @@ class Cycle:
             user = users[number % len(users)]
             self.attachments.append(cluster.send_file(user, chat, content(number)))
         if release:
-            cluster.settings, cluster.programs = settings, {}
-            cluster.save()
             self.upgrade()
+            # The old programs do not know the section `bucket`, so it is added last.
+            cluster.settings = settings
+            cluster.save()
+            self.restart_each_node()
 
-    def upgrade(self) -> None:
+    def restart_each_node(self) -> None:
         for node in range(3):
             self.cluster.stop(node)
             self.cluster.start()
+
+    def upgrade(self) -> None:
+        self.cluster.programs = {}
+        self.restart_each_node()
         early = self.cluster.run("clusterctl", "bucket", "on", ADDRESS)
         assert early.returncode != 0 and "upgrade" in early.stderr, early
         assert not self.minio.objects()
