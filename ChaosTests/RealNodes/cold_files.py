@@ -27,7 +27,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Loads"))
 from bucket_backups import MinIO
 from harness.cold_files import PART_BYTES, ColdCluster
 from harness.nodes import NO_SPLITS_BY_SIZE, attempts
-from harness.uploads import Files
+from harness.uploads import CHUNK, Files
 from large_backup import SlowLink
 from large_store import SMALL_LOG, UPLOADERS, memory_at_rest, send_files
 
@@ -205,7 +205,8 @@ def check_speed() -> None:
         print(f"20 MB begin after {delay:.2f} s, and arrive at {rate:.1f} MB/s")
         assert first + rest == film
 
-        for begin, end, parts in (10, 20, 1), (2 * PART_BYTES - 5, 2 * PART_BYTES + 5, 2):
+        # Each uploaded chunk is divided evenly, so a part ends where a chunk ends.
+        for begin, end, parts in (10, 20, 1), (CHUNK - 5, CHUNK + 5, 2):
             link.requests.clear()
             assert files.get(attachment, Range=f"bytes={begin}-{end - 1}") == (206, film[begin:end])
             assert link.requests == ["GET"] * parts, link.requests
