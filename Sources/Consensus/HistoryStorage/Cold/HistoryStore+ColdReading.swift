@@ -22,13 +22,14 @@ extension HistoryStore {
         let part: AttachmentPart
         let group: ReplicaGroupID
         let address: String
-        /// Nil for a part that returns to the disk, because no client waits for that.
-        let deadline: Instant?
+        /// When the download began. Nil for a part that returns to the disk: no client waits.
+        let start: Instant?
         var stage = Stage.bucket
         var waiters: [(ticket: UInt64, range: Range<Int>)] = []
         var askedCount = 0
 
-        var isReturn: Bool { deadline == nil }
+        var isReturn: Bool { start == nil }
+        var deadline: Instant? { start.map { $0 + HistoryStore.readingTimeout } }
     }
 
     struct ColdState: Sendable {
@@ -85,9 +86,7 @@ extension HistoryStore {
         _ part: AttachmentPart, of group: ReplicaGroupID, from address: String, at now: Instant
     ) -> HistoryJob {
         if let job = cold.downloads[part] { return job }
-        let deadline = now + Self.readingTimeout
-        let job = enqueue(
-            ColdReading(part: part, group: group, address: address, deadline: deadline))
+        let job = enqueue(ColdReading(part: part, group: group, address: address, start: now))
         cold.downloads[part] = job
         pause(job, until: now + cold.health.timeout)
         return job
@@ -162,6 +161,10 @@ extension HistoryStore {
     ) {
         switch (reading.stage, event) {
         case (.bucket, _):
+            // The timeout is longer now if the bucket's silence has ended since the start.
+            if let start = reading.start, now < start + cold.health.timeout {
+                return pause(job, until: start + cold.health.timeout)
+            }
             cold.queue.removeAll { $0 == job }
             let reason = "a download got no answer within \(BucketHealth.timeoutSeconds) seconds"
             cold.health.noteTimeout(at: now)

@@ -54,7 +54,7 @@ extension HistoryStore {
                 continue
             }
             let job = enqueue(
-                ColdReading(part: part, group: group, address: address, deadline: nil))
+                ColdReading(part: part, group: group, address: address, start: nil))
             cold.returns.append(job)
         }
     }

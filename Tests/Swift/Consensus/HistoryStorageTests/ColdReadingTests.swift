@@ -82,6 +82,18 @@ struct ColdReadingTests {
         #expect(node.results.last == "part 1")
     }
 
+    @Test mutating func `wait the whole time once the silence has ended`() {
+        node.readCold(1)
+        node.pass(.seconds(8))
+        node.readCold(2)
+        let slow = node.requests.removeLast()
+        node.answerRequests()
+        node.pass(.seconds(3))
+        node.requests = [slow]
+        node.answerRequests()
+        #expect(node.results.last == "part 2")
+    }
+
     @Test mutating func `fall back on a replica that has the file`() {
         node.peer = [.withColdParts(), .withParts()]
         node.readCold(1)
