@@ -20,6 +20,9 @@ INSTRUCTION_SECONDS, FRAME_SECONDS = 0.5e-9, 16e-6
 OWN_SOCKETS_BYTES = 25_000 * 18.3 * 1_024
 # A group has two followers, which each get and answer 20 heartbeats a second.
 GROUP_FRAMES = 80
+# Parts of the mangled names of functions that a replay does not count. The sessions' own load
+# already counts the first two. The third runs only because a scene's groups have a single replica.
+UNCOUNTED = "ConnectedUsersV3set", "UserCountsV3add", "PlacementReviewV6review"
 KEYS = "instructions", "frames", "memory"
 
 
@@ -51,13 +54,19 @@ class Counter:
             cluster.tell("configure", payload=file)
             yield cluster
 
-    def instructions(self, cluster: Cluster, name: str) -> int:
+    def instructions(self, cluster: Cluster, name: str, without: tuple[str, ...] = ()) -> int:
         """The instructions of the first thread up to the last `end`."""
         dump = last_dump(self.dumps, cluster.program.process.pid)
         if self.reports:
             write_reports(dump, self.reports / name, 1)
         profile = Profile(dump)
-        return profile.own.total() - profile.within("countedWork")
+        skipped = {each for each in profile.inclusive if any(part in each for part in without)}
+        uncounted = sum(
+            cost
+            for (caller, callee), cost in profile.edges.items()
+            if callee in skipped and caller not in skipped
+        )
+        return profile.own.total() - profile.within("countedWork") - uncounted
 
     def sessions(self, sizes: Sizes) -> Counts:
         with self.configured(encode(configuration(sizes, {}))) as cluster:
@@ -82,7 +91,7 @@ class Counter:
                 expect(counts == period.counts[node - 1], f"node {node} has acted differently")
                 name = f"{period.name}-{scene.sizes.nodes}-{scene.sizes.groups}-n{node}"
                 periods[period.name] = {
-                    "instructions": self.instructions(cluster, name),
+                    "instructions": self.instructions(cluster, name, UNCOUNTED),
                     "frames": counts["peer_frames"],
                 }
             memory = {"memory": cluster.ask("kill", node)}

@@ -160,7 +160,8 @@ class PlannedScene(Scene):
         """Nodes do their periodic work early in each second, so only the period "rest" has it."""
         if has_messages:
             self.add_talkers()
-        self.cluster.run((SECOND // 5 - self.cluster.now) % SECOND)
+        # The leader of a new cluster's g0 writes its list of servers, and then parses it once.
+        self.cluster.run(2 * SECOND + (SECOND // 5 - self.cluster.now) % SECOND)
         leaders = self.settled_leaders()
         self.leader = leaders[0]
         # Each load runs before it is counted, so that its deferred work has begun.
