@@ -27,15 +27,21 @@ public struct OutgoingFrames: Sendable {
             sections.append(section)
             if isUrgent { return nil }
             isUrgent = !section.isDeferrable
-            return isUrgent ? Instant(nanoseconds: .min) : sections.count == 1 ? deferralEnd : nil
+            return isUrgent ? OutgoingFrames.atOnce : sections.count == 1 ? deferralEnd : nil
         }
     }
+
+    private static var atOnce: Instant { Instant(nanoseconds: .min) }
 
     private let frameBytesMaximum: Int
     public var deferralMaximum: Duration
     private var routes: SortedMap<Route, Waiting> = SortedMap()
-    /// The routes with sections, ascending, so that `flush` looks up only those that are due.
-    private var occupied: [(route: Route, due: Instant)] = []
+    /// The routes whose sections leave with the next `flush`, ascending.
+    private var ready: [Route] = []
+    /// The other routes with sections, ascending.
+    private var deferred: [(route: Route, due: Instant)] = []
+    /// The earliest time in `deferred`, or `atOnce` if the next `flush` must find it again.
+    private var scanAt = Instant(nanoseconds: .max)
     /// Whether a section was added since the last `flush`.
     private var hasNewSections = false
     /// When `flush` must be called for the deferred sections.
@@ -50,18 +56,32 @@ public struct OutgoingFrames: Sendable {
         let route = Route(node: node, channel: channel)
         hasNewSections = true
         guard let due = routes[route, default: Waiting()].add(section) else { return }
-        let place = occupied.indices.lowerBound { occupied[$0].route < route }
-        if place < occupied.count, occupied[place].route == route {
-            occupied[place].due = due
-        } else {
-            occupied.insert((route, due), at: place)
+        let place = deferred.indices.lowerBound { deferred[$0].route < route }
+        guard due == Self.atOnce else {
+            scanAt = min(scanAt, due)
+            return deferred.insert((route, due), at: place)
+        }
+        if place < deferred.count, deferred[place].route == route {
+            if deferred.remove(at: place).due == scanAt { scanAt = Self.atOnce }
+        }
+        markReady(route)
+    }
+
+    private mutating func markReady(_ route: Route) {
+        let place = ready.indices.lowerBound { ready[$0] < route }
+        if place == ready.count {
+            ready.append(route)
+        } else if ready[place] != route {
+            ready.insert(route, at: place)
         }
     }
 
     public mutating func discard(to node: NodeID, over channel: PeerChannel) {
         let route = Route(node: node, channel: channel)
         routes.removeValue(forKey: route)
-        occupied.removeAll { $0.route == route }
+        ready.removeAll { $0 == route }
+        deferred.removeAll { $0.route == route }
+        scanAt = Self.atOnce
     }
 
     /// Discards the sections for all other nodes.
@@ -88,7 +108,8 @@ public struct OutgoingFrames: Sendable {
     ) {
         let now = moment.monotonic
         let deferralEnd = now + deferralMaximum
-        for (route, due) in occupied where due <= now {
+        if scanAt <= now { endDeferrals(at: now) }
+        for route in ready {
             routes.update(route) { [frameBytesMaximum] waiting in
                 Self.send(
                     waiting.sections, over: route, frameBytesMaximum: frameBytesMaximum,
@@ -97,17 +118,24 @@ public struct OutgoingFrames: Sendable {
                 (waiting.isUrgent, waiting.deferralEnd) = (false, deferralEnd)
             }
         }
-        var (keptCount, earliest) = (0, Int64.max)
-        occupied.withUnsafeMutableBufferPointer { occupied in
-            for waiting in occupied where now < waiting.due {
-                earliest = min(earliest, waiting.due.nanoseconds)
-                occupied[keptCount] = waiting
-                keptCount += 1
+        ready.removeAll(keepingCapacity: true)
+        (hasNewSections, nextDeadline) = (false, deferred.isEmpty ? nil : scanAt)
+    }
+
+    private mutating func endDeferrals(at now: Instant) {
+        var (keptCount, earliest) = (0, Instant(nanoseconds: .max))
+        for place in deferred.indices {
+            let waiting = deferred[place]
+            guard now < waiting.due else {
+                markReady(waiting.route)
+                continue
             }
+            earliest = min(earliest, waiting.due)
+            if keptCount < place { deferred[keptCount] = waiting }
+            keptCount += 1
         }
-        occupied.removeLast(occupied.count - keptCount)
-        hasNewSections = false
-        nextDeadline = keptCount == 0 ? nil : Instant(nanoseconds: earliest)
+        deferred.removeLast(deferred.count - keptCount)
+        scanAt = earliest
     }
 
     private static func send(

@@ -94,8 +94,10 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         if new.backlogBytes != old.backlogBytes { bulkBacklogs[new.peer] = new.backlogBytes }
         let (before, deadline) = (old.deadline, new.deadline)
         guard deadline != before else { return }
+        // One turn checks all links in order, so the next link usually has the old deadline too.
+        let isShared = index + 1 < summaries.count && summaries[index + 1].deadline == before
         nextDeadline =
-            before == nextDeadline
+            before == nextDeadline && !isShared
             ? summaries.reduce(nil) { Instant.earliest($0, $1.deadline) }
             : Instant.earliest(nextDeadline, deadline)
     }

@@ -60,7 +60,8 @@ struct RecentUsers: Sendable {
             }
         }
         if ending?.users.isEmpty == true { ending = nil }
-        head -= closings.removeChunks(before: head)
+        // Removing chunks moves all others, and a large cluster has thousands.
+        if head >= closings.count / 64 { head -= closings.removeChunks(before: head) }
         if connected.isLarge { connected.prefetch(settled.map(\.user)) }
         return settled
     }

@@ -43,6 +43,24 @@ struct OutgoingFramesTests {
         #expect(scene.flush() == ["n3"])
     }
 
+    @Test("a deferred frame that leaves early takes its deadline along")
+    func cancelledDeadline() throws {
+        var scene = Scene()
+        for node: UInt16 in [2, 3] {
+            scene.add(to: node)
+            #expect(scene.flush() == ["n\(node)"])
+            scene.add(to: node, isDeferrable: true)
+            scene.cluster.advance(.milliseconds(1))
+        }
+        let first = try #require(scene.frames.nextDeadline)
+        scene.add(to: 2)
+        #expect(scene.flush() == ["n2"])
+        #expect(scene.frames.nextDeadline == first + .milliseconds(1))
+        scene.add(to: 3)
+        #expect(scene.flush() == ["n3"])
+        #expect(scene.frames.nextDeadline == nil)
+    }
+
     @Test("frames leave in the order of their peers, and a deferred one outlasts other flushes")
     func deferral() {
         var scene = Scene()
