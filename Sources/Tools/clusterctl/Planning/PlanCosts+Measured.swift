@@ -57,12 +57,12 @@ extension PlanCosts {
     /// need many nodes, so `chatbench plan-costs` does not measure them.
     enum Overhead {
         /// In each second, for each node of the cluster.
-        static let node = 120.0
+        static let node = 200.0
         /// In each second, for each group of the cluster.
-        static let group = 40.0
+        static let group = 39.0
         /// In each second, for each of the node's own replicas.
         static let replica = 240.0
         /// For each session that begins and ends anywhere in the cluster.
-        static let session = 1.8
+        static let session = 1.1
     }
 }
