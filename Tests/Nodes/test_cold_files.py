@@ -3,11 +3,12 @@
 import pathlib
 import random
 import signal
+import subprocess
 import threading
 import unittest
 
 from harness.bucket import MockBucket, refusal
-from harness.cold_files import BUCKET_SETTINGS, PART_BYTES, ColdCluster
+from harness.cold_files import BUCKET_SETTINGS, PART_BYTES, ColdCluster, environment_with
 from harness.nodes import attempts
 from harness.uploads import Files
 
@@ -43,6 +44,12 @@ class ColdFiles(unittest.TestCase):
         self.assertIn(reason, result.stderr)
         self.assertNotIn("secret-of", result.stderr + cluster.log())
 
+    def assert_the_prefix_takes_no_backup(self):
+        command = self.cluster.command("clusterctl", "backup", ADDRESS + "/nightly")
+        variables = environment_with(self.bucket.environment)
+        result = subprocess.run(command, env=variables, capture_output=True, text=True)
+        self.assertIn("is the prefix for old attachments", result.stderr)
+
     def status_of_download(self):
         """Unlike `Files`, it does not ask again after a 503."""
         headers = self.files.headers | {"Range": "bytes=0-9"}
@@ -56,6 +63,8 @@ class ColdFiles(unittest.TestCase):
         cluster.give_key(self.bucket.environment)
         unsent = self.files.upload(b"a file that is deleted")
         cluster.cool(ADDRESS)
+        self.assertEqual(cluster.control("status")["bucket"]["waiting_bytes"], 0)
+        self.assert_the_prefix_takes_no_backup()
         self.assertEqual(len(self.parts()), 4)
         self.assert_served(cluster)
         self.assertEqual(cluster.order("bucket", "check")["cold_parts"], 4)

@@ -38,7 +38,7 @@ extension ErrorReport {
         case .notHere: self.init(GatewayFailure.notReady)
         case .unreadable:
             self.init(GatewayFailure.notReady)
-            message = "a part of this chat's history cannot be read at the moment"
+            message = "a stored message or file cannot be read at the moment"
         case .previousMissing:
             self.init(.outOfOrder, "the message that this one follows is not in the chat yet")
         case .targetMissing: self = .invalidField("seq", "must be a message that is not deleted")

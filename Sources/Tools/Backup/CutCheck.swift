@@ -90,6 +90,11 @@ public struct CutCheck: Sendable {
         try messages(of: group, in: try group.image(in: state))?.lastSeal ?? .none
     }
 
+    /// The prefix for attachments that is this address or contains it.
+    public func attachmentPrefix(around address: String) -> String? {
+        buckets.first { (address + "/").hasPrefix($0 + "/") }
+    }
+
     /// Refuses an address for the restored cluster's attachments, as far as the states show it.
     public func expectFit(ofFiles address: String) throws(BackupFailure) {
         guard canUseBucket else {

@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import CrossGroup
 import HistoryStorage
+import MessageWire
 import Messages
 import NodeReplicas
 import Replication
@@ -23,7 +24,9 @@ struct BucketReadings: Sendable {
                 replicas.isLeader(of: group) || replicas.leader(of: group) == nil,
                 replicas.end(of: group) == nil
             else { return nil }
-            let waiting = reports.first { $0.group == group }?.waitingBytes ?? 0
+            // The report's count can be some seconds older than the summary.
+            let counted = reports.first { $0.group == group }?.waitingBytes ?? 0
+            let waiting = min(counted, summary.localBytes)
             return BucketStatus.Group(group, summary, waitingBytes: UInt64(waiting))
         }
         var failures = reports.compactMap { report -> (cause: String, since: Instant)? in

@@ -41,6 +41,11 @@ final class BucketTarget: BackupTarget {
     func begin(under lease: BackupLease) { bucket.lease = lease }
 
     func choosePrevious(for cut: CutCheck) throws(ControlFailure) {
+        if let prefix = cut.attachmentPrefix(around: bucket.address.description) {
+            throw .bad(
+                "\(prefix) is the prefix for old attachments, and a backup would be lost with it:"
+                    + " choose an address outside it")
+        }
         try bucket.address.access { try writer.chooseSeries(objection: cut.objection) }
     }
 
