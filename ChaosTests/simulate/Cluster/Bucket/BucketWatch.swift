@@ -71,7 +71,8 @@ extension SimulatedCluster {
         case .write, .writeIfAbsent:
             if let part = request.writtenPart { bucketWatch.written.insert(part) }
         case .delete(let key):
-            guard let part = AttachmentPart(objectKey: key), bucketWatch.doomed.contains(part)
+            guard let part = AttachmentPart(objectKey: key),
+                bucketWatch.doomed.contains(part) || hasEndedBeforeOff(part, on: node)
             else {
                 let text = "n\(node + 1) asks to \(request.text)"
                 return violations.append(Violation("OnlyDoomedIsDeleted", text))
@@ -81,6 +82,16 @@ extension SimulatedCluster {
         guard bucket[request.address].owner != bucketWatch.life else { return }
         let text = "n\(node + 1) of the \(bucketWatch.life) cluster asks to \(request.text)"
         violations.append(Violation("OnlyOwnerChangesPrefix", text))
+    }
+
+    /// One turn can begin a batch and then finish `off`, which drops the list of doomed parts
+    /// before `check` has seen it.
+    private func hasEndedBeforeOff(_ part: AttachmentPart, on node: Int) -> Bool {
+        let group = growth.messageGroup(of: part.attachment.route)
+        return nodes[node].process.contains { process in
+            let parts = GroupParts(of: group, in: process)
+            return process.groups.contains(group) && parts.bucket == nil && !parts.has(part)
+        }
     }
 
     /// *ColdPartsAreInBucket*. Call it several times a second.
