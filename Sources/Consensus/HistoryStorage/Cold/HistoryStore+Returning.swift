@@ -46,10 +46,7 @@ extension HistoryStore {
         while cold.returns.count < Self.returnsMaximum, !due.isEmpty {
             let index = random.below(due.count)
             let group = due[index]
-            guard let address = groups[group]?.parts.bucket,
-                case let part?? = groups.update(group, { $0.parts.nextReturning() }),
-                !cold.returns.contains(where: { coldReading($0)?.part == part })
-            else {
+            guard let address = groups[group]?.parts.bucket, let part = nextReturn(of: group) else {
                 due.remove(at: index)
                 continue
             }
@@ -57,6 +54,18 @@ extension HistoryStore {
                 ColdReading(part: part, group: group, address: address, start: nil))
             cold.returns.append(job)
         }
+    }
+
+    /// The next returning part that has no job yet.
+    private mutating func nextReturn(of group: ReplicaGroupID) -> AttachmentPart? {
+        let begun = cold.returns.compactMap { coldReading($0)?.part }
+        for _ in 0...begun.count {
+            guard case let part?? = groups.update(group, { $0.parts.nextReturning() }) else {
+                return nil
+            }
+            if !begun.contains(part) { return part }
+        }
+        return nil
     }
 
     mutating func writeReturned(
