@@ -76,6 +76,8 @@ extension NodeInstance {
 
     // MARK: Readings
 
+    /// Unless this is inlined, the optimizer copies each reading, which costs a search 2 %.
+    @inline(__always)
     mutating func read(
         _ reading: any HistoryReading, of group: ReplicaGroupID, for purpose: PendingWork.Purpose,
         at moment: Moment
