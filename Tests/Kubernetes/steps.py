@@ -47,7 +47,7 @@ REFUSALS = [
     ("secret is missing", {"secret": ""}),
     ("replicaCount", {"replicaCount": 5}),
     ("/nodes", {"nodes": "many"}),
-    ("/nodes", {"nodes": 101}),
+    ("/nodes", {"nodes": 257}),
     ("below initialNodes", {"nodes": 2}),
     ("/initialNodes", {"initialNodes": 2}),
     ("cluster must be", {"cluster": "My Chat"}),
