@@ -48,6 +48,7 @@ class ColdFiles(unittest.TestCase):
         command = self.cluster.command("clusterctl", "backup", ADDRESS + "/nightly")
         variables = environment_with(self.bucket.environment)
         result = subprocess.run(command, env=variables, capture_output=True, text=True)
+        self.assertNotEqual(result.returncode, 0, result.stdout)
         self.assertIn("is the prefix for old attachments", result.stderr)
 
     def status_of_download(self):
@@ -105,6 +106,10 @@ class ColdFiles(unittest.TestCase):
         self.assert_refused(cluster, "refuses the keys")
         cluster.give_key(self.bucket.environment)
         self.assert_refused(cluster, "no such bucket", "s3://missing/files")
+        self.bucket.fault = lambda method, _: {"DELETE": refusal(403, "AccessDenied")}.get(method)
+        self.assert_refused(cluster, "rookery-deletion-test")
+        self.assertEqual(self.bucket.objects, {})
+        self.bucket.fault = lambda *_: None
         cluster.cool(ADDRESS)
 
         self.assert_a_brief_failure_is_hidden()

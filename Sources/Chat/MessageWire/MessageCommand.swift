@@ -40,6 +40,13 @@ extension MessageCommand {
 extension MessageCommand: ByteCodable {
     public static let postTag: UInt8 = 0
     public static let followingPostTag: UInt8 = 3
+    private static let attachmentTag: UInt8 = 9
+
+    /// Whether an encoded command adds bytes to an attachment.
+    public static func isAppend(_ command: Bytes) -> Bool {
+        command.count > 1 && command[0] == attachmentTag
+            && command[1] == AttachmentCommand.appendTag
+    }
     /// This tag stands before the tag of a post with `limitsSeenToColumn`.
     private static let seenInColumnTag: UInt8 = 128
 
@@ -65,7 +72,7 @@ extension MessageCommand: ByteCodable {
         case .importEntries(let batch):
             guard !batch.formerMembers.isEmpty else { return writer.write(tag: 8, batch) }
             writer.write(tag: 98, batch, batch.formerMembers)
-        case .attachment(let command): writer.write(tag: 9, command)
+        case .attachment(let command): writer.write(tag: Self.attachmentTag, command)
         case .erase(let user): writer.write(tag: 10, user)
         case .purge: writer.write(tag: 11)
         case .expiry(let command): writer.write(tag: 99, command)
@@ -92,7 +99,7 @@ extension MessageCommand: ByteCodable {
             self = .post(post)
         case 129: self = .follow(try reader.read())
         case 8: self = .importEntries(try reader.read())
-        case 9: self = .attachment(try reader.read())
+        case Self.attachmentTag: self = .attachment(try reader.read())
         case 10: self = .erase(try reader.read())
         case 11: self = .purge
         case 99: self = .expiry(try reader.read())

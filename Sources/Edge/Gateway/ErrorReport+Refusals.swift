@@ -172,9 +172,7 @@ extension ErrorReport {
             self.init(.overloaded, "the server is overloaded", afterMilliseconds: 1_000)
         case .diskFull:
             // Clients know what to do with this code; only operators can do more.
-            self.init(
-                .overloaded, "the server's disk is full, only reads are served",
-                afterMilliseconds: 5_000)
+            self.init(.overloaded, "the server's disk is full", afterMilliseconds: 5_000)
         case .notReady:
             self.init(.notReady, "the server is starting", afterMilliseconds: 500)
         case .groupEnded:

@@ -134,7 +134,7 @@ extension NodeInstance {
             && mayLead(request.group)
         let refusal =
             isLeader && request.kind != .query
-            ? refusalOfCommands(in: request.group) ?? refusalOfPeers(in: request.group, at: moment)
+            ? refusalOfCommands(in: request.group) ?? refusalOfVoters(for: request, at: moment)
             : nil
         // The sender repeats what is overloaded, so the rest of its stream must not pass.
         guard router.accept(request, from: node, isLeader: isLeader && refusal != .overloaded)

@@ -111,7 +111,7 @@ public enum AdminRoutes {
         .get, "/admin/v1/bucket")
     public static let bucketOn = AdminRoute<BucketOrder, BucketStatus>(.post, "/admin/v1/bucket/on")
     public static let bucketOff = AdminRoute<NoInput, BucketStatus>(.post, "/admin/v1/bucket/off")
-    /// Has this node read the object `owner`.
+    /// Has this node read the object `owner`, and try its right to delete.
     public static let testBucket = AdminRoute<BucketOrder, BucketAccess>(
         .post, "/admin/v1/bucket/test")
     public static let coldParts = AdminRoute<ColdPartsQuery, ColdPartsPage>(

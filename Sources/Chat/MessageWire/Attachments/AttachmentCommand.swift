@@ -158,13 +158,15 @@ extension Upload: ByteCodable {
 }
 
 extension AttachmentCommand: ByteCodable {
+    static let appendTag: UInt8 = 1
+
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .create(let id, let upload, let quotaBytes):
             writer.write(tag: 0, id, upload, quotaBytes)
         case .append(let id, let user, let offset, let bytes, let chunkEnd):
             writer.expect(bytes.count + 64)
-            writer.write(tag: 1, id, user, offset, bytes, chunkEnd)
+            writer.write(tag: Self.appendTag, id, user, offset, bytes, chunkEnd)
         case .claim(let claim): writer.write(tag: 2, claim)
         case .release(let claims, let time): writer.write(tag: 3, time, claims)
         case .hold(let hold): writer.write(tag: 96, hold)
@@ -177,7 +179,7 @@ extension AttachmentCommand: ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
         case 0: self = try reader.readCase(Self.create)
-        case 1: self = try reader.readCase(Self.append)
+        case Self.appendTag: self = try reader.readCase(Self.append)
         case 2: self = .claim(try reader.read())
         case 3:
             let time: WallTime = try reader.read()

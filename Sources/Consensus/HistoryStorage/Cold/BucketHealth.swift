@@ -6,7 +6,7 @@ struct BucketHealth: Sendable {
     typealias Failure = (reason: String, since: Instant, last: Instant)
 
     /// Leaves a second of `readingTimeout` for the replicas.
-    static let timeoutSeconds = 7
+    private static let usualTimeout: Duration = .seconds(7)
     private static let silentTimeout: Duration = .milliseconds(500)
     private static let silentRequestsMaximum = 4
     private static let suspectsMaximum = 64
@@ -25,7 +25,7 @@ struct BucketHealth: Sendable {
     var failure: Failure? { badObject?.failure ?? outage }
 
     /// A browser has six connections to a node, so its uploads queue behind waiting downloads.
-    var timeout: Duration { isSilent ? Self.silentTimeout : .seconds(Self.timeoutSeconds) }
+    var timeout: Duration { isSilent ? Self.silentTimeout : Self.usualTimeout }
 
     /// Too many requests on a narrow link would all time out.
     var requestsMaximum: Int {

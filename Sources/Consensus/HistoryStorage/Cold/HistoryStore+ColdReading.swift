@@ -166,9 +166,8 @@ extension HistoryStore {
                 return pause(job, until: start + cold.health.timeout)
             }
             cold.queue.removeAll { $0 == job }
-            let reason = "a download got no answer within \(BucketHealth.timeoutSeconds) seconds"
             cold.health.noteTimeout(at: now)
-            noteFailure(reason, of: reading, at: now)
+            noteFailure("a download got no answer in time", of: reading, at: now)
             askReplica(job, reading, at: now)
         case (.replicas, .answered(.chunks(let answer), _)):
             guard let bytes = reading.part.bytes(inChunks: answer) else {

@@ -43,11 +43,17 @@ struct TurnBucketOff: AdminOperation {
     }
 }
 
-/// Tries this node's own key and network.
+/// Tries this node's own key and network. The key must be able to delete, or erased files would
+/// stay in the bucket.
 struct TestBucket: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.testBucket
+    /// Nothing ever writes this object, so its deletion changes nothing.
+    private static let absentKey = "rookery-deletion-test"
+
     let input: BucketOrder
     var result: AwaitedResult?
+    /// Nil until the owner has been read.
+    private var access: BucketAccess?
 
     init(input: BucketOrder) { self.input = input }
 
@@ -57,8 +63,12 @@ struct TestBucket: AdminOperation, ResumedSteps {
             return [.request(.read(key: ObjectRequest.ownerKey), at: input.address, self)]
         }
         if case .failure = found { return [AdminDirective(failing: found)] }
-        let own = node.tables.clusterID?.ownerObject.map(ObjectResult.bytes)
-        return [respond(BucketAccess(isOwned: found == own))]
+        if let access { return [respond(access)] }
+        let isOwned = found == node.tables.clusterID?.ownerObject.map(ObjectResult.bytes)
+        guard isOwned || found == .missing else { return [respond(BucketAccess(isOwned: false))] }
+        var next = self
+        next.access = BucketAccess(isOwned: isOwned)
+        return [.request(.delete(key: Self.absentKey), at: input.address, next)]
     }
 }
 
@@ -149,81 +159,12 @@ private struct SurveyBucket: AdminSteps {
     }
 }
 
-/// Makes this cluster the owner of a prefix, and then gives the address to all groups.
-private struct ClaimPrefix: ResumedSteps {
-    enum Phase {
-        case reading
-        /// The operator of an outer prefix would one day delete this one with it.
-        case readingOuter(String)
-        case listing
-        case writing
-        case readingBack
-        /// A second write must find the object. Otherwise two clusters could both claim it.
-        case writingAgain
-    }
-
-    let address: String
-    let isInUse: Bool
-    var phase = Phase.reading
-    var result: AwaitedResult?
-
-    var change: AuditedChange.Request? { .bucket(action: "on \(address)") }
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let (id, key) = (node.tables.clusterID ?? .unknown, ObjectRequest.ownerKey)
-        guard let own = id.ownerObject else {
-            return [.respond(.refusal(503, "not_ready", "the cluster has no id yet"))]
-        }
-        guard case .object(let found) = result else { return go(to: .reading, .read(key: key)) }
-        switch (phase, found) {
-        case (.readingOuter(let outer), .bytes(let owner)) where owner.count == own.count:
-            return [.refusing("\(address) is inside \(outer), a cluster's prefix: choose another")]
-        // A failure is no obstacle, because the key may be limited to the prefix.
-        case (.readingOuter(let outer), _): return readOwner(above: outer)
-        case (_, .bytes(own)): return go(to: .writingAgain, .writeIfAbsent(key: key, own))
-        // Once groups use the prefix, a missing owner means a wrong server or lost objects.
-        case (.reading, .missing) where !isInUse: return readOwner(above: address)
-        case (.reading, _), (.readingBack, .bytes):
-            return [AdminDirective(wrongOwner: found, of: address, expecting: id)]
-        case (.listing, .page(let objects, let next)):
-            // The write of an interrupted order may have arrived since the read.
-            guard objects.allSatisfy({ $0.key == key }) else {
-                return [.refusing("\(address) is not empty: choose a new prefix")]
-            }
-            if let next { return go(to: .listing, .list(token: next)) }
-            return go(to: .writing, .writeIfAbsent(key: key, own))
-        case (.writing, .done), (.writing, .exists): return go(to: .readingBack, .read(key: key))
-        case (.writingAgain, .exists):
-            return [.tellGroups(.turnOn(address: address), as: "on \(address)")]
-        case (.writingAgain, .done):
-            return [.refusing("the server ignores If-None-Match, which keeps clusters apart")]
-        case (_, _): return [AdminDirective(failing: found)]
-        }
-    }
-
-    /// Goes on to the listing if only the bucket itself is above the prefix.
-    private func readOwner(above inner: String) -> [AdminDirective] {
-        let names = inner.split(separator: "/").dropFirst().dropLast()
-        guard names.count > 1 else { return go(to: .listing, .list(token: nil)) }
-        let outer = "s3://" + names.joined(separator: "/")
-        var next = self
-        next.phase = .readingOuter(outer)
-        return [.request(.read(key: ObjectRequest.ownerKey), at: outer, next)]
-    }
-
-    private func go(to phase: Phase, _ action: ObjectRequest.Action) -> [AdminDirective] {
-        var next = self
-        next.phase = phase
-        return [.request(action, at: address, next)]
-    }
-}
-
 extension AdminDirective {
     static var bucketNeedsUpgrade: Self { .requireUpgrade(to: .fifth, for: "a bucket") }
 
     /// All orders go through the groups in the same sequence. So of two that name different
     /// addresses, the later one fails at the first group.
-    fileprivate static func tellGroups(_ command: BucketCommand, as action: String) -> Self {
+    static func tellGroups(_ command: BucketCommand, as action: String) -> Self {
         .run(
             TellEveryGroup(
                 .attachment(.bucket(command)), as: .bucket(action: action),

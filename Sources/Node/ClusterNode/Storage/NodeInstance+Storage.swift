@@ -1,7 +1,10 @@
 import Base
+import Controller
 import EntryDelivery
 import HistoryStorage
 import LogStorage
+import MessageWire
+import Messages
 import NodeReplicas
 import Peering
 import Placement
@@ -163,9 +166,22 @@ extension NodeInstance {
     }
 
     /// A command that no majority can store is refused, or its client would wait in vain.
-    func refusalOfPeers(in group: ReplicaGroupID, at moment: Moment) -> RequestResult? {
-        let isBlocked = storage.fullPeers.block(group, router: router, at: moment.monotonic)
+    func refusalOfVoters(for request: RoutedRequest, at moment: Moment) -> RequestResult? {
+        let isBlocked =
+            storage.fullPeers.block(request.group, router: router, at: moment.monotonic)
+            || MessageCommand.isAppend(request.payload) && keepsSpaceForBucket(request.group)
         return isBlocked ? .diskFull : nil
+    }
+
+    /// Moving files into the bucket takes commands, a seal and a snapshot, so full disks could
+    /// never free themselves. Uploads therefore stop when no majority has ample space.
+    private func keepsSpaceForBucket(_ group: ReplicaGroupID) -> Bool {
+        guard replicas.withMachine(of: group, { $0.bucketLedger?.isLeaving == false }) == true,
+            let tree = replicas.tree
+        else { return false }
+        let voters = router.voters(of: group)
+        let lowCount = voters.count { tree.has(RookeryPaths.lowDisk(of: $0)) }
+        return lowCount > 0 && 2 * lowCount >= voters.count
     }
 
     mutating func noteFullPeer(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {

@@ -35,7 +35,7 @@ struct BucketCalls {
         return try endpoints.order(call)
     }
 
-    /// Has each node read the object `owner`, since each has its own server and key.
+    /// Has each node try the bucket, since each has its own server and key.
     func testNodes(at address: String) throws(ControlFailure) -> (
         faults: [String], silent: [NodeID], isOwned: Bool
     ) {

@@ -178,12 +178,15 @@ struct UserExport {
     /// nil if it was removed meanwhile, or is another user's and no longer visible.
     private mutating func save(_ id: AttachmentID, in folder: Folder) throws(ControlFailure) -> Int?
     {
+        // A failure must not leave a truncated file under the final name.
+        let draft = id.text + ".unfinished"
         var count = 0
         while let bytes = try calls.read(id, from: count) {
             do throws(SystemCallFailure) {
                 let file = try OpenFile(
-                    folder.path(of: id.text), count == 0 ? .replace : .readAndWrite)
+                    folder.path(of: draft), count == 0 ? .replace : .readAndWrite)
                 try file.write(bytes, at: count)
+                if bytes.isEmpty { try folder.rename(draft, to: id.text) }
             } catch { throw .bad("--files: \(error)") }
             if bytes.isEmpty { return count }
             count += bytes.count

@@ -139,6 +139,25 @@ struct BucketOrderTests {
         #expect(try order(Self.show).state == .on)
     }
 
+    @Test(
+        "with a bucket, a majority of low disks stops uploads but not messages",
+        arguments: [(false, 3, 200), (true, 1, 200), (true, 2, 503)])
+    mutating func lowDisks(hasBucket: Bool, lowCount: Int, status: Int) throws {
+        if hasBucket { try cool() }
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        for node in 0..<lowCount {
+            cluster.tell(node, .diskMeasured(DiskSpace(freeBytes: 1 << 29, totalBytes: 1 << 40)))
+        }
+        cluster.pass(.seconds(5))
+        let created = try cluster.createUpload(size: Self.content.count, by: anna)
+        let id = try UploadAnswer(decoding: created.body).attachment
+        let put = try cluster.call(.putChunk(of: id, at: 0), Self.content, by: anna, at: 0)
+        #expect(put.status == status)
+        #expect(try cluster.send([attachment], number: 1, to: chat, by: anna).status < 300)
+        cluster.tend(seconds: 5)
+        _ = try cluster.upload(Self.content, by: anna)
+    }
+
     @Test("an attachment is given up only if its object is missing and the owner is there")
     mutating func repairs() throws {
         let part = try cool()

@@ -139,6 +139,16 @@ struct BucketUpkeepTests {
         #expect(coldCount == 100)
     }
 
+    @Test mutating func `reports a day without progress, although no request has failed`() {
+        writesSeals = false
+        pass(seconds: 3)
+        seconds += 24 * 60 * 60
+        pass(seconds: 1)
+        #expect(failure.isEmpty)
+        pass(seconds: 100)
+        #expect(failure == "no part has moved into the bucket for a day")
+    }
+
     @Test(arguments: [ObjectResult.missing, .bytes("abd"), .failure("timeout")])
     mutating func `neither cools nor cleans up what it cannot read back`(result: ObjectResult) {
         fault = { if case .read(let key) = $0, key != "owner" { result } else { nil } }

@@ -1,0 +1,76 @@
+"""Uploads use up three small disks while the bucket is down. It mounts tmpfs, so run it as root.
+
+usage: python3 -B ChaosTests/RealNodes/long_outage.py
+"""
+
+import pathlib
+import random
+import sys
+import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
+
+from full_disks import mount_disks
+from harness.bucket import MockBucket, refusal
+from harness.cold_files import ColdCluster
+from harness.nodes import attempts, message
+from harness.uploads import Files
+
+ADDRESS = "s3://backups/files"
+# With the pause in `attempts`, the last 5 % of a disk take several of its measurements to fill.
+CONTENT = random.Random(1).randbytes(12_000)
+
+
+def upload_until_refused(files: Files) -> list[str]:
+    stored = []
+    for _ in attempts("a refused upload", 300):
+        attachment = files.create(len(CONTENT))
+        response = files.request("PUT", f"/{attachment}?offset=0", CONTENT)
+        answer = response.read()
+        if response.status != 200:
+            assert response.status == 503 and b"disk is full" in answer, answer
+            break
+        stored.append(attachment)
+    return stored
+
+
+def run(cluster: ColdCluster, bucket: MockBucket) -> None:
+    mount_disks(cluster)
+    cluster.start()
+    cluster.give_key(bucket.environment)
+    cluster.cool(ADDRESS)
+    anna = cluster.register("anna")
+    chat, files = cluster.create(anna), Files(cluster, anna["token"])
+
+    bucket.fault = lambda *_: refusal(500, "InternalError")
+    stored = upload_until_refused(files)
+    cluster.do(anna, "POST", f"/v1/chats/{chat}/messages", message("still there"))
+    print(f"uploads get 503 after {len(stored)} files, and a message is accepted", flush=True)
+
+    bucket.fault = lambda *_: None
+    start = time.monotonic()
+    for _ in attempts("disks with space", 180):
+        if not any(any(cluster.data(node).glob("attachment-*")) for node in cluster.running):
+            break
+    print(f"the files have left the disks {time.monotonic() - start:.0f} s after the outage")
+    files = Files(cluster, anna["token"])
+    for attachment in stored:
+        assert files.get(attachment) == (200, CONTENT), attachment
+    cluster.send_file(anna, chat, CONTENT)
+    print("all of them are served, and uploads work again")
+
+
+def main() -> None:
+    cluster = ColdCluster(
+        3,
+        shards=1,
+        history={"sealBytes": 256 << 10},
+        replication={"snapshotLogBytes": 1 << 20},
+        log={"segmentBytes": 1 << 20, "batchBytesMaximum": 1 << 19},
+    )
+    with MockBucket() as bucket, cluster, cluster.showing_its_log():
+        run(cluster, bucket)
+
+
+if __name__ == "__main__":
+    main()
