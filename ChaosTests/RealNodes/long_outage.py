@@ -25,12 +25,15 @@ def upload_until_refused(files: Files) -> list[str]:
     stored = []
     for _ in attempts("a refused upload", 300):
         attachment = files.create(len(CONTENT))
-        response = files.request("PUT", f"/{attachment}?offset=0", CONTENT)
+        files.http.request("PUT", f"/v1/attachments/{attachment}?offset=0", CONTENT, files.headers)
+        response = files.http.getresponse()
         answer = response.read()
-        if response.status != 200:
-            assert response.status == 503 and b"disk is full" in answer, answer
+        # Leaders change when their disks become low.
+        assert response.status in (200, 503, 504), answer
+        if response.status == 200:
+            stored.append(attachment)
+        elif b"disk is full" in answer:
             break
-        stored.append(attachment)
     return stored
 
 

@@ -78,7 +78,11 @@ class ColdFiles(unittest.TestCase):
         cluster.run("clusterctl", "user", "export", "anna", "--files", export).check_returncode()
         self.assertTrue((export / self.attachment).read_bytes() == CONTENT)
         cluster.order("backup", backup)
-        del self.bucket.objects[self.parts()[0]]
+        last_part = min(self.parts(), key=lambda key: len(self.bucket.objects[key][0]))
+        del self.bucket.objects[last_part]
+        failed = cluster.run("clusterctl", "user", "export", "anna", "--files", export)
+        self.assertNotEqual(failed.returncode, 0)
+        self.assertTrue((export / self.attachment).read_bytes() == CONTENT)
         self.assertEqual(cluster.control("bucket", "check")["missing"], 1)
         self.assertEqual(cluster.order("bucket", "check", "--from", backup)["restored"], 1)
         self.assertEqual(cluster.control("status")["bucket"]["cold_bytes"], len(CONTENT))

@@ -41,14 +41,14 @@ extension MessageCommand: ByteCodable {
     public static let postTag: UInt8 = 0
     public static let followingPostTag: UInt8 = 3
     private static let attachmentTag: UInt8 = 9
+    /// This tag stands before the tag of a post with `limitsSeenToColumn`.
+    private static let seenInColumnTag: UInt8 = 128
 
     /// Whether an encoded command adds bytes to an attachment.
-    public static func isAppend(_ command: Bytes) -> Bool {
+    public static func isUploadChunk(_ command: Bytes) -> Bool {
         command.count > 1 && command[0] == attachmentTag
             && command[1] == AttachmentCommand.appendTag
     }
-    /// This tag stands before the tag of a post with `limitsSeenToColumn`.
-    private static let seenInColumnTag: UInt8 = 128
 
     public func encode(into writer: inout ByteWriter) {
         switch self {

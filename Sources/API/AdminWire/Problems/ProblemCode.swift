@@ -188,7 +188,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .groupLarge: "The controller does not split it, since its users would wait for long."
         case .nodeDraining:
             "The node gives up its arcs and leaderships. Load balancers send it no clients."
-        case .diskFullSoon: "On a full disk the node rejects writes."
+        case .diskFullSoon:
+            "On a full disk the node rejects writes. With a bucket, uploads stop earlier."
         case .diskSlow, .linkSlow:
             "Messages wait longer if a majority needs this node. While the problem is critical, the node may be too slow for an election."
         case .memoryFullSoon: "The kernel ends a node that runs out of memory."

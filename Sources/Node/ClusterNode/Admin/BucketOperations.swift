@@ -47,7 +47,7 @@ struct TurnBucketOff: AdminOperation {
 /// stay in the bucket.
 struct TestBucket: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.testBucket
-    /// Nothing ever writes this object, so its deletion changes nothing.
+    /// Nothing ever writes this object, so its deletion loses nothing.
     private static let absentKey = "rookery-deletion-test"
 
     let input: BucketOrder

@@ -165,11 +165,12 @@ extension NodeInstance {
         return history.isOutOfSpace ? .diskFull : .overloaded
     }
 
-    /// A command that no majority can store is refused, or its client would wait in vain.
+    /// A command that no majority can store is refused, or its client would wait in vain. With a
+    /// bucket, uploads are refused earlier.
     func refusalOfVoters(for request: RoutedRequest, at moment: Moment) -> RequestResult? {
         let isBlocked =
             storage.fullPeers.block(request.group, router: router, at: moment.monotonic)
-            || MessageCommand.isAppend(request.payload) && keepsSpaceForBucket(request.group)
+            || (MessageCommand.isUploadChunk(request.payload) && keepsSpaceForBucket(request.group))
         return isBlocked ? .diskFull : nil
     }
 
@@ -181,7 +182,7 @@ extension NodeInstance {
         else { return false }
         let voters = router.voters(of: group)
         let lowCount = voters.count { tree.has(RookeryPaths.lowDisk(of: $0)) }
-        return lowCount > 0 && 2 * lowCount >= voters.count
+        return !voters.isEmpty && 2 * lowCount >= voters.count
     }
 
     mutating func noteFullPeer(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {

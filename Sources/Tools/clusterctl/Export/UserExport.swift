@@ -191,6 +191,9 @@ struct UserExport {
             if bytes.isEmpty { return count }
             count += bytes.count
         }
+        do throws(SystemCallFailure) {
+            _ = try folder.remove(draft)
+        } catch { throw .bad("--files: \(error)") }
         guard count == 0 else { throw .bad("\(id.text) was removed while it was saved: run again") }
         return nil
     }

@@ -154,6 +154,7 @@ struct BucketOrderTests {
         let put = try cluster.call(.putChunk(of: id, at: 0), Self.content, by: anna, at: 0)
         #expect(put.status == status)
         #expect(try cluster.send([attachment], number: 1, to: chat, by: anna).status < 300)
+        // This reports ample space again.
         cluster.tend(seconds: 5)
         _ = try cluster.upload(Self.content, by: anna)
     }
