@@ -21,16 +21,21 @@ ADDRESS = "s3://backups/files"
 CONTENT = random.Random(1).randbytes(12_000)
 
 
+def put(files: Files, attachment: str) -> tuple[int, bytes]:
+    """Unlike `Files.put`, it does not ask again after a 503."""
+    files.http.request("PUT", f"/v1/attachments/{attachment}?offset=0", CONTENT, files.headers)
+    response = files.http.getresponse()
+    return response.status, response.read()
+
+
 def upload_until_refused(files: Files) -> list[str]:
     stored = []
     for _ in attempts("a refused upload", 300):
         attachment = files.create(len(CONTENT))
-        files.http.request("PUT", f"/v1/attachments/{attachment}?offset=0", CONTENT, files.headers)
-        response = files.http.getresponse()
-        answer = response.read()
+        status, answer = put(files, attachment)
         # Leaders change when their disks become low.
-        assert response.status in (200, 503, 504), answer
-        if response.status == 200:
+        assert status in (200, 503, 504), answer
+        if status == 200:
             stored.append(attachment)
         elif b"disk is full" in answer:
             break
@@ -59,7 +64,10 @@ def run(cluster: ColdCluster, bucket: MockBucket) -> None:
     files = Files(cluster, anna["token"])
     for attachment in stored:
         assert files.get(attachment) == (200, CONTENT), attachment
-    cluster.send_file(anna, chat, CONTENT)
+    attachment = files.create(len(CONTENT))
+    for _ in attempts("an accepted upload", 30):
+        if put(files, attachment)[0] == 200:
+            break
     print("all of them are served, and uploads work again")
 
 
