@@ -42,8 +42,12 @@ def upload_until_refused(files: Files) -> list[str]:
     return stored
 
 
+def has_attachments(disk: pathlib.Path) -> bool:
+    return any(disk.glob("data/attachment-*"))
+
+
 def run(cluster: ColdCluster, bucket: MockBucket) -> None:
-    mount_disks(cluster)
+    disks = mount_disks(cluster)
     cluster.start()
     cluster.give_key(bucket.environment)
     cluster.cool(ADDRESS)
@@ -52,13 +56,14 @@ def run(cluster: ColdCluster, bucket: MockBucket) -> None:
 
     bucket.fault = lambda *_: refusal(500, "InternalError")
     stored = upload_until_refused(files)
+    assert all(map(has_attachments, disks))
     cluster.do(anna, "POST", f"/v1/chats/{chat}/messages", message("still there"))
     print(f"uploads get 503 after {len(stored)} files, and a message is accepted", flush=True)
 
     bucket.fault = lambda *_: None
     start = time.monotonic()
     for _ in attempts("disks with space", 180):
-        if not any(any(cluster.data(node).glob("attachment-*")) for node in cluster.running):
+        if not any(map(has_attachments, disks)):
             break
     print(f"the files have left the disks {time.monotonic() - start:.0f} s after the outage")
     files = Files(cluster, anna["token"])
