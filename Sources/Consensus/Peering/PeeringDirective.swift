@@ -15,8 +15,9 @@ public enum PeeringDirective: Sendable {
     case refused(NodeID)
     /// Another process answers there than before: what the one before promised is void.
     case replaced(NodeID)
-    /// The address at which the peer was dialled took the connection, but no link came of it.
-    case greetingFailed(NodeID)
+    /// The address at which the peer was last dialled for this channel took the connection, but
+    /// the greeting or the trial failed.
+    case greetingFailed(NodeID, PeerChannel)
     /// This node knows more of its cluster's id. It must save that before anything that follows.
     case identified(ClusterID)
     /// The process at the peer's address has proved the secret, but has this other id.

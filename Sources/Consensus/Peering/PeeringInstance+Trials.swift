@@ -11,6 +11,8 @@ extension PeeringInstance {
         var decoder = PeerFrameDecoder()
         /// What it means if the trial ends now.
         var failure = PeerLinkStatus.Condition.down
+
+        var isConnected: Bool { failure != .down }
     }
 
     /// The time between two trials. A peer of format 2 answers no ping, so only the link itself can
@@ -89,10 +91,14 @@ extension PeeringInstance {
     /// - Parameter refusal: why the peer's answer was of no use; nil without an answer.
     @discardableResult
     mutating func failTrial(
-        _ connection: ConnectionID, _ refusal: PeerLinkStatus.Refusal?, at now: Instant
+        _ connection: ConnectionID, _ refusal: PeerLinkStatus.Refusal?, at now: Instant,
+        into directives: inout [PeeringDirective]
     ) -> Bool {
         guard let trial = trials.removeValue(forKey: connection) else { return false }
         guard links[trial.link].detour != nil else { return true }
+        if trial.isConnected {
+            directives.append(.greetingFailed(links[trial.link].peer, links[trial.link].channel))
+        }
         if let refusal, trial.failure != .losesLargeFrames {
             links[trial.link].note(refusal, at: now)
         } else {

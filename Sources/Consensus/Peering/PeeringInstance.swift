@@ -199,7 +199,7 @@ public struct PeeringInstance: Sendable {
         }
         if let index = trials[connection]?.link {
             directives.append(.observe(.unreachable(links[index].peer)))
-            failTrial(connection, nil, at: moment.monotonic)
+            failTrial(connection, nil, at: moment.monotonic, into: &directives)
             return
         }
         if endDetour(connection, into: &directives) { return }
@@ -237,7 +237,7 @@ public struct PeeringInstance: Sendable {
         unauthenticated.removeValue(forKey: connection)
         probes.removeValue(forKey: connection)
         endCall(connection, call?.isChallenged == true ? .failed : .hungUp, into: &directives)
-        if failTrial(connection, .closedByPeer, at: moment.monotonic) { return }
+        if failTrial(connection, .closedByPeer, at: moment.monotonic, into: &directives) { return }
         if endDetour(connection, into: &directives) { return }
         guard let index = links.index(with: connection) else { return }
         guard case .greeting = links[index].state else {
@@ -252,7 +252,7 @@ public struct PeeringInstance: Sendable {
         into directives: inout [PeeringDirective]
     ) {
         let refusal = PeerLinkStatus.Refusal.failedTLS(reason: reason)
-        failTrial(connection, refusal, at: moment.monotonic)
+        failTrial(connection, refusal, at: moment.monotonic, into: &directives)
         guard let index = links.index(with: connection),
             case .greeting = links[index].state
         else { return }
@@ -413,10 +413,8 @@ public struct PeeringInstance: Sendable {
     private mutating func retreat(
         _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
     ) {
-        if case .greeting = links[index].state, links[index].detour == nil,
-            links[index].channel == .consensus
-        {
-            directives.append(.greetingFailed(links[index].peer))
+        if case .greeting = links[index].state, links[index].detour == nil {
+            directives.append(.greetingFailed(links[index].peer, links[index].channel))
         }
         links[index].decoder = PeerFrameDecoder()
         links[index].state = .idle(retryAt: now + nextWait(of: index))
@@ -441,7 +439,7 @@ public struct PeeringInstance: Sendable {
         directives.append(.close(connection))
         unauthenticated.removeValue(forKey: connection)
         endCall(connection, .failed, into: &directives)
-        failTrial(connection, .rejected(reason), at: moment.monotonic)
+        failTrial(connection, .rejected(reason), at: moment.monotonic, into: &directives)
         guard let index = links.index(with: connection) else { return }
         lose(index, at: moment.monotonic, into: &directives)
         if links[index].detour == nil { links[index].note(.rejected(reason), at: moment.monotonic) }

@@ -116,9 +116,9 @@ public enum NodeDirective: Sendable {
     case dial(ConnectionID, NodeID, PeerChannel)
     /// Like `dial`, to a seed. `index` chooses among the addresses of its name.
     case dialSeed(ConnectionID, address: String, index: Int)
-    /// No link came of the address at which the peer was last dialled for votes. If its name has
-    /// another one, the next dial should take that.
-    case tryNextAddress(NodeID)
+    /// No link came of the address at which the peer was last dialled for this channel. If its
+    /// name has another one, the next dial should take that.
+    case tryNextAddress(NodeID, PeerChannel)
     /// The roster's addresses of the other nodes, before any of them is dialled.
     case locatePeers(SortedMap<NodeID, String>)
     /// One whole frame.

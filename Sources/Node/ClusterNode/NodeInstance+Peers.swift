@@ -57,7 +57,8 @@ extension NodeInstance {
                     frame, node, progress.incarnation, at: moment.monotonic)
             }
             for section in sections { handle(section, from: node, at: moment) }
-        case .greetingFailed(let node): directives.append(.tryNextAddress(node))
+        case .greetingFailed(let node, let channel):
+            directives.append(.tryNextAddress(node, channel))
         case .identified(let id): follow(id, at: moment)
         case .metOtherCluster(let node, let id):
             roster.metOtherCluster(id, as: node, at: moment.monotonic)

@@ -1,5 +1,6 @@
 package import Base
 package import Configuration
+import Peering
 package import SystemIO
 
 /// Where the other nodes are. Their names are looked up again whenever they are dialled.
@@ -31,8 +32,8 @@ package struct PeerAddresses {
     private var inRoster = SortedMap<NodeID, PeerEndpoint>()
     /// By the text of their endpoints.
     private var names = SortedMap<String, Name>()
-    /// The last dial of each peer's channel for votes.
-    var lastDials = SortedMap<NodeID, Dial>()
+    /// The last dial of each peer's channels.
+    var lastDials = SortedMap<NodeID, [PeerChannel: Dial]>()
 
     package init(seeds: [PeerEndpoint], nodes: [NodeConfiguration]) {
         self.seeds = seeds

@@ -31,11 +31,12 @@ extension NodeShell {
         case .resumeClient(let connection): pause(connection, false)
         case .dial(let connection, let peer, let channel):
             let attempt = peers.dial(peer, at: SystemClock.instant())
-            if channel == .consensus { peers.lastDials[peer] = attempt }
+            peers.lastDials[peer, default: [:]][channel] = attempt
             dial(connection, attempt)
         case .dialSeed(let connection, let address, let index):
             dial(connection, peers.dial(seed: address, index: index, at: SystemClock.instant()))
-        case .tryNextAddress(let peer): if let last = peers.lastDials[peer] { peers.failed(last) }
+        case .tryNextAddress(let peer, let channel):
+            if let last = peers.lastDials[peer]?[channel] { peers.failed(last) }
         case .locatePeers(let addresses): locatePeers(addresses)
         case .storage(let lane, let storage): disk.schedule(storage, on: lane)
         case .work(let work, let request):
