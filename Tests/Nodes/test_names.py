@@ -42,6 +42,12 @@ class Names(unittest.TestCase):
         anna = cluster.register("anna")
         chat = cluster.create(anna)
 
+        # Now n1 reaches n2 at once, so it takes a detour to n3 before it has found n3's address.
+        # The cluster is ready only when that detour has ended.
+        cluster.kill(0)
+        cluster.set_name("n2.test", hosts[1])
+        cluster.start()
+
         # The name of the first node is the first to be looked up.
         cluster.kill_all()
         cluster.set_name("n1.test", "hangs")

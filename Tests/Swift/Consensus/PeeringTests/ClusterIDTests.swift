@@ -46,7 +46,7 @@ struct ClusterIDTests {
         #expect(!pair.learnt.contains { $0.contains("opened") || $0.contains("is of") })
         #expect(pair.learnt.contains("n1 meets n2 of \(ids[1])"))
         #expect(pair.learnt.contains("n2 meets n1 of \(ids[0])"))
-        #expect(pair.failedGreetings.contains(Pair.Way(from: nodes[0], to: nodes[1])))
+        #expect(pair.failedGreetings == ["n1 to n2 consensus", "n1 to n2 bulk"])
     }
 
     @Test("a program of format 3 has the origin 0", arguments: [.unknown, life, restored], [0, 1])

@@ -12,7 +12,7 @@ struct Pair {
     var now = Moment(monotonic: Instant(nanoseconds: 0), wall: WallTime(milliseconds: 1_000))
     var lastAccepted: UInt64 = 1
     var learnt: [String] = []
-    var failedGreetings: [Way] = []
+    var failedGreetings: Set<String> = []
     var calls: [PeerCallEvent] = []
     /// Nodes whose process is gone.
     var dead: Set<NodeID> = []
@@ -134,7 +134,8 @@ struct Pair {
         case .refused(let peer): learnt.append("\(node) refused by \(peer)")
         case .received(let peer, _, let sections, _):
             learnt.append("\(node) from \(peer): \(sections.map(\.kind))")
-        case .greetingFailed(let peer): failedGreetings.append(Way(from: node, to: peer))
+        case .greetingFailed(let peer, let channel):
+            failedGreetings.insert("\(node) to \(peer) \(channel)")
         case .identified(let id): learnt.append("\(node) is of \(id)")
         case .metOtherCluster(let peer, let id): learnt.append("\(node) meets \(peer) of \(id)")
         case .call(let event): calls.append(event)

@@ -105,6 +105,17 @@ struct StuckLinkTests {
         #expect(try three.status(of: n2, at: n1).condition == .works)
     }
 
+    @Test("a failed trial asks for the peer's next address")
+    func failedTrial() throws {
+        var three = Pair.three()
+        three.narrow = [Pair.Way(from: n1, to: n2)]
+        three.pass(seconds: 20)
+        #expect(try three.status(of: n2, at: n1).helpers == [n3])
+        three.failedGreetings = []
+        three.pass(seconds: 20)
+        #expect(three.failedGreetings == ["n1 to n2 consensus", "n1 to n2 bulk"])
+    }
+
     @Test("a link keeps its detour until large packets pass directly", arguments: [1, 2])
     func keepsDetour(sender: UInt16) throws {
         var three = Pair.three()
