@@ -33,7 +33,7 @@ def upload_until_refused(files: Files) -> list[str]:
     for _ in attempts("a refused upload", 300):
         attachment = files.create(len(CONTENT))
         status, answer = put(files, attachment)
-        # Leaders change when their disks become low.
+        # Leaders change when their disks become low, so there are other failures too.
         assert status in (200, 503, 504), answer
         if status == 200:
             stored.append(attachment)

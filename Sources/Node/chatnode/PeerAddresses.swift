@@ -18,7 +18,7 @@ package struct PeerAddresses {
         var addresses: [SocketAddress]
         /// The place of the address that the next dial takes.
         var current = 0
-        /// The address that took the last connection.
+        /// The address that took the last connection, unless its greeting has failed.
         var answering: SocketAddress?
         /// Nil for a number, and during a look-up.
         var nextLookUp: Instant?
@@ -32,7 +32,7 @@ package struct PeerAddresses {
     private var inRoster = SortedMap<NodeID, PeerEndpoint>()
     /// By the text of their endpoints.
     private var names = SortedMap<String, Name>()
-    /// The last dial of each peer's channels.
+    /// The last dial of each channel, by peer.
     var lastDials = SortedMap<NodeID, [PeerChannel: Dial]>()
 
     package init(seeds: [PeerEndpoint], nodes: [NodeConfiguration]) {
@@ -135,6 +135,13 @@ package struct PeerAddresses {
             name.addresses.firstIndex(of: dial.address) == name.current
         else { return }
         names["\(dial.endpoint)"]?.current = (name.current + 1) % name.addresses.count
+    }
+
+    /// Another program may listen at that address, so its end would say nothing of the peer.
+    package mutating func failedGreeting(_ dial: Dial) {
+        failed(dial)
+        guard names["\(dial.endpoint)"]?.answering == dial.address else { return }
+        names["\(dial.endpoint)"]?.answering = nil
     }
 
     /// Whether a refused dial shows that the peer's process is gone, which ends its leases. It

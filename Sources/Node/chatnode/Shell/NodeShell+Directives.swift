@@ -36,7 +36,7 @@ extension NodeShell {
         case .dialSeed(let connection, let address, let index):
             dial(connection, peers.dial(seed: address, index: index, at: SystemClock.instant()))
         case .tryNextAddress(let peer, let channel):
-            if let last = peers.lastDials[peer]?[channel] { peers.failed(last) }
+            if let last = peers.lastDials[peer]?[channel] { peers.failedGreeting(last) }
         case .locatePeers(let addresses): locatePeers(addresses)
         case .storage(let lane, let storage): disk.schedule(storage, on: lane)
         case .work(let work, let request):

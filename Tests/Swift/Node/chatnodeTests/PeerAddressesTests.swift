@@ -68,6 +68,10 @@ struct PeerAddressesTests {
         peers.failed(first)
         let second = try dial()
         #expect(peers.isConclusive(first) && !peers.isConclusive(second))
+        peers.connected(second)
+        peers.failedGreeting(second)
+        let third = try dial()
+        #expect(!peers.isConclusive(second) && third.address == addresses[2])
     }
 
     @Test("are chosen by their place for a seed, also for one that the file lacks")
