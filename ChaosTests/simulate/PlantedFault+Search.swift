@@ -11,7 +11,7 @@ extension PlantedFault {
         case history
         /// Runs of a whole cluster, under the plan of this name.
         case plan(String)
-        /// No run reaches the narrow timing, so a Swift test plants the fault.
+        /// No run reaches the narrow timing or sees the effect, so a Swift test plants the fault.
         case swiftTest
     }
 
@@ -279,7 +279,7 @@ extension PlantedFault {
         case .tokenKeepsTwoOwners: (.plan("notifications"), "a push token has one owner")
         case .tokenOutlivesLogIn: (.plan("notifications"), "a push token ends with its log-in")
         case .idleSocketCountsAsPresent:
-            (.plan("notifications"), "an answered ping is no sign of a person")
+            (.swiftTest, "an answered ping is no sign of a person")
         case .presenceCancelsNotification:
             (.plan("phones"), "presence only postpones a notification")
         case .muteStopsSilentEvent: (.plan("phones"), "a muted chat still corrects the badge")

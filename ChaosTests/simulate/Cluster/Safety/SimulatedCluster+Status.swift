@@ -49,13 +49,19 @@ extension SimulatedCluster {
         }
     }
 
+    private func hasCommitted(_ group: ReplicaGroupID) -> Bool {
+        raft.commits[group] ?? .zero > .zero
+    }
+
     private mutating func checkOutages(_ standing: Standing) {
         for group in growth.groups.map(\.id) {
             // The nodes that answer may not know yet that a successor serves.
             let isKnown = standing.expectedGroups.contains(group) || !plan.grows
-            // Other groups are created only when the coordination group has had a leader. In a
+            // Other groups are created only when the coordination group has committed. In a
             // slow cluster that can take long, and `node_fenced` tells of it meanwhile.
-            let isUnfounded = plan.hasWideRanges && raft.commits[group] ?? .zero == .zero
+            let isUnfounded =
+                !hasCommitted(GroupNumbers.coordination)
+                || plan.hasWideRanges && !hasCommitted(group)
             let mayExist =
                 group == GroupNumbers.coordination
                 || safety.ledAt[GroupNumbers.coordination] != nil && !isUnfounded

@@ -3,6 +3,7 @@ import ChatWire
 import Gateway
 import HTTPWire
 import MessageWire
+import Settings
 import Testing
 
 @Suite("Whether a person is at a device")
@@ -67,6 +68,13 @@ struct AttentionTests {
         rig.text(frame, on: tab)
         move(to: 5)
         #expect(try !isPresent())
+    }
+
+    /// The fault only delays notifications, which the simulator allows.
+    @Test("the probe finds its planted fault", .enabled(if: PlantedFault.isAvailable))
+    mutating func planted() throws {
+        let isFooled = try PlantedFault.plant(.idleSocketCountsAsPresent) { try isPresent() }
+        #expect(isFooled)
     }
 
     @Test mutating func `a mark is a sign once it has moved the position`() throws {
