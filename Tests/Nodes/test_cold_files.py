@@ -78,7 +78,7 @@ class ColdFiles(unittest.TestCase):
         cluster.run("clusterctl", "user", "export", "anna", "--files", export).check_returncode()
         self.assertTrue((export / self.attachment).read_bytes() == CONTENT)
         cluster.order("backup", backup)
-        # It is the smallest one.
+        # Without the last part, which is the smallest, the export fails midway.
         last_part = min(self.parts(), key=lambda key: len(self.bucket.objects[key][0]))
         del self.bucket.objects[last_part]
         failed = cluster.run("clusterctl", "user", "export", "anna", "--files", export)

@@ -366,7 +366,7 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case tokenKeepsTwoOwners
     /// A push token outlives the log-in of its device.
     case tokenOutlivesLogIn
-    /// A socket that only answers pings spares its user the notification.
+    /// A socket that only answers pings postpones its user's notification.
     case idleSocketCountsAsPresent
     /// A member who is present when a message comes is never notified of it.
     case presenceCancelsNotification

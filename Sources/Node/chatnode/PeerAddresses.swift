@@ -137,7 +137,8 @@ package struct PeerAddresses {
         names["\(dial.endpoint)"]?.current = (name.current + 1) % name.addresses.count
     }
 
-    /// Another program may listen at that address, so its end would say nothing of the peer.
+    /// Another program may listen at that address, so its end would say nothing of the peer. If it
+    /// was the peer, and it died during the greeting, its leases end only by their timeouts.
     package mutating func failedGreeting(_ dial: Dial) {
         failed(dial)
         guard names["\(dial.endpoint)"]?.answering == dial.address else { return }
