@@ -123,7 +123,7 @@ let modules: [Module] = [
         servesClients: true),
     Module(
         name: "ChatSchema", subject: .api, kind: .pure,
-        uses: ["ChatWire", "ChatTypes", "Base"], optimization: .none, hasTests: false),
+        uses: ["ChatWire", "ChatTypes", "Base"], hasTests: false),
     Module(
         name: "AdminWire", subject: .api, kind: .pure,
         uses: ["ChatTypes", "Base", "Settings"], optimization: .size),
