@@ -399,6 +399,12 @@ let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .rele
 /// Also for tests, since most take longer to optimize than to run.
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
+/// For tests, which then compile sooner. A failed expectation still names its line. For the line of
+/// a crash, run `scripts/test MODULE`. Without `-Xfrontend`, SwiftPM's own `-g` would win.
+let withoutLineTables: [SwiftSetting] = [
+    .unsafeFlags(["-Xfrontend", "-gnone"], .when(configuration: .release))
+]
+
 func target(_ module: Module) -> Target {
     let uses = dependencies(module.uses + module.cTargets)
     // The `fast` flags would put the commit into its module's interface, and programs would be
@@ -429,7 +435,8 @@ func tests(_ module: Module) -> Target {
     let uses = dependencies([module.name] + module.uses + module.testUses)
     return .testTarget(
         name: "\(module.name)Tests", dependencies: uses + ["TestSupport"],
-        path: module.testsPath, exclude: module.testFiles, swiftSettings: common + unoptimized)
+        path: module.testsPath, exclude: module.testFiles,
+        swiftSettings: common + unoptimized + withoutLineTables)
 }
 
 let programs: [Product] = built.filter(\.isProgram).map {
