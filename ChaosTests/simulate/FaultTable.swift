@@ -9,6 +9,8 @@ struct FaultTable {
 
     private static let logSeedsMaximum: UInt64 = 2_000
     private static let clusterSeedsMaximum: UInt64 = 1_000
+    /// A skipped seed costs next to nothing.
+    private static let filteredSeedsMaximum: UInt64 = 5_000
 
     init(_ options: Options) { self.options = options }
 
@@ -52,12 +54,31 @@ struct FaultTable {
         if !options.hasSeeds {
             let isCluster = search.subject == .cluster
             search.seeds = 1...(isCluster ? Self.clusterSeedsMaximum : Self.logSeedsMaximum)
+            if spellFilter(of: search) != nil { search.seeds = 1...Self.filteredSeedsMaximum }
         }
         return search
     }
 
-    /// The first seed that fails because of the planted fault.
+    /// A plan or seeds that the user names are searched whole.
+    private func spellFilter(of search: Options) -> ((SlowSpell) -> Bool)? {
+        options.hasPlan || options.hasSeeds ? nil : search.planted?.spellFilter
+    }
+
+    /// The first seed that fails because of the planted fault, among those that its filter admits.
     private func find(_ search: Options) throws(OptionsFailure) -> Supervisor.Finding? {
+        guard let isWanted = spellFilter(of: search) else { return try tryEachSeed(of: search) }
+        let plan = try PlanFiles.plan(search.plan)
+        for seed in search.seeds {
+            guard let spell = SlowService.drawSpell(seed: seed, plan: plan).spell, isWanted(spell)
+            else { continue }
+            var single = search
+            single.seeds = seed...seed
+            if let finding = try tryEachSeed(of: single) { return finding }
+        }
+        return nil
+    }
+
+    private func tryEachSeed(of search: Options) throws(OptionsFailure) -> Supervisor.Finding? {
         var rest = search
         while true {
             var supervisor = Supervisor(rest)

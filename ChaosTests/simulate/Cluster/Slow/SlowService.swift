@@ -33,9 +33,17 @@ struct SlowService: Caller {
     private(set) var onset: WorldTime?
 
     init(_ world: consuming Simulation) {
-        var random = Chance(seed: world.seed).stream(.nemesis, member: 41)
-        spell = world.plan.hasWideRanges ? SlowSpell(nodesCount: world.plan.nodes, &random) : nil
-        (self.random, self.world) = (random, world)
+        (spell, random) = Self.drawSpell(seed: world.seed, plan: world.plan)
+        self.world = world
+    }
+
+    /// The spell of a run, and the generator for the run's further choices.
+    static func drawSpell(
+        seed: UInt64, plan: FaultPlan
+    ) -> (spell: SlowSpell?, random: SeededRandom) {
+        var random = Chance(seed: seed).stream(.nemesis, member: 41)
+        let spell = plan.hasWideRanges ? SlowSpell(nodesCount: plan.nodes, &random) : nil
+        return (spell, random)
     }
 
     var isTolerated: Bool { spell?.isTolerated ?? true }
