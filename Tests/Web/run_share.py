@@ -1,6 +1,8 @@
 """Runs one process's share of the checks. scripts/test-web starts several such processes.
 
-usage: run_share.py CLAIMS_FOLDER UNITTEST_ARGUMENT...
+usage: run_share.py CLAIMS_FOLDER THIRD UNITTEST_ARGUMENT...
+
+THIRD is 1, 2 or 3 for that third of the files, or "all".
 
 All processes go through the same files, and each runs those that no other has claimed. So they end
 at about the same time, and each starts its browser and its cluster only once.
@@ -30,9 +32,10 @@ class SharingRunner(unittest.TextTestRunner):
         files = (
             ClaimedFile(checks, Path(sys.argv[1], str(number)))
             for number, checks in enumerate(largest_first)
+            if sys.argv[2] in ("all", str(number % 3 + 1))
         )
         return super().run(unittest.TestSuite(files))
 
 
 if __name__ == "__main__":
-    unittest.main(module=None, argv=[sys.argv[0], *sys.argv[2:]], testRunner=SharingRunner)
+    unittest.main(module=None, argv=[sys.argv[0], *sys.argv[3:]], testRunner=SharingRunner)
