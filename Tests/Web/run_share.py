@@ -28,11 +28,15 @@ class ClaimedFile(unittest.TestSuite):
 
 class SharingRunner(unittest.TextTestRunner):
     def run(self, test):
+        claims_folder, third = sys.argv[1:3]
+        # A file that cannot be imported must fail every third, not only its own.
+        if unittest.defaultTestLoader.errors:
+            sys.exit("\n".join(unittest.defaultTestLoader.errors))
         largest_first = sorted(test, key=lambda file: -file.countTestCases())
         files = (
-            ClaimedFile(checks, Path(sys.argv[1], str(number)))
+            ClaimedFile(checks, Path(claims_folder, str(number)))
             for number, checks in enumerate(largest_first)
-            if sys.argv[2] in ("all", str(number % 3 + 1))
+            if third in ("all", str(number % 3 + 1))
         )
         return super().run(unittest.TestSuite(files))
 
