@@ -85,7 +85,8 @@ struct Options {
           --regressions      run every seed of ChaosTests/Regressions once; each has failed before
           --plant FAULT      break a rule on purpose and print the seed that finds it
           --planted-faults   do so for every planted fault and print a table; --seeds limits the
-                             search (default: 2,000 seeds for logs, 1,000 for clusters)
+                             search (default: 2,000 seeds for logs, 1,000 for clusters, and
+                             5,000 for a fault that needs a rare kind of slowness)
           --only NAME        with --planted-faults: only this fault; repeat it for several
           --list             print all nemeses and planted faults
           --help             print this
