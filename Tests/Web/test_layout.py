@@ -21,6 +21,14 @@ SCROLL_TO_PREVIOUS_PAGE = """async () => {
     return anchor.getBoundingClientRect().top - top;
 }"""
 
+# A resize observer runs after the frame's other callbacks, and before the browser paints.
+COUNT_FIRST_ROWS = """
+window.firstRowsCount = new Promise((resolve) => new MutationObserver(() => {
+    const list = document.querySelector(".chats ul:has(li)");
+    if (list) new ResizeObserver(() => resolve(list.children.length)).observe(list);
+}).observe(document, { childList: true, subtree: true }));
+"""
+
 
 class Layout(Check):
     def expect_few_rows(self, tab):
@@ -82,6 +90,18 @@ class Layout(Check):
         self.expect_few_rows(tab)
         tab.button("Groups").click()
         expect(tab.page.locator(".chats li").first).to_have_attribute("aria-setsize", "300")
+
+    def test_the_first_frame_has_only_the_rows_that_fill_the_window(self):
+        tab = self.log_in(busy_user()[0])
+        tab.wait_until_installed()
+        # News from the server would draw the list again.
+        self.set_offline(tab, True)
+        tab.page.add_init_script(COUNT_FIRST_ROWS)
+        tab.page.reload()
+        count = tab.page.evaluate("firstRowsCount")
+        row_height = tab.rows.first.bounding_box()["height"]
+        self.assertAlmostEqual(count, tab.page.viewport_size["height"] / row_height, delta=1)
+        wait_for(lambda: tab.rows.count() > count)
 
     def test_scrolling_through_3000_messages_keeps_the_place(self):
         tab = self.log_in(*busy_user())

@@ -161,7 +161,8 @@ export class ChatList {
     arrange(this.#list, [...items.values()]);
     this.#drawNotice(rows.length === 0);
     if (isFirstFrame && shown.length > 0 && shown.length < rows.length) {
-      requestAnimationFrame(() => this.#draw());
+      // The outer callback may still run before the first rows are painted.
+      requestAnimationFrame(() => requestAnimationFrame(() => this.#draw()));
     }
   }
 
