@@ -6,8 +6,11 @@ import time
 from playwright.sync_api import expect
 
 from browser.check import Check
+from browser.proxy import PREFIX
 from browser.users import busy_user
 from browser.waiting import wait_for
+
+RELOADS_COUNT = 11
 
 # `drawn(test)` resolves to the time at the end of the first frame in which `test` holds.
 STOPWATCH = """
@@ -53,10 +56,33 @@ indexedDB.open(`rookery ${new URL(".", location).href.slice(0, -1)}`).onsuccess 
 };
 """
 
+# Replaces the client. Its time is what the browser needs for any page that starts from a store.
+MINIMAL_APP = """
+navigator.serviceWorker.controller ?? navigator.serviceWorker.register("worker.js");
+const request = indexedDB.open("minimal");
+request.onupgradeneeded = () => request.result.createObjectStore("values").put("A row", "row");
+request.onsuccess = () => {
+    const lookup = request.result.transaction("values").objectStore("values").get("row");
+    lookup.onsuccess = () => {
+        const row = document.createElement("li");
+        Object.assign(row, { textContent: lookup.result, ariaSetSize: 800 });
+        document.body.className = "chats";
+        document.body.replaceChildren(row);
+    };
+};
+"""
+
 
 def rest(tab):
     """Leaves a human's pause between two actions, so that each is timed by itself."""
     tab.page.wait_for_timeout(200)
+
+
+def time_reload(tab, promise):
+    """From the start of a reload until this promise of the stopwatch resolves."""
+    rest(tab)
+    tab.page.reload()
+    return tab.page.evaluate(promise)
 
 
 class Speed(Check):
@@ -73,25 +99,35 @@ class Speed(Check):
         tab.wait_until_installed()
         return tab
 
-    def reload_times(self, tab):
-        """From the start of each reload to the first rows, and to all of them."""
-        times = []
-        for _ in range(11):
-            rest(tab)
-            tab.page.reload()
-            times.append(tab.page.evaluate("Promise.all([firstRows, allRows])"))
-            tab.wait_until_installed()
-        return zip(*times)
+    def minimal_tab(self):
+        proxy = self.cluster.proxies[1]
+        proxy.pages |= {f"{PREFIX}/app.js": MINIMAL_APP, f"{PREFIX}/client.js": ""}
+        device = self.new_device()
+        device.add_init_script(STOPWATCH)
+        tab = self.new_tab(device, f"{proxy.url}/")
+        tab.wait_until("Boolean(navigator.serviceWorker.controller)")
+        return tab
 
     def test_list_from_the_store(self):
-        _, complete = self.reload_times(self.busy_tab())
+        busy, minimal = self.busy_tab(), self.minimal_tab()
+        complete, baseline = [], []
+        # The pages take turns, because the speed of a virtual machine changes within a minute.
+        for _ in range(RELOADS_COUNT):
+            complete.append(time_reload(busy, "allRows"))
+            busy.wait_until_installed()
+            baseline.append(time_reload(minimal, "allRows"))
+        print(f"\n  a minimal page from the store: {statistics.median(baseline):.0f} ms")
         self.report("800 chats from the store", complete, 100)
 
     def test_list_from_an_empty_store(self):
         tab = self.busy_tab()
         tab.page.add_init_script(EMPTY_THE_STORE)
         self.cluster.set_network(delay_seconds=0.04)
-        first, complete = self.reload_times(tab)
+        times = []
+        for _ in range(RELOADS_COUNT):
+            times.append(time_reload(tab, "Promise.all([firstRows, allRows])"))
+            tab.wait_until_installed()
+        first, complete = zip(*times)
         self.report("first rows from an empty store, 80 ms round trip", first, 600)
         self.report("all 800 chats, 80 ms round trip", complete, 1000)
 
