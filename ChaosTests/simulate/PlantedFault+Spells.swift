@@ -7,13 +7,13 @@ extension PlantedFault {
     var spellFilter: ((SlowSpell) -> Bool)? {
         switch self {
         case .rivalsNeverYield, .transferTimeoutFixed:
-            { $0.isDelay && $0.nodes.count == 3 && (400...1_000).contains($0.value) }
+            { $0.isDelay && $0.isOnAllNodes && (400...1_000).contains($0.value) }
         case .lateLeaderStays:
             { $0.hasLongRoundTrip && $0.isDelay && $0.nodes.count == 1 && $0.rise > 0 }
         case .transitIsClockOffset:
             { $0.hasLongRoundTrip && $0.isDelay && $0.nodes.count == 1 && !$0.isTolerated }
         case .listTimeoutFixed:
-            { $0.hasLongRoundTrip && $0.isDelay && $0.nodes.count == 3 && $0.isTolerated }
+            { $0.hasLongRoundTrip && $0.isDelay && $0.isOnAllNodes && $0.isTolerated }
         case .peaksAreForgotten: { $0.hasLongRoundTrip && $0.isIntermittent && $0.isTolerated }
         case .slownessIsForgotten, .spellsNotReported:
             { $0.isIntermittent && $0.nodes.count == 1 && $0.value >= 500 && $0.isTolerated }
@@ -28,5 +28,7 @@ extension PlantedFault {
 }
 
 extension SlowSpell {
+    /// The plan `slow_machines` has three nodes.
+    fileprivate var isOnAllNodes: Bool { nodes.count == 3 }
     fileprivate var hasLongRoundTrip: Bool { quantity == .roundTripMilliseconds && value >= 1_000 }
 }

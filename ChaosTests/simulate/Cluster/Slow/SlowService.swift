@@ -15,11 +15,14 @@ import Settings
 ///   Beside a single slow node the others do so, however slow it is. Beyond that, a send still gets
 ///   its error.
 /// - *GreenSurvives*: the cluster also serves without a node that `status` lets go.
+/// - *ElectionsAreRare*: the loss of a node causes only a few elections.
 /// - *ChangesEnd*: within the limits, a leadership can be transferred and a disk replaced.
 struct SlowService: Caller {
     /// For two elections in a row, that of the coordination group and that of the others.
     private static let outageSecondsMaximum: Int64 = 45
     private static let settlingSeconds: Int64 = 30
+    /// In one failover, as an average over the groups.
+    private static let electionsPerGroupMaximum = 3
 
     var world: Simulation
     var random: SeededRandom
@@ -224,6 +227,14 @@ struct SlowService: Caller {
         throw violation("ElectionsAreRare", "g0 went from \(term) to \(new) to elect a leader")
     }
 
+    /// A delay that comes and goes may depose a leader, but not each time that it returns. Such a
+    /// failover can still end within `outageSecondsMaximum`, so only the count shows it.
+    private func expectFewElections(since earlierCount: Int) throws(Violation) {
+        let count = cluster.raft.elections.electionsCount - earlierCount
+        guard count > Self.electionsPerGroupMaximum * cluster.growth.groups.count else { return }
+        throw violation("ElectionsAreRare", "the loss of one node took \(count) elections")
+    }
+
     private var coordinationTerm: Term? {
         let group = GroupNumbers.coordination
         return leader(of: group).flatMap { cluster.nodes[$0].process[0].consensus(of: group)?.term }
@@ -238,7 +249,7 @@ struct SlowService: Caller {
         guard !allowed.isEmpty else { return }
         let node = random.choice(of: leaders.isEmpty ? allowed : leaders)
         let (lostAt, ledTree) = (cluster.now, cluster.leads(node, GroupNumbers.coordination))
-        let term = coordinationTerm
+        let (term, elections) = (coordinationTerm, cluster.raft.elections.electionsCount)
         stop([node])
         // With more voters, two rivals can each get a majority of pre-votes.
         if let term, ledTree, isEvident, cluster.nodes.count == 3, spell?.nodes.count == 3 {
@@ -251,6 +262,7 @@ struct SlowService: Caller {
             return $0.violation("GreenSurvives", "clients are still sent to n\(node + 1)")
         }
         if isSteady, !ledTree { try expectNoFence(of: servers, since: lostAt) }
+        if spell?.isIntermittent == true { try expectFewElections(since: elections) }
         cluster.count(.slowFailovers)
         if isTolerated, random.chance(0.5) { try bringBack(node) }
     }
