@@ -57,6 +57,7 @@ indexedDB.open(`rookery ${new URL(".", location).href.slice(0, -1)}`).onsuccess 
 """
 
 # Replaces the client. Its time is what the browser needs for any page that starts from a store.
+# Its one row has the class and the set size that `allRows` waits for.
 MINIMAL_APP = """
 navigator.serviceWorker.controller ?? navigator.serviceWorker.register("worker.js");
 const request = indexedDB.open("minimal");
@@ -99,35 +100,35 @@ class Speed(Check):
         tab.wait_until_installed()
         return tab
 
-    def minimal_tab(self):
+    def reload_times(self, tab):
+        """From the start of each reload to the first rows, and to all of them."""
+        times = []
+        for _ in range(RELOADS_COUNT):
+            times.append(time_reload(tab, "Promise.all([firstRows, allRows])"))
+            tab.wait_until_installed()
+        return zip(*times)
+
+    def minimal_reload_times(self):
         proxy = self.cluster.proxies[1]
         proxy.pages |= {f"{PREFIX}/app.js": MINIMAL_APP, f"{PREFIX}/client.js": ""}
         device = self.new_device()
         device.add_init_script(STOPWATCH)
         tab = self.new_tab(device, f"{proxy.url}/")
         tab.wait_until("Boolean(navigator.serviceWorker.controller)")
-        return tab
+        return [time_reload(tab, "allRows") for _ in range(RELOADS_COUNT)]
 
     def test_list_from_the_store(self):
-        busy, minimal = self.busy_tab(), self.minimal_tab()
-        complete, baseline = [], []
-        # The pages take turns, because the speed of a virtual machine changes within a minute.
-        for _ in range(RELOADS_COUNT):
-            complete.append(time_reload(busy, "allRows"))
-            busy.wait_until_installed()
-            baseline.append(time_reload(minimal, "allRows"))
-        print(f"\n  a minimal page from the store: {statistics.median(baseline):.0f} ms")
+        tab = self.busy_tab()
+        _, complete = self.reload_times(tab)
         self.report("800 chats from the store", complete, 100)
+        tab.page.context.close()
+        print(f"  a minimal page: {statistics.median(self.minimal_reload_times()):.0f} ms")
 
     def test_list_from_an_empty_store(self):
         tab = self.busy_tab()
         tab.page.add_init_script(EMPTY_THE_STORE)
         self.cluster.set_network(delay_seconds=0.04)
-        times = []
-        for _ in range(RELOADS_COUNT):
-            times.append(time_reload(tab, "Promise.all([firstRows, allRows])"))
-            tab.wait_until_installed()
-        first, complete = zip(*times)
+        first, complete = self.reload_times(tab)
         self.report("first rows from an empty store, 80 ms round trip", first, 600)
         self.report("all 800 chats, 80 ms round trip", complete, 1000)
 

@@ -98,6 +98,7 @@ class Layout(Check):
         self.set_offline(tab, True)
         tab.page.add_init_script(COUNT_FIRST_ROWS)
         tab.page.reload()
+        expect(tab.rows.first).to_be_visible()
         count = tab.page.evaluate("firstRowsCount")
         row_height = tab.rows.first.bounding_box()["height"]
         self.assertAlmostEqual(count, tab.page.viewport_size["height"] / row_height, delta=1)

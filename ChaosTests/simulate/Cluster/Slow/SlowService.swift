@@ -21,7 +21,8 @@ struct SlowService: Caller {
     /// For two elections in a row, that of the coordination group and that of the others.
     private static let outageSecondsMaximum: Int64 = 45
     private static let settlingSeconds: Int64 = 30
-    /// In one failover, as an average over the groups.
+    /// In one failover, as an average over the groups. Sound runs have up to two, and those that
+    /// show `peaksAreForgotten` have four.
     private static let electionsPerGroupMaximum = 3
 
     var world: Simulation
@@ -227,8 +228,8 @@ struct SlowService: Caller {
         throw violation("ElectionsAreRare", "g0 went from \(term) to \(new) to elect a leader")
     }
 
-    /// A delay that comes and goes may depose a leader, but not each time that it returns. Such a
-    /// failover can still end within `outageSecondsMaximum`, so only the count shows it.
+    /// A delay that comes and goes may depose a leader, but not each time that it returns. Only the
+    /// count shows that, because many elections fit into `outageSecondsMaximum`.
     private func expectFewElections(since earlierCount: Int) throws(Violation) {
         let count = cluster.raft.elections.electionsCount - earlierCount
         guard count > Self.electionsPerGroupMaximum * cluster.growth.groups.count else { return }

@@ -31,6 +31,7 @@ export class ChatList {
   #items = new Map();
   #list = element("ul", { onkeydown: (event) => this.#walk(event) });
   #notice = element("div");
+  #redraw = beforeNextFrame(() => this.#draw());
   #rowHeight;
   #subscriptions;
 
@@ -38,7 +39,7 @@ export class ChatList {
   constructor(client, root) {
     this.#rowHeight = ROW_HEIGHT_REM * parseFloat(getComputedStyle(root).fontSize);
     this.#client = client;
-    const redraw = beforeNextFrame(() => this.#draw());
+    const redraw = this.#redraw;
     this.node = element("div.chats", { onscroll: redraw }, this.#list, this.#notice);
     for (const name of ["dragenter", "dragover", "dragleave", "drop"]) {
       this.node.addEventListener(name, (event) => this.#handleDrag(event));
@@ -161,8 +162,8 @@ export class ChatList {
     arrange(this.#list, [...items.values()]);
     this.#drawNotice(rows.length === 0);
     if (isFirstFrame && shown.length > 0 && shown.length < rows.length) {
-      // The outer callback may still run before the first rows are painted.
-      requestAnimationFrame(() => requestAnimationFrame(() => this.#draw()));
+      // The next frame may be the one that paints the first rows, so the others wait one more.
+      requestAnimationFrame(this.#redraw);
     }
   }
 
