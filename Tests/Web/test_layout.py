@@ -104,6 +104,21 @@ class Layout(Check):
         self.assertAlmostEqual(count, tab.page.viewport_size["height"] / row_height, delta=1)
         wait_for(lambda: tab.rows.count() > count)
 
+    def test_a_list_that_was_empty_gets_its_rows_beyond_the_window(self):
+        for number in range(17):
+            self.anna.group(f"Group {number}", self.mara)
+        tab = self.log_in(self.anna)
+        expect(tab.rows).to_have_count(18)
+        self.set_offline(tab, True)
+        expect(tab.connection_line).to_be_visible()
+        tab.button("Unread").click()
+        expect(tab.rows).to_have_count(0)
+        tab.button("All").click()
+        # The list's timer would also draw them, but only after a minute.
+        for _ in range(3):
+            tab.next_frame()
+        self.assertEqual(tab.rows.count(), 18)
+
     def test_scrolling_through_3000_messages_keeps_the_place(self):
         tab = self.log_in(*busy_user())
         seen = set(tab.texts())
