@@ -15,7 +15,7 @@ import Settings
 ///   Beside a single slow node the others do so, however slow it is. Beyond that, a send still gets
 ///   its error.
 /// - *GreenSurvives*: the cluster also serves without a node that `status` lets go.
-/// - *ElectionsAreRare*: the loss of a node causes only a few elections.
+/// - *ElectionsAreRare*: under an intermittent delay, the loss of a node causes few elections.
 /// - *ChangesEnd*: within the limits, a leadership can be transferred and a disk replaced.
 struct SlowService: Caller {
     /// For two elections in a row, that of the coordination group and that of the others.
