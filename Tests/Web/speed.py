@@ -2,15 +2,18 @@
 
 import statistics
 import time
+from pathlib import Path
 
 from playwright.sync_api import expect
 
 from browser.check import Check
 from browser.proxy import PREFIX
+from browser.settings import TIMES_FILE
 from browser.users import busy_user
 from browser.waiting import wait_for
 
 RELOADS_COUNT = 11
+ROW = "{:<50}{:>9}{:>9}{:>8}  {}"
 
 # `drawn(test)` resolves to the time at the end of the first frame in which `test` holds.
 STOPWATCH = """
@@ -87,11 +90,26 @@ def time_reload(tab, promise):
 
 
 class Speed(Check):
-    def report(self, name, times, limit):
+    @classmethod
+    def setUpClass(cls):
+        cls.rows = [ROW.format("milliseconds", "median", "slowest", "target", "")]
+
+    @classmethod
+    def tearDownClass(cls):
+        table = "".join(f"{row.rstrip()}\n" for row in cls.rows)
+        if TIMES_FILE:
+            Path(TIMES_FILE).write_text(table)
+        else:
+            print(f"\n{table}", flush=True)
+
+    def report(self, name, times, target=None):
         median = statistics.median(times)
-        print(f"\n  {name}: {median:.0f} ms (slowest {max(times):.0f}, limit {limit})", flush=True)
-        with self.subTest(name):
-            self.assertLessEqual(median, limit)
+        is_missed = target is not None and median > target
+        cells = f"{median:.1f}", f"{max(times):.1f}", target or "", "missed" if is_missed else ""
+        self.rows.append(ROW.format(name, *cells))
+        if is_missed and not TIMES_FILE:
+            with self.subTest(name):
+                self.fail(f"{median:.1f} ms, but the target is {target} ms")
 
     def busy_tab(self):
         device = self.new_device()
@@ -122,7 +140,7 @@ class Speed(Check):
         _, complete = self.reload_times(tab)
         self.report("800 chats from the store", complete, 100)
         tab.page.context.close()
-        print(f"  a minimal page: {statistics.median(self.minimal_reload_times()):.0f} ms")
+        self.report("a minimal page from the store", self.minimal_reload_times())
 
     def test_list_from_an_empty_store(self):
         tab = self.busy_tab()

@@ -12,6 +12,8 @@ CHROMIUM = os.environ["ROOKERY_CHROMIUM"]
 HEADLESS_SHELL = os.environ.get("ROOKERY_HEADLESS_SHELL", CHROMIUM)
 SERVES_SOURCES = "ROOKERY_WEB_SOURCES" in os.environ
 RUNS_AXE = "ROOKERY_WEB_AXE" in os.environ
+# scripts/bench names a file for the table of speed.py, and decides itself whether a miss fails.
+TIMES_FILE = os.environ.get("ROOKERY_WEB_TIMES")
 
 # Only a failing check waits this long.
 TIMEOUT_SECONDS = int(os.environ.get("ROOKERY_WEB_TIMEOUT", 60))
