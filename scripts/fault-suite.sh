@@ -9,13 +9,16 @@ fail() {
     exit 2
 }
 
-# Sets is_quick, is_built, and arguments: those that are left for the program.
+# Sets debug_flag, is_built, and arguments: those that are left for the program.
 read_arguments() {
     local argument wants_help=""
-    is_quick="" is_built="" arguments=()
+    debug_flag="" is_built="" arguments=()
     for argument in "$@"; do
         case "$argument" in
-        --quick) is_quick=1 ;;
+        --quick | --edit)
+            [[ "${debug_flag:-$argument}" == "$argument" ]] || fail "choose --quick or --edit"
+            debug_flag="$argument"
+            ;;
         --built) is_built=1 ;;
         --help | -h) wants_help=1 ;;
         *) arguments+=("$argument") ;;
@@ -23,7 +26,7 @@ read_arguments() {
     done
     [[ -z "$wants_help" ]] || show_help
     # The program begins with this when it prints a command that repeats a run.
-    export ROOKERY_LAUNCHER="scripts/$suite${is_quick:+ --quick}${is_built:+ --built}"
+    export ROOKERY_LAUNCHER="scripts/$suite${debug_flag:+ $debug_flag}${is_built:+ --built}"
     if [[ -n "$is_built" && -n "${ROOKERY_PROGRAMS:-}" ]]; then
         ROOKERY_LAUNCHER="ROOKERY_PROGRAMS=$(printf %q "$ROOKERY_PROGRAMS") $ROOKERY_LAUNCHER"
     fi
@@ -42,16 +45,17 @@ show_help() {
 
 # Sets folder, and build_flag for scripts/build. $1 may be --planted-faults.
 choose_folder() {
-    build_flag="${1:-${is_quick:+--quick}}"
+    build_flag="${1:-$debug_flag}"
     if [[ -n "$is_built" && -z "$build_flag" && ! -x "$root/.build/release/$suite" ]]; then
         [[ ! -x "$root/.build-quick/debug/$suite" ]] || build_flag=--quick
     fi
     case "$build_flag" in
     --planted-faults)
-        [[ -z "$is_quick" ]] || fail "planted faults have a build of their own: leave out --quick"
+        [[ -z "$debug_flag" ]] ||
+            fail "planted faults have a build of their own: leave out $debug_flag"
         folder=.build-planted/release
         ;;
-    --quick) folder=.build-quick/debug ;;
+    --quick | --edit) folder=".build-${build_flag#--}/debug" ;;
     *) folder=.build/release ;;
     esac
     [[ -z "$is_built" ]] || folder="${ROOKERY_PROGRAMS:-$folder}"

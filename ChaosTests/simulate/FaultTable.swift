@@ -7,6 +7,11 @@ import Settings
 struct FaultTable {
     private let options: Options
 
+    /// Only Swift tests find the other planted faults.
+    static let simulatedFaults: [PlantedFault] = PlantedFault.allCases.filter {
+        $0.search.level != .swiftTest
+    }
+
     private static let logSeedsMaximum: UInt64 = 2_000
     private static let clusterSeedsMaximum: UInt64 = 1_000
     /// A skipped seed costs next to nothing.
@@ -17,8 +22,7 @@ struct FaultTable {
     /// - Returns: the exit code: 0 if all faults were found.
     func print() throws(OptionsFailure) -> Int32 {
         var missed = 0
-        let simulated = PlantedFault.allCases.filter { $0.search.level != .swiftTest }
-        let faults = options.only.isEmpty ? simulated : options.only
+        let faults = options.only.isEmpty ? Self.simulatedFaults : options.only
         Swift.print("| planted fault | rule that it breaks | looked for by | seeds | found by |")
         Swift.print("| --- | --- | --- | --- | --- |")
         for fault in faults {

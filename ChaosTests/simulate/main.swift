@@ -47,6 +47,8 @@ enum Program {
     private static func list() {
         print("nemeses: " + NemesisKind.allCases.map(\.rawValue).joined(separator: " "))
         print("planted faults: " + PlantedFault.allCases.map(\.rawValue).joined(separator: " "))
+        let simulated: [String] = FaultTable.simulatedFaults.map(\.rawValue)
+        print("searched by --planted-faults: " + simulated.joined(separator: " "))
     }
 
     /// Runs one regression on each processor.

@@ -21,7 +21,8 @@ class Demo(unittest.TestCase, nodes.Account):
 
     def start(self):
         """Logs in as the first person, and returns her chats."""
-        build = ["--quick"] if nodes.PROGRAMS == nodes.ROOT / ".build-quick/debug" else []
+        flags = {".build-quick": ["--quick"], ".build-edit": ["--edit"]}
+        build = flags.get(nodes.PROGRAMS.parent.name, [])
         said = self.script("up", "--built", "--demo", *build)
         name, password = re.search(r"names: +([\w.]+).*\n +password: (\w+)", said).groups()
         account = {"name": name, "password": password}

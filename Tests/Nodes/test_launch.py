@@ -104,6 +104,18 @@ class Clusters(Checkout):
         for words in ["status", "logs", "stop-node 1", "start-node 1", "add-node", "up --built"]:
             self.assertIn("not built", self.say(f"scripts/cluster {words}", 2))
 
+    def test_a_node_starts_again_from_the_build_of_its_cluster(self):
+        self.configure("cluster-configs/one", "one", [1])
+        for build in ["quick", "edit"]:
+            (self.root / f".build-{build}").mkdir()
+            (self.root / f".build-{build}/debug").symlink_to(nodes.PROGRAMS)
+        for build in ["quick", "edit"]:
+            for words in [f"up --built --{build}", "stop-node 1", "start-node 1"]:
+                self.say(f"scripts/cluster {words} one")
+            pid = (self.root / "state/one/n1.pid").read_text().strip()
+            self.assertIn(f"/.build-{build}/", Path(f"/proc/{pid}/cmdline").read_text())
+            self.say("scripts/cluster down one")
+
     def test_the_pid_file_of_an_ended_node_is_ignored(self):
         state = self.root / "state/three-nodes"
         state.mkdir(parents=True)
@@ -121,19 +133,21 @@ class FaultSuites(Checkout):
 
     def test_help_and_refusals_need_no_build(self):
         for suite in ["chaos", "simulate"]:
-            self.assertIn("[--quick] [--built]", self.say(f"scripts/{suite} --help"))
+            self.assertIn("[--quick | --edit] [--built]", self.say(f"scripts/{suite} --help"))
             self.assertIn("leave out --built", self.say(f"scripts/{suite} --built", 2))
             self.assertIn("leave out --quick", self.say(f"scripts/{suite} --quick --plant a", 2))
 
     def test_the_flags_choose_the_build(self):
         self.add_echo("scripts/build")
-        for folder in [".build/release", ".build-quick/debug", "other"]:
+        for folder in [".build/release", ".build-quick/debug", ".build-edit/debug", "other"]:
             for program in ["chatnode", "clusterctl", "chaos", "simulate"]:
                 self.add_echo(f"{folder}/{program}")
         for suite in ["chaos", "simulate"]:
             script = f"scripts/{suite}"
             self.assertRegex(self.say(f"{script} a"), r"^scripts/build \w.*\n.build/release/")
             self.assertRegex(self.say(f"{script} a --quick"), "build --quick .*\n.build-quick/")
+            self.assertRegex(self.say(f"{script} a --edit"), "build --edit .*\n.build-edit/")
+            self.assertIn("choose --quick or --edit", self.say(f"{script} --quick --edit", 2))
             self.assertEqual(
                 self.say(f"{script} --built a --quick"),
                 f".build-quick/debug/{suite} a ({script} --quick --built)\n",

@@ -1,63 +1,189 @@
-"""scripts/test --long reaches every check that CI leaves out, and reports each outcome."""
+"""scripts/test --long reaches every check, reports each outcome, and resumes."""
 
+import os
 import shutil
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
-from harness.nodes import ROOT
+from harness.nodes import PROGRAMS, ROOT
+
+# Each of these parts has one unit, which calls scripts/test-PART.
+PARTS = ["openapi", "portable", "arm64"]
 
 
-def run_long(parts, stand_ins):
-    """Runs these parts in a folder whose other scripts are the one-line `stand_ins`."""
-    with tempfile.TemporaryDirectory() as folder:
-        scripts = Path(folder, "scripts")
-        scripts.mkdir()
-        for name in ["test", "test-long"]:
-            shutil.copy(ROOT / "scripts" / name, scripts)
-        for name, line in stand_ins.items():
-            (scripts / name).write_text(f"#!/bin/sh\n{line}\n")
-            (scripts / name).chmod(0o755)
-        command = [scripts / "test", "--long", *parts]
-        return subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+class Checkout(unittest.TestCase):
+    """A git repository with the real runner, whose other scripts are stand-ins of one line."""
 
+    def setUp(self):
+        self.outside = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.root, self.table = self.outside / "checkout", self.outside / "rookery/checks.tsv"
+        shutil.copytree(ROOT / "Tests/Checks", self.root / "Tests/Checks")
+        (self.root / "scripts").mkdir()
+        for name in ["scripts/test", "scripts/parts.sh", ".gitignore"]:
+            shutil.copy(ROOT / name, self.root / name)
+        for name in ["build", "test-packages"]:
+            self.stand_in(name, "true")
+        for part in PARTS:
+            self.stand_in(f"test-{part}", f"echo {part} >>../calls; . ../{part}")
+            self.behave(part, "true")
+        self.git("init")
+        self.commit()
 
-class Long(unittest.TestCase):
-    def test_goes_on_after_a_failure_and_gives_the_reason_of_each_skip(self):
-        stand_ins = {
-            "test-portable": "exit 3",
-            "test-arm64": "echo 'skipped: no emulator'",
-            "test-openapi": "echo \"kotlin ... skipped 'needs kotlinc'\"; echo OK",
-        }
-        result = run_long(["portable", "arm64", "openapi"], stand_ins)
-        self.assertEqual(result.returncode, 1)
-        self.assertEqual(
-            result.stdout.splitlines()[-6:],
-            [
-                "portable: failed",
-                "arm64: skipped",
-                "    skipped: no emulator",
-                "openapi: passed",
-                "    kotlin ... skipped 'needs kotlinc'",
-                "1 passed, 1 failed, 1 skipped",
-            ],
+    def stand_in(self, name, line):
+        (self.root / "scripts" / name).write_text(f"#!/bin/sh\n{line}\n")
+        (self.root / "scripts" / name).chmod(0o755)
+
+    def behave(self, part, line):
+        """Changes what a part does, and leaves the repository as it is."""
+        (self.outside / part).write_text(line)
+
+    def git(self, *words):
+        command = ["git", "-c", "user.name=a", "-c", "user.email=a@example.com", *words]
+        subprocess.run(command, cwd=self.root, check=True, capture_output=True)
+
+    def commit(self):
+        self.git("add", ".")
+        self.git("commit", "--allow-empty", "--no-gpg-sign", "--message", "Next")
+
+    def run_script(self, *arguments):
+        return subprocess.run(
+            [self.root / "scripts/test", *arguments],
+            env=os.environ | {"XDG_STATE_HOME": str(self.outside)},
+            capture_output=True,
+            text=True,
+            timeout=120,
+            check=False,
         )
 
-    def test_a_part_fails_with_its_first_command(self):
-        stand_ins = {"build": "exit 1", "test-seeds": "true", "test-nodes": "true"}
-        result = run_long(["deep-seeds", "imports"], stand_ins)
-        self.assertIn("0 passed, 2 failed", result.stdout)
+    def long(self, *arguments):
+        return self.run_script("--long", *arguments)
 
-    def test_an_unknown_part_is_refused_before_any_runs(self):
-        result = run_long(["arm64", "safari"], {})
-        self.assertEqual((result.returncode, result.stdout), (2, ""))
-        self.assertRegex(result.stderr, 'no part "safari"; parts are: .* webkit ')
+    def calls(self, *arguments):
+        (self.outside / "calls").write_text("")
+        self.assertRegex(self.long(*arguments).stdout, r"\d+ skipped\n$")
+        return (self.outside / "calls").read_text().split()
 
+
+class Outcomes(Checkout):
+    def test_goes_on_after_a_failure_and_gives_the_reason_of_each_skip(self):
+        self.behave("openapi", "echo \"kotlin ... skipped 'needs kotlinc'\"; echo OK")
+        self.behave("portable", "echo too cold; exit 3")
+        self.behave("arm64", "echo 'skipped: no emulator'")
+        result = self.long(*PARTS)
+        self.assertEqual(result.returncode, 1)
+        self.assertRegex(result.stdout, "openapi: passed .*\n    kotlin ... skipped 'needs kotl")
+        self.assertRegex(result.stdout, "arm64: skipped .*\n    skipped: no emulator")
+        self.assertIn("too cold\n== portable: FAILED", result.stdout)
+        self.assertEqual(
+            result.stdout.splitlines()[-3:],
+            ["skipped: arm64", "failed: portable", "1 passed, 1 failed, 1 skipped"],
+        )
+
+    def test_a_file_whose_tests_were_all_skipped_has_not_passed(self):
+        self.behave("arm64", "echo '12 tests, 12 skipped, in 0 s'")
+        self.behave("openapi", "echo '12 tests, 2 skipped, in 0 s'")
+        self.behave("portable", r"printf 'Ran 1 test in 0s\n\nOK (skipped=1)\n'")
+        self.assertIn("skipped: portable arm64\n1 passed", self.long(*PARTS).stdout)
+
+    def test_a_unit_fails_with_its_first_command(self):
+        self.stand_in("test-nodes", "true")
+        with (self.root / "Tests/Checks/steps.sh").open("a") as steps:
+            steps.write("need() { false; }")
+        self.assertIn("failed: alerts\n", self.long("alerts").stdout)
+
+    def test_the_programs_list_the_plans_and_the_planted_faults(self):
+        (self.root / ".build").mkdir()
+        (self.root / ".build/release").symlink_to(PROGRAMS)
+        listed = self.long("chaos", "planted-faults", "--list").stdout.split()
+        self.assertLessEqual({"chaos/failover", "planted-faults/2"}, set(listed))
+        # Only simulate can run this plan.
+        self.assertNotIn("chaos/phones", listed)
+
+    def test_a_failed_build_holds_back_only_the_units_that_need_it(self):
+        self.stand_in("build", "exit 1")
+        result = self.long("openapi", "arm64")
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("not reached: openapi\nfailed: build/release\n1 passed", result.stdout)
+
+    def test_a_build_is_stopped_at_the_deadline(self):
+        self.stand_in("build", "exec tail --follow /dev/null")
+        result = self.long("openapi", "--minutes", "0.05")
+        self.assertEqual(result.returncode, 0)
+        self.assertIn("not reached: openapi\n", result.stdout)
+        self.assertIn("the next run continues", self.long("--minutes", "0.01").stdout)
+
+    def test_ci_ends_at_its_first_failure(self):
+        # This checkout has no .ci/lint.
+        self.stand_in("build", "exec tail --follow /dev/null")
+        (self.root / "Tests/Checks/steps.sh").write_text("check_format() { true; }")
+        result = self.run_script("--ci")
+        self.assertEqual(result.returncode, 1)
+        self.assertRegex(result.stdout, "(?s)== lint: FAILED.*build/release: stopped")
+
+    def test_wrong_arguments_are_refused_before_any_unit_runs(self):
+        for arguments, words in [
+            (["safari"], 'no part or unit "safari"; parts are: .* webkit '),
+            (["fuzz/ship"], 'no part or unit "fuzz/ship"'),
+            (["--minutes", "nan"], "--minutes"),
+            (["--since", "v9"], '"v9" is neither'),
+        ]:
+            result = self.long("arm64", *arguments)
+            self.assertEqual((result.returncode, result.stdout), (2, ""))
+            self.assertRegex(result.stderr, words)
+
+
+class Resuming(Checkout):
+    def test_a_second_run_has_the_failed_units_and_then_the_skipped_ones(self):
+        self.behave("openapi", "echo 'skipped: no validator'")
+        self.behave("arm64", "exit 1")
+        self.assertEqual(self.calls(*PARTS), PARTS)
+        self.assertEqual(self.calls(*PARTS), ["arm64", "openapi"])
+        self.assertEqual(self.calls("portable", "--again"), ["portable"])
+
+    def test_a_new_commit_begins_with_what_never_ran_or_passed_longest_ago(self):
+        self.long("arm64")
+        self.long("openapi")
+        self.commit()
+        self.assertEqual(self.calls(*PARTS), ["portable", "arm64", "openapi"])
+
+    def test_each_uncommitted_change_needs_a_new_pass(self):
+        self.long("arm64")
+        for name, text in [("new", "a"), ("new", "b"), ("scripts/build", "")]:
+            (self.root / name).write_text(text)
+            self.assertEqual(self.calls("arm64"), ["arm64"])
+        self.assertEqual(self.calls("arm64"), [])
+        self.git("stash", "--include-untracked")
+        self.assertEqual(self.calls("arm64"), [])
+
+    def test_a_pass_does_not_count_after_an_edit_during_the_run(self):
+        self.behave("arm64", "touch new")
+        self.long("arm64")
+        (self.root / "new").unlink()
+        self.assertEqual(self.calls("arm64"), ["arm64"])
+
+    def test_a_release_needs_passes_since_its_candidate(self):
+        self.long("arm64")
+        self.commit()
+        self.long("openapi")
+        self.commit()
+        since = ["arm64", "openapi", "--since", "HEAD~"]
+        self.assertEqual(self.long(*since, "--list").returncode, 1)
+        self.assertEqual(self.calls(*since), ["arm64"])
+        self.assertEqual(self.long(*since, "--list").returncode, 0)
+
+    def test_a_damaged_line_costs_only_its_unit(self):
+        self.long("arm64", "openapi")
+        self.table.write_bytes(self.table.read_bytes().replace(b"arm64\t", b"\xff"))
+        self.assertIn("checks.tsv:5: ignoring", self.long("arm64", "--list").stderr)
+        self.assertEqual(self.calls("arm64", "openapi"), ["arm64"])
+
+
+class Catalog(unittest.TestCase):
     def test_every_check_has_a_caller(self):
-        callers = [".ci/run", "scripts/test", "scripts/test-long"]
+        callers = ["Tests/Checks/catalog.py", "Tests/Checks/steps.sh"]
         text = "".join((ROOT / caller).read_text() for caller in callers)
         checks = [*ROOT.glob("scripts/test-*"), *ROOT.glob("ChaosTests/RealNodes/*.py")]
-        names = [str(check.relative_to(ROOT)) for check in checks]
-        self.assertGreater(len(names), 15)
-        self.assertEqual([name for name in names if name not in text], [])
+        self.assertGreater(len(checks), 15)
+        self.assertEqual([check.name for check in checks if check.name not in text], [])

@@ -8,8 +8,8 @@ import Testing
 /// change one: apps have such files on their users' devices.
 @Suite("Folders of releases", .needsOwnProcess, .needsPrograms, .timeLimit(.minutes(5)))
 struct ReleasedFolderTests {
-    private static let folders = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "Folders")
+    private static let folders = URL(
+        filePath: Repository.path("Tests/Swift/Clients/ChatClientTests/Folders"))
 
     @Test func `a folder of 3137a75d opens, and its waiting messages arrive in order`() async throws
     {

@@ -1,10 +1,10 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Reviewed transcripts. `REWRITE=1` regenerates them; commit a change only if you can explain it.
 @Suite struct ScenarioTests {
-    static let folder = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "Scenarios")
+    static let folder = URL(filePath: Repository.path("Tests/Swift/Consensus/RaftTests/Scenarios"))
 
     static let names: [String] = {
         do {

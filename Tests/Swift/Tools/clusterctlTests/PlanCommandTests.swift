@@ -40,7 +40,7 @@ struct PlanCommandTests {
         #expect(plan["obstacles"]?.array?.first?.string == "A cluster has at most 256 nodes.")
     }
 
-    @Test("50 million users fit into one cluster for five years, with disks of 16 TiB")
+    @Test("the plan for 50 million users has one cluster for five years, with disks of 16 TiB")
     func fiftyMillion() throws {
         let line = "--users 50M --years 5"
         let large = try plan(line + " --disk 16384")

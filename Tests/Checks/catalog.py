@@ -1,0 +1,271 @@
+"""The list of all checks. CI, `scripts/test` and `scripts/test --long` choose from it."""
+
+import subprocess
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from units import Preparation, Sharing, Tier, Unit
+
+BACKGROUND, SHARED, EXCLUSIVE = Sharing.BACKGROUND, Sharing.SHARED, Sharing.EXCLUSIVE
+REQUIRED, FURTHER = Tier.REQUIRED, Tier.FURTHER
+
+PACKAGES = Preparation("install/packages", "scripts/test-packages", (), SHARED)
+RELEASE = Preparation("build/release", "scripts/build", (), SHARED)
+TESTS = Preparation("build/tests", "scripts/build --tests", (RELEASE,), BACKGROUND)
+QUICK = Preparation("build/quick", "scripts/test --quick --build-only", (), BACKGROUND)
+PLANTED = Preparation("build/planted-faults", "scripts/build --planted-faults simulate")
+PLANTED_TESTS = Preparation("build/planted-tests", "scripts/test-planted --build-only")
+PLAIN = Preparation("build/plain", "swift build && swift build --build-tests")
+PORTABLE = Preparation("build/portable", "scripts/build --portable")
+DEBIAN = Preparation("build/debian-package", "need dpkg-shlibdeps; debian_package")
+FORMAT_2, FORMAT_3, FORMAT_4 = (
+    Preparation(f"build/{commit}", f"build_earlier_release {commit}")
+    for commit in ["f2280241", "94d21d99", "3137a75d"]
+)
+NODES = (RELEASE, PACKAGES)
+
+# These files of Tests/Nodes start first, so that all jobs end at about the same time.
+LONGEST_FILES = (
+    "chaos backup_faults push hangs domains erasures sockets lost_groups launch rollbacks".split()
+)
+# All tests of these files need the programs of an earlier release.
+UPGRADE_FILES = ["earlier_client", "upgrade", "upgrade_without"]
+# The tests of these modules start processes or threads, and wait for them with timeouts.
+TIMED_MODULES = ["ChatClient", "PushSender", "chaos", "chatnode", "clusterctl"]
+FAULTS_PER_UNIT = 10
+
+
+@dataclass(frozen=True)
+class Part:
+    """The units whose names begin with `name`. They can be iterated once."""
+
+    name: str
+    summary: str
+    units: Iterable[Unit]
+    # A program lists the units, so the release must be built before they are iterated.
+    is_listed_by_release: bool = False
+
+
+def ci_parts(rotation: int) -> list[Part]:
+    """`rotation` differs from commit to commit, so that many commits cover all units."""
+    return [
+        Part("readme", "the README's test command, and more unoptimised nodes", readme_units()),
+        required("lint", "Python, shell and JavaScript files", ".ci/lint", (), SHARED),
+        required("format", "the format of Swift files", "check_format", (), BACKGROUND),
+        required(
+            "kills", "leaders die under load", "scripts/chaos --built kills", (RELEASE,), EXCLUSIVE
+        ),
+        required("npm", "the JavaScript package", "scripts/test-npm --built", NODES, SHARED),
+        required("manual", "the manual's examples", "test_manual", NODES, SHARED),
+        Part("nodes", "each file of Tests/Nodes", node_units(rotation)),
+        Part("swift", "each module's Swift tests", swift_units()),
+        Part("chromium", "all checks of the web client", chromium_units(rotation)),
+        Part("seeds", "the regressions, and some seeds of each plan", seed_units()),
+    ]
+
+
+def required(
+    name: str, summary: str, command: str, needs: tuple[Preparation, ...], sharing: Sharing
+) -> Part:
+    return Part(name, summary, [Unit(name, command, needs, sharing, REQUIRED)])
+
+
+def readme_units() -> Iterator[Unit]:
+    yield Unit("readme/test", "scripts/test --quick", (QUICK,), EXCLUSIVE, REQUIRED)
+    # Release builds do not check Swift's rule of exclusive access at run time.
+    nodes = "ROOKERY_PROGRAMS=.build-quick/debug scripts/test-nodes --jobs 1"
+    yield Unit("readme/demo", f"{nodes} demo", (QUICK,), SHARED, REQUIRED)
+    yield Unit("readme/nodes", f"{nodes} amendments erasures", (QUICK,), SHARED, FURTHER)
+
+
+def node_units(rotation: int) -> Iterator[Unit]:
+    names = {file.stem.removeprefix("test_") for file in Path("Tests/Nodes").glob("test_*.py")}
+    others = sorted(names - {*LONGEST_FILES, *UPGRADE_FILES})
+    for index, name in enumerate(LONGEST_FILES + others):
+        tier = REQUIRED if index % 2 == rotation % 2 else FURTHER
+        yield Unit(f"nodes/{name}", f"scripts/test-nodes {name}", NODES, SHARED, tier)
+
+
+def swift_units() -> Iterator[Unit]:
+    # One test runs a Python program, which needs a package.
+    needs = (TESTS, PACKAGES)
+    yield Unit("swift/system-calls", "test_system_calls", needs, EXCLUSIVE, REQUIRED)
+    tests = Path("Tests/Swift")
+    for folder in sorted([*tests.glob("*Tests"), *tests.glob("*/*Tests")]):
+        module = folder.name.removesuffix("Tests")
+        if module == "SystemIO":
+            continue
+        sharing = EXCLUSIVE if module in TIMED_MODULES else BACKGROUND
+        name, command = f"swift/{module}", f"test_module {module}"
+        tier = FURTHER if has_slow_tests(folder) else REQUIRED
+        full = Unit(name, f"{command} full", needs, sharing, tier)
+        if tier is FURTHER:
+            yield Unit(f"{name}/quick", f"{command} quick", needs, sharing, REQUIRED, full)
+        yield full
+
+
+def has_slow_tests(folder: Path) -> bool:
+    texts = (file.read_bytes() for file in folder.rglob("*.swift"))
+    return any(b".needsOptimizer" in text or b"Workload.seeds" in text for text in texts)
+
+
+def chromium_units(rotation: int) -> Iterator[Unit]:
+    for third in [1, 2, 3]:
+        tier = REQUIRED if third == rotation % 3 + 1 else Tier.LONG
+        command = f"scripts/test-web --built --third={third}"
+        yield Unit(f"chromium/{third}", command, NODES, EXCLUSIVE, tier)
+
+
+def seed_units() -> Iterator[Unit]:
+    for name, tier in [("first", REQUIRED), ("further", FURTHER), ("tenth", FURTHER)]:
+        yield Unit(f"seeds/{name}", f"scripts/test-seeds --{name}", (RELEASE,), BACKGROUND, tier)
+
+
+def long_parts() -> list[Part]:
+    return [*simulator_parts(), *fault_parts(), *client_parts(), *platform_parts(), *load_parts()]
+
+
+def long(
+    name: str, summary: str, commands: str | dict[str, str], needs: tuple[Preparation, ...] = NODES
+) -> Part:
+    """A part with one command, or with a unit for each of several named commands."""
+    if isinstance(commands, str):
+        return Part(name, summary, [Unit(name, commands, needs)])
+    units = [Unit(f"{name}/{key}", command, needs) for key, command in commands.items()]
+    return Part(name, summary, units)
+
+
+def real_nodes(program: str) -> str:
+    return f"python3 -B ChaosTests/RealNodes/{program}"
+
+
+def load(program: str) -> str:
+    return f"python3 -B Tests/Loads/{program}"
+
+
+def simulator_parts() -> Iterator[Part]:
+    tenths = {str(tenth): f"scripts/test-seeds --deep {tenth}" for tenth in range(1, 11)}
+    yield long("deep-seeds", "many more seeds of the plans that find most", tenths, (RELEASE,))
+    yield long("random-seeds", "new seeds of each plan", "scripts/test-seeds --random", (RELEASE,))
+    large = {
+        plan.stem: f"scripts/simulate --built --plan {plan} --seed 1 --once"
+        for plan in sorted(Path("ChaosTests/LargePlans").glob("*.json"))
+    }
+    large["overhead"] = "need valgrind; scripts/costs --built --overhead"
+    yield long("large-plans", "20 to 200 simulated nodes, and their overhead", large, (RELEASE,))
+    yield long("costs", "no operation costs more than the table says", "test_costs", (RELEASE,))
+    yield Part(
+        "planted-faults", "each broken rule is found", planted_units(), is_listed_by_release=True
+    )
+
+
+def listed_by(program: str, heading: str) -> str:
+    """What `program --list` prints after the heading."""
+    listing = subprocess.check_output([f".build/release/{program}", "--list"], text=True)
+    _, listed = listing.split(f"\n{heading}:")
+    return listed.strip()
+
+
+def planted_units() -> Iterator[Unit]:
+    faults = listed_by("simulate", "searched by --planted-faults").split()
+    for start in range(0, len(faults), FAULTS_PER_UNIT):
+        only = " ".join(f"--only {fault}" for fault in faults[start : start + FAULTS_PER_UNIT])
+        command = f"scripts/simulate --built --planted-faults {only}"
+        yield Unit(f"planted-faults/{start // FAULTS_PER_UNIT + 1}", command, (PLANTED,))
+    yield Unit("planted-faults/swift", "scripts/test-planted", (PLANTED_TESTS,))
+
+
+def chaos_units() -> Iterator[Unit]:
+    for line in listed_by("chaos", "plans").splitlines():
+        plan = line.split()[0]
+        if "(not here: " not in line:
+            yield Unit(f"chaos/{plan}", f"scripts/chaos --built {plan}", (RELEASE,))
+
+
+def fault_parts() -> Iterator[Part]:
+    yield Part("chaos", "each plan that chaos can run", chaos_units(), is_listed_by_release=True)
+    domains = "python3 -B Tests/Nodes/lose_domains.py"
+    yield long("domains", "the loss of each node, host and zone", domains)
+    disks = {
+        "all": "need_root; " + real_nodes("full_disks.py"),
+        "outage": "need_root; " + real_nodes("long_outage.py"),
+    }
+    yield long("full-disks", "disks that fill up, also while the bucket is down", disks)
+    yield long("overload", "all ports overloaded", real_nodes("overload.py"))
+    # "ports" takes 30 minutes: the metrics grow for the first 15, which would hide a leak.
+    fuzz = {"ports": real_nodes("fuzz.py"), "links": real_nodes("fuzz_links.py")}
+    yield long("fuzz", "mutated traffic on all ports and links", fuzz)
+
+
+def client_parts() -> Iterator[Part]:
+    web = "scripts/test-web --built"
+    yield long("firefox", "the main checks of the web client in Firefox", f"{web} --firefox")
+    yield long("webkit", "the same in WebKitGTK", f"{web} --webkit")
+    thirds = {third: f"{web} --axe --third={third}" for third in "123"}
+    yield long("accessibility", "all checks of the web client with axe-core", thirds)
+    yield long("tour", "the first ten minutes of three people", f"{web} --tour")
+    yield long("operator-page", "each problem on the operator's page", f"{web} --operator")
+    openapi = "scripts/test-openapi --built"
+    yield long("openapi", "/openapi.json with validators and generated clients", openapi)
+    package = "python3 -B Tests/Manual/package.py --verbose"
+    yield long("package", "a new Swift package uses this one by its git address", package)
+    portable = "ROOKERY_PROGRAMS=.build/release scripts/test-portable"
+    yield long("portable", "the Swift library as for phones", portable, (RELEASE, PORTABLE))
+
+
+def platform_parts() -> Iterator[Part]:
+    yield long("swift-test", 'plain "swift build" and "swift test"', "swift test", (PLAIN,))
+    yield long("arm64", "the checksum in an emulator", "scripts/test-arm64", ())
+    yield long("installation", "the package on bare systems", "test_installation", (DEBIAN,))
+    installed = 'package="$(debian_package)"; Tests/Nodes/import_installed.sh "$package"'
+    yield long("installed-import", "an import with the package alone", installed, (DEBIAN,))
+    chart = "scripts/test-kubernetes --built"
+    gates = {"chart": chart, "default-gates": f"{chart} --default-gates"}
+    yield long("kubernetes", "the Helm chart on a real control plane", gates)
+    yield Part("earlier-releases", "upgrades from them, and their clients", upgrade_units())
+    alerts = "need promtool; scripts/test-nodes monitoring"
+    yield long("alerts", "the metrics and alerts with promtool", alerts)
+    completions = "need zsh fish; scripts/test-nodes install"
+    yield long("completions", "the completions of clusterctl in zsh and fish", completions)
+    yield Part("buckets", "backups and old attachments in MinIO", bucket_units())
+    newest = "need micromamba; scripts/test-libraries"
+    versions = {"debian-13": f"{newest} 8.14", "newest": newest}
+    yield long("libraries", "newer versions of libcurl and OpenSSL", versions)
+    yield long("proxies", "nginx, HAProxy and Caddy before the nodes", real_nodes("proxies.py"))
+    yield long("load-balancer", "the demo of a load balancer", "scripts/load-balancer-demo --built")
+    yield long("outgoing-proxy", "all requests through tinyproxy", real_nodes("outgoing_proxy.py"))
+
+
+def bucket_units() -> Iterator[Unit]:
+    yield Unit("buckets/backups", real_nodes("bucket_backups.py"), NODES)
+    yield Unit("buckets/large-backup", real_nodes("large_backup.py --delay 100"), NODES)
+    cold_files = "use_built_releases; " + real_nodes("cold_files.py")
+    for step in ["cycle", "speed", "memory"]:
+        yield Unit(f"buckets/cold-{step}", f"{cold_files} --only {step}", (*NODES, FORMAT_4))
+
+
+def upgrade_units() -> Iterator[Unit]:
+    commands = {
+        "growth": 'ROOKERY_PREVIOUS_DIR="$releases/f2280241" ' + load("upgrade_and_grow.py"),
+        "operator-page": "scripts/test-web --built --operator an_upgrade_is_left_unfinished",
+    }
+    for name in ["accounts", "expiry", "import_again", *UPGRADE_FILES]:
+        commands[name] = f"scripts/test-nodes {name}"
+    needs = (*NODES, FORMAT_2, FORMAT_3, FORMAT_4)
+    for name, command in commands.items():
+        yield Unit(f"earlier-releases/{name}", f"use_built_releases; {command}", needs)
+
+
+def load_parts() -> Iterator[Part]:
+    imports = {
+        "time": load("import_large.py time"),
+        "memory": load("import_large.py memory"),
+        "seeds": "ROOKERY_LONG=1 scripts/test-nodes import_again import_threads",
+    }
+    yield long("imports", "more seeds of imports, and large ones", imports)
+    yield long("sealed-chat", "a large sealed chat while leaders die", load("large_sealed_chat.py"))
+    yield long("large-split", "a split under load; it needs 15 GiB of disk", load("large_split.py"))
+    yield long("large-store", "expiries and deletions in a large store", load("large_store.py"))
+    yield long("android", "how long phones wait for notifications", load("android_rings.py"))
+    yield long("load-shedding", "twice the load that a cluster can take", load("load_shedding.py"))

@@ -1,0 +1,88 @@
+#!/usr/bin/env bash
+# The functions that the commands of catalog.py call.
+set -euo pipefail
+
+releases="$(realpath --canonicalize-missing "${ROOKERY_CACHE:-.build}/releases")"
+# These tests expect a closed port to stay free, or measure a time. So they run one by one.
+serial_tests='SystemIOTests|NodeSignalTests'
+
+skip() {
+    echo "skipped: $1"
+    exit 0
+}
+
+need() {
+    local program
+    for program in "$@"; do command -v "$program" >/dev/null || skip "needs $program"; done
+}
+
+need_root() { ((EUID == 0)) || skip "needs root"; }
+
+check_format() {
+    swift format lint --strict --recursive --parallel Package.swift Sources Tests ChaosTests
+}
+
+test_manual() { python3 -B -m unittest discover --verbose --start-directory Tests/Manual; }
+
+run_swift_tests() {
+    PYTHONPATH="$PWD/.build/python${PYTHONPATH:+:$PYTHONPATH}" \
+        .build/release/RookeryPackageTests.xctest --testing-library swift-testing "$@"
+}
+
+# $2 is "quick" or "full"; see Tests/Swift/TestSupport/Workload.swift.
+test_module() {
+    ROOKERY_TESTS="$2" run_swift_tests --filter "^$1Tests[.]" --skip "$serial_tests"
+}
+
+test_system_calls() { ROOKERY_TESTS=full run_swift_tests --filter "$serial_tests" --no-parallel; }
+
+debian_package() { scripts/package | grep '\.deb$'; }
+
+test_installation() {
+    local bare=.build/bare-debian package
+    need_root
+    need debootstrap dpkg-shlibdeps ip
+    if [[ ! -d "$bare" ]]; then
+        rm --recursive --force --one-file-system "$bare.new"
+        debootstrap --variant=minbase --include=curl bookworm "$bare.new"
+        mv "$bare.new" "$bare"
+    fi
+    package="$(debian_package)"
+    scripts/test-install "$bare" "$package"
+}
+
+# Builds the programs of commit $1 that the tests need.
+build_earlier_release() {
+    local folder="$releases/$1" program
+    git cat-file -e "$1^{commit}" || skip "needs the commit $1"
+    if [[ ! -d "$folder" ]]; then
+        mkdir --parents "$folder.new"
+        git archive "$1" | tar --extract --directory "$folder.new"
+        mv --no-target-directory "$folder.new" "$folder"
+    fi
+    for program in chatnode clusterctl terminalchat; do
+        [[ -x "$folder/.build/release/$program" ]] ||
+            swift build --configuration release --package-path "$folder" --product "$program"
+    done
+}
+
+# Tells the tests where build_earlier_release has left the programs.
+use_built_releases() {
+    export ROOKERY_OLD_CHATNODE="$releases/f2280241/.build/release/chatnode"
+    export ROOKERY_PREVIOUS_DIR="$releases/94d21d99"
+    export ROOKERY_RELEASE="$releases/94d21d99/.build/release"
+    export ROOKERY_LAST_RELEASE="$releases/3137a75d/.build/release"
+}
+
+test_costs() {
+    local planted
+    need valgrind
+    scripts/costs --built --check
+    # After a gain, this needs a new table: an outdated one would hide the next rise.
+    planted="$(scripts/costs --built --check --plant send 2>&1)" || true
+    echo "$planted"
+    [[ "$planted" != *"send: instructions rose"* ]] || return 0
+    [[ "$planted" != *"skipped: "* ]] || skip "the instructions were not counted"
+    echo "a planted rise was not found; if sends got cheaper, run scripts/costs --write" >&2
+    return 1
+}
