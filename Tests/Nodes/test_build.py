@@ -140,6 +140,16 @@ class Cache(Checkout):
         self.call()
         self.assertFalse(self.object.exists())
 
+    def test_a_killed_build_keeps_it(self):
+        self.build(["kill -KILL $PPID"])
+        self.assertIn("in use", (self.cache / "checksum").read_text())
+        self.call()
+        self.assertTrue(self.object.exists())
+
+    def test_the_index_of_the_tests_stays_in_it(self):
+        self.call(ending="touch .build/a-linux-gnu/release/index/unit")
+        self.assertTrue((self.cache / "compiler/index/unit").exists())
+
     def test_only_the_start_of_a_sparse_file_is_read(self):
         # Reading all of it would outlast the timeout.
         self.call(ending='truncate --size 1T "$ROOKERY_CACHE/compiler/object"')

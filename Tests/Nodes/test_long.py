@@ -47,10 +47,10 @@ class Checkout(unittest.TestCase):
         self.git("add", ".")
         self.git("commit", "--allow-empty", "--no-gpg-sign", "--message", "Next")
 
-    def run_script(self, *arguments):
+    def run_script(self, *arguments, **variables):
         return subprocess.run(
             [self.root / "scripts/test", *arguments],
-            env=os.environ | {"XDG_STATE_HOME": str(self.outside)},
+            env=os.environ | {"XDG_STATE_HOME": str(self.outside)} | variables,
             capture_output=True,
             text=True,
             timeout=120,
@@ -92,6 +92,11 @@ class Outcomes(Checkout):
         with (self.root / "Tests/Checks/steps.sh").open("a") as steps:
             steps.write("need() { false; }")
         self.assertIn("failed: alerts\n", self.long("alerts").stdout)
+
+    def test_variables_that_name_other_programs_do_not_reach_a_unit(self):
+        self.behave("arm64", 'test -z "$ROOKERY_PROGRAMS"')
+        result = self.run_script("--long", "arm64", ROOKERY_PROGRAMS="other")
+        self.assertIn("1 passed", result.stdout)
 
     def test_the_programs_list_the_plans_and_the_planted_faults(self):
         (self.root / ".build").mkdir()
@@ -172,6 +177,12 @@ class Resuming(Checkout):
         self.assertEqual(self.long(*since, "--list").returncode, 1)
         self.assertEqual(self.calls(*since), ["arm64"])
         self.assertEqual(self.long(*since, "--list").returncode, 0)
+
+    def test_a_unit_that_took_longer_than_the_time_limit_does_not_start(self):
+        self.table.parent.mkdir()
+        self.table.write_text("arm64\tearlier\tpassed\t2027-01-01\t601\t1\t0\n")
+        self.assertEqual(self.calls("arm64", "--minutes", "10"), [])
+        self.assertEqual(self.calls("arm64", "--minutes", "20"), ["arm64"])
 
     def test_a_damaged_line_costs_only_its_unit(self):
         self.long("arm64", "openapi")

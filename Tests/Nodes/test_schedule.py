@@ -78,6 +78,17 @@ class ContinuousIntegration(unittest.TestCase):
         self.assertEqual(missing, set(catalog.UPGRADE_FILES))
         self.assertLessEqual({"chromium/1", "chromium/2", "chromium/3"}, names)
 
+    def test_each_module_of_swift_tests_has_a_required_unit(self):
+        tests = ROOT / "Tests/Swift"
+        modules = {
+            next(part for part in file.relative_to(tests).parts if part.endswith("Tests"))
+            for file in tests.rglob("*Tests/**/*.swift")
+        }
+        commands = [unit.command.split() for unit in ci_units() if unit.tier is Tier.REQUIRED]
+        required = {f"{words[1]}Tests" for words in commands if words[0] == "test_module"}
+        self.assertEqual(modules - required, {"SystemIOTests"})
+        self.assertIn(["test_system_calls"], commands)
+
 
 class Order(unittest.TestCase):
     def starts(self, *kinds):
@@ -95,10 +106,10 @@ class Order(unittest.TestCase):
         self.assertEqual(self.starts("BACKGROUND", "ALONE", "BACKGROUND"), [0, 1, 2])
 
     def test_a_strict_deadline_waits_only_for_required_units(self):
-        required, optional = (Unit(name, "", sharing=Sharing.SHARED) for name in "ab")
+        required, optional, short = (Unit(name, "", sharing=Sharing.SHARED) for name in "abc")
         for is_strict, unfinished in [(True, [optional]), (False, [])]:
-            schedule = Schedule([required], [optional], Deadline(10, {}, is_strict), 2)
-            play(schedule, {"a": 20, "b": 30})
+            schedule = Schedule([required], [optional, short], Deadline(10, {}, is_strict), 2)
+            play(schedule, {"a": 20, "b": 30, "c": 15})
             self.assertEqual(schedule.running, unfinished)
 
     def test_a_unit_that_would_end_too_late_gives_way_to_a_shorter_one(self):
