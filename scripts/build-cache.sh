@@ -92,11 +92,14 @@ open_cache() {
     elif ! is_cache_intact; then
         say "the compiler's cache may be damaged, so this build empties it"
         empty_cache
-    elif (($(du -sm "$cache/compiler" | cut --fields 1) > cache_mebibytes_maximum)); then
-        say "the compiler's cache has over $cache_mebibytes_maximum MiB, so this build empties it"
-        empty_cache
     fi
     in_use_mark >"$cache/checksum"
+}
+
+limit_cache_size() {
+    (($(du -sm "$cache/compiler" | cut --fields 1) > cache_mebibytes_maximum)) || return 0
+    say "the compiler's cache has over $cache_mebibytes_maximum MiB, so this build empties it"
+    empty_cache
 }
 
 # Compilers may outlive a failed or stopped build. They hold this lock while they can write.

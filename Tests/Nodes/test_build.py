@@ -140,6 +140,13 @@ class Cache(Checkout):
         self.call()
         self.assertFalse(self.object.exists())
 
+    def test_its_size_empties_it_but_not_in_a_build_of_tests(self):
+        self.stand_in("du", "#!/bin/sh\necho 8193")
+        self.call("--tests")
+        self.assertTrue(self.object.exists())
+        self.call()
+        self.assertFalse(self.object.exists())
+
     def test_a_killed_build_keeps_it(self):
         self.build(["kill -KILL $PPID"])
         self.assertIn("in use", (self.cache / "checksum").read_text())
