@@ -154,6 +154,8 @@ class ColdFiles(unittest.TestCase):
         # A missing object makes the node read its secret without a signal.
         other.objects = {}
         self.cluster.give_key(self.bucket.environment)
+        # A whole download would read ahead, and a late miss of that could cut off the next one.
+        self.assertEqual(self.status_of_download(), 503)
         self.assert_served(self.cluster)
 
 
