@@ -50,7 +50,7 @@ class Part:
 def ci_parts(rotation: int) -> list[Part]:
     """`rotation` differs from commit to commit, so that many commits cover all units."""
     return [
-        Part("readme", "the README's test command, and more unoptimised nodes", readme_units()),
+        Part("readme", "the README's test command, and more on its build", readme_units()),
         required("lint", "Python, shell and JavaScript files", ".ci/lint", (), SHARED),
         required("format", "the format of Swift files", "check_format", (), BACKGROUND),
         required(
@@ -77,6 +77,8 @@ def readme_units() -> Iterator[Unit]:
     nodes = "ROOKERY_PROGRAMS=.build-quick/debug scripts/test-nodes --jobs 1"
     yield Unit("readme/demo", f"{nodes} demo", (QUICK,), SHARED, REQUIRED)
     yield Unit("readme/nodes", f"{nodes} amendments erasures", (QUICK,), SHARED, FURTHER)
+    # It replaces the test program of "readme/test", so it must not run beside that.
+    yield Unit("readme/core", "test_core_unoptimized", (QUICK,), EXCLUSIVE, FURTHER)
 
 
 def node_units(rotation: int) -> Iterator[Unit]:

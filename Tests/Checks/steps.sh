@@ -36,6 +36,14 @@ test_module() {
 
 test_system_calls() { ROOKERY_TESTS=full run_swift_tests --filter "$serial_tests" --no-parallel; }
 
+# The modules of Core and ControlPlane whose release does not check exclusive access to memory.
+test_core_unoptimized() {
+    scripts/build --tests --quick Settings Credentials S3Client ZooKeeperWire Placement \
+        Coordination CoordinationService
+    ROOKERY_TESTS=quick ROOKERY_PROGRAMS=.build-quick/debug \
+        .build-quick/debug/RookeryPackageTests.xctest --testing-library swift-testing --no-parallel
+}
+
 debian_package() { scripts/package | grep '\.deb$'; }
 
 test_installation() {
