@@ -12,12 +12,15 @@ import Testing
 /// Time passes only in `pass` and `run`, from deadline to deadline. A test decides when connections
 /// and processes end.
 struct Cluster {
+    /// Tests are not optimized, so each `nodes[index].field` copies a whole `Node`. The plan and
+    /// the instance have hundreds of references, so each is kept in an array of one element.
     struct Node {
-        var plan: NodePlan
-        /// Nil while the process is down.
-        var instance: NodeInstance?
+        private var plans: [NodePlan]
+        private var instances: [NodeInstance?] = [nil]
+        /// Nil if the instance may have changed since `nextDeadline` asked it.
+        private var knownDeadline: Instant??
         var inbox: [NodeEvent] = []
-        var files: SortedMap<FileName, Bytes> = SortedMap()
+        var files: SortedMap<FileName, Bytes>
         /// Milliseconds that this node's wall clock is ahead.
         var wallOffset: Int64 = 0
         /// The node has no connection to any peer.
@@ -33,6 +36,32 @@ struct Cluster {
         var isFinished = false
         var wantsRestart = false
         var incarnations: UInt64 = 0
+
+        init(plan: NodePlan, files: SortedMap<FileName, Bytes> = SortedMap()) {
+            plans = [plan]
+            self.files = files
+        }
+
+        var plan: NodePlan {
+            get { plans[0] }
+            set { plans[0] = newValue }
+        }
+
+        /// Nil while the process is down.
+        var instance: NodeInstance? {
+            get { instances[0] }
+            _modify {
+                knownDeadline = .none
+                yield &instances[0]
+            }
+        }
+
+        mutating func nextDeadline() -> Instant? {
+            if let knownDeadline { return knownDeadline }
+            let deadline = instance?.nextDeadline
+            knownDeadline = .some(deadline)
+            return deadline
+        }
     }
 
     /// One end of a connection between nodes.
@@ -184,9 +213,9 @@ struct Cluster {
     }
 
     private mutating func isDue(_ node: Int) -> Bool {
-        guard nodes[node].instance != nil, !nodes[node].isFinished else { return false }
-        if !nodes[node].inbox.isEmpty { return true }
-        guard let deadline = nodes[node].instance?.nextDeadline else { return false }
+        guard !nodes[node].isFinished else { return false }
+        if !nodes[node].inbox.isEmpty { return nodes[node].instance != nil }
+        guard let deadline = nodes[node].nextDeadline() else { return false }
         return deadline.nanoseconds <= now
     }
 
@@ -199,7 +228,7 @@ struct Cluster {
         for event in events {
             nodes[node].instance?.handle(event, at: moment, into: &directives)
         }
-        if let deadline = nodes[node].instance?.nextDeadline, deadline <= moment.monotonic {
+        if let deadline = nodes[node].nextDeadline(), deadline <= moment.monotonic {
             nodes[node].instance?.timeDidAdvance(to: moment, into: &directives)
         }
         nodes[node].instance?.endTurn(at: moment, into: &directives)
@@ -218,7 +247,7 @@ struct Cluster {
             if condition(&self) { return true }
             var next: Int64?
             for node in nodes.indices where !nodes[node].isFinished {
-                guard let deadline = nodes[node].instance?.nextDeadline else { continue }
+                guard let deadline = nodes[node].nextDeadline() else { continue }
                 next = min(next ?? .max, deadline.nanoseconds)
             }
             guard let next, next <= end else {
