@@ -78,6 +78,8 @@ public struct FaultPlan: Sendable {
     public var steadyClients = 0
     /// Number of ZooKeeper clients of the coordination service.
     public var coordinationClients = 0
+    /// Whether the ZooKeeper clients only compete for locks, and then hold them idly.
+    public var hasIdleLocks = false
     /// Average time between two faults.
     public var faultIntervalMilliseconds: Int64 = 700
     /// Length of lasting faults, in percent of their usual length.

@@ -74,6 +74,7 @@ public struct PlanKey: Sendable {
             "steadyClients", .count(\.steadyClients, 0...1_000),
             "further users, who send five messages a second each"),
         PlanKey("coordinationClients", .count(\.coordinationClients, 0...64), "ZooKeeper clients"),
+        PlanKey("idleLocks", .flag(\.hasIdleLocks), "they only take locks, and hold them idly"),
         PlanKey(
             "operationIntervalMilliseconds", .number(\.operationIntervalMilliseconds, 1...600_000),
             "the mean time between a client's operations"),

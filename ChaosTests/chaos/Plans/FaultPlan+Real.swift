@@ -37,6 +37,9 @@ extension FaultPlan {
         if hasThefts { found.append(problem(with: "thefts", "chaos does not have \"thefts\"")) }
         if hasPhones { found.append(problem(with: "phones", "chaos does not have \"phones\"")) }
         if hasReaders { found.append(problem(with: "readers", "chaos does not have \"readers\"")) }
+        if hasIdleLocks {
+            found.append(problem(with: "idleLocks", "chaos does not have \"idleLocks\""))
+        }
         if hasDeadNode {
             found.append(problem(with: "deadNode", "chaos does not have \"deadNode\""))
         }

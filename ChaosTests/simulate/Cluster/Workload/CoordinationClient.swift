@@ -31,6 +31,8 @@ struct CoordinationClient: Sendable {
     var versions: [ZnodePath: Int32] = [:]
     /// Sequential znodes that the client has created.
     var numbered: [ZnodePath] = []
+    /// Whether its session has its lock, as far as the client knows.
+    var ownsLock = false
     /// Requests to send in order as soon as there is a session.
     var queuedRequests: [ZooKeeperRequest] = []
     var lastReceivedAt = WorldTime.start
@@ -88,6 +90,7 @@ struct CoordinationClient: Sendable {
         order = SessionOrder()
         watches = WatchBeforeData()
         numbered = []
+        ownsLock = false
     }
 }
 

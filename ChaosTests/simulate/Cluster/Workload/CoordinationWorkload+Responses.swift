@@ -119,6 +119,7 @@ extension CoordinationWorkload {
         clients[client].session = response
         clients[client].stage = .open
         clients[client].nextOperation = cluster.now
+        trustLock(client, &cluster)
         cluster.attach(
             response.session,
             at: clients[client].endpoint(of: .session, clients[client].connection))
@@ -174,6 +175,7 @@ extension CoordinationWorkload {
         cluster.coordination.highestReported = max(
             cluster.coordination.highestReported, header.zxid)
         clients[client].watches.note(received, model)
+        if cluster.plan.hasIdleLocks { followLock(received, client, &cluster) }
         remember(received, client, &cluster)
     }
 

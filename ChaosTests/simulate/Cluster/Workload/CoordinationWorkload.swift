@@ -7,6 +7,7 @@ import ZooKeeperWire
 struct CoordinationWorkload: Sendable {
     var clients: [CoordinationClient]
     var counts = CoordinationCounters()
+    var locks: LocksHaveOneHolder
     private let meanInterval: Int64
 
     static let dialTimeout = 1_500 * Nanoseconds.millisecond
@@ -14,6 +15,7 @@ struct CoordinationWorkload: Sendable {
 
     init(plan: FaultPlan, chance: Chance) {
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
+        locks = LocksHaveOneHolder(clients: plan.coordinationClients)
         clients = (0..<plan.coordinationClients).map { index in
             CoordinationClient(
                 index: index, place: plan.clients + index,
@@ -98,6 +100,7 @@ struct CoordinationWorkload: Sendable {
         guard !clients[client].isFinishing, clients[client].nextOperation <= now else { return }
         let pause = 1 + clients[client].random.delay(around: meanInterval)
         clients[client].nextOperation = now.advanced(by: pause)
+        if cluster.plan.hasIdleLocks { return pollLock(client, &cluster) }
         beginOperation(client, &cluster)
     }
 
@@ -108,6 +111,7 @@ struct CoordinationWorkload: Sendable {
         clients[client].queuedRequests = []
         for request in queuedRequests { send(request, client, &cluster) }
         if clients[client].isLeaving, clients[client].sent.isEmpty {
+            releaseLock(client)
             send(.closeSession, client, &cluster)
         }
     }
@@ -167,6 +171,7 @@ struct CoordinationWorkload: Sendable {
 
     /// Handles the loss of the connection.
     mutating func connectionLost(_ client: Int, _ cluster: inout SimulatedCluster) {
+        locks.endTrust(of: client)
         clients[client].sent = FirstInFirstOut()
         let pause = clients[client].random.within(1...300 as ClosedRange<Int64>)
         clients[client].stage = .away(
