@@ -23,8 +23,8 @@ public enum CoordinationServiceDirective: Hashable, Sendable {
     /// Asks for an index that was committed after this directive was issued. Answer it exactly
     /// once, with `readReached` or `readFailed`.
     case readBarrier(CoordinationBarrier)
-    /// Tells the leader, through its `touched`, which sessions were active here. This message may
-    /// be lost.
+    /// Tells the leader, through its `touched`, which sessions were active here. A later
+    /// `readBarrier` must not overtake this message. If it may be lost, call `leaderChanged`.
     case tellLeader(NodeID, [CoordinationSessionID])
     /// Changes the group's voters and publishes the new configuration for this requester. Call
     /// `reconfigurationRefused` if that is not possible.

@@ -13,6 +13,8 @@ public enum CoordinationServiceObservation: Hashable, Sendable {
     case strangeBytes(ConnectionID)
     /// A client does not read its replies.
     case clientStuck(ConnectionID)
+    /// A connection was closed because the leader has not confirmed its session in time.
+    case sessionUnconfirmed(ConnectionID)
     /// This process did not run for that long; all deadlines moved.
     case pauseNoticed(milliseconds: Int64)
     case sessionsExpiring(count: Int)
@@ -56,6 +58,12 @@ extension CoordinationServiceObservation: Loggable {
                 "coordination.closed_slow_client",
                 "closed connection \(connection): the client does not read its"
                     + " replies", .connection(connection)
+            ).oncePerMinute
+        case .sessionUnconfirmed(let connection):
+            .warn(
+                "coordination.closed_unconfirmed_client",
+                "closed connection \(connection): its session was not confirmed in time",
+                .connection(connection)
             ).oncePerMinute
         case .pauseNoticed(let milliseconds):
             .warn(

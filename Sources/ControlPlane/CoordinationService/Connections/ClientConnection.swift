@@ -69,6 +69,8 @@ struct ClientConnection: Sendable {
     var lastReceivedAt: Instant
     /// Whether the client sent anything since the leader was last informed.
     var isTouched = false
+    /// Nil for a read-only connection, and for the node's own session, which has its own fence.
+    var lease: SessionLease?
     var counters: ConnectionCounters
 
     init(

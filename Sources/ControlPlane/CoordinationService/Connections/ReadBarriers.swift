@@ -28,9 +28,11 @@ struct ReadBarriers: Sendable {
         return open
     }
 
+    func isDue(maximum: Int) -> Bool { isWanted && retryAt == nil && inFlight.count < maximum }
+
     /// Returns the barrier to request now, if any.
     mutating func request(maximum: Int) -> CoordinationBarrier? {
-        guard isWanted, retryAt == nil, inFlight.count < maximum else { return nil }
+        guard isDue(maximum: maximum) else { return nil }
         isWanted = false
         let barrier = open
         open = CoordinationBarrier(barrier.rawValue + 1)

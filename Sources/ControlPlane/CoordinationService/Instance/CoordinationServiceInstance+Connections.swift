@@ -44,7 +44,7 @@ extension CoordinationServiceInstance {
         if table[slot].isOpen, table[slot].decoder.heldBytes == 0 {
             table[slot].lastReceivedAt = moment.monotonic
         }
-        table[slot].isTouched = true
+        noteActivity(slot)
         table[slot].decoder.append(bytes)
         readFrames(slot, machine, into: &directives)
     }

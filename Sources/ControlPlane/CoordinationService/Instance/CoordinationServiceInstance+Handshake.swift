@@ -74,6 +74,9 @@ extension CoordinationServiceInstance {
         }
         table[slot].stage = .opening(request)
         let timeout = negotiated(request.timeoutMilliseconds)
+        if !table[slot].isInternal {
+            table[slot].lease = SessionLease(timeout: .milliseconds(timeout), at: now.monotonic)
+        }
         let command: CoordinationCommand =
             request.session == .none
             ? .openSession(.none, timeoutMilliseconds: timeout, owner: owner(of: slot))
@@ -121,6 +124,8 @@ extension CoordinationServiceInstance {
                 password: passwords.password(of: session),
                 isReadOnly: request.acceptsReadOnly == nil ? nil : false)
             open(response, slot)
+            // After a slow handshake, its answer needs a confirmation as well.
+            if table[slot].lease?.covers(now.monotonic) == false { table[slot].isTouched = true }
         case .refused(.sessionExpired): refuse(request, slot, into: &directives)
         case .refused, .sessionClosed, .sessionClosing, .created, .createdWithStat, .deleted,
             .dataSet, .accessSet, .multi, .sessionsExpired, .closingContinued, .reaped:

@@ -25,8 +25,8 @@ extension CoordinationServiceInstance {
         advance(slot, machine, into: &directives)
     }
 
-    /// Answers a ping at once, before earlier requests. Clients take the reply as proof that the
-    /// server works, so there is none while there is no leader.
+    /// Answers a ping before earlier requests. Clients take the reply as proof that the server
+    /// works, so there is none while there is no leader. Like all output, it waits for the lease.
     private mutating func ping(_ slot: Int) {
         let canAnswer = table[slot].isOpen && (hasLeader || table[slot].isReadOnly)
         guard canAnswer else {
@@ -166,7 +166,8 @@ extension CoordinationServiceInstance {
         guard !table[slot].isBacklogged else { return false }
         guard !table[slot].isDirty || table[slot].output.count < settings.backlogBytesPausing
         else {
-            awaitTurn(slot)
+            // Output that is held back asks for a turn when it leaves.
+            if table[slot].lease?.heldSince == nil { awaitTurn(slot) }
             return false
         }
         guard case .read(_, let barrier) = request.work, barrier > barriers.passed else {
@@ -180,7 +181,7 @@ extension CoordinationServiceInstance {
     }
 
     /// Answers no more in this turn, so that a client that asks for much gets it piece by piece.
-    private mutating func awaitTurn(_ slot: Int) {
+    mutating func awaitTurn(_ slot: Int) {
         guard !table[slot].isAwaitingTurn else { return }
         table[slot].isAwaitingTurn = true
         awaitingTurn.append(slot)

@@ -36,6 +36,7 @@ extension CoordinationServiceInstance {
         nextTick = now.monotonic + settings.tick / 4
         tryWaitingHandshakes(into: &directives)
         closeSilentConnections(into: &directives)
+        closeLostLeases(into: &directives)
         origins.forgetLostProposals(at: now.monotonic)
         reportTouches(into: &directives)
         closeLeaderlessConnections(into: &directives)
@@ -62,6 +63,7 @@ extension CoordinationServiceInstance {
         lastClosingCount = nil
         tracker = SessionTracker(tick: settings.tick)
         barriers.restart()
+        repeatUnconfirmedTouches()
         guard hasLeader else {
             leaderlessSince = leaderlessSince ?? now.monotonic
             return
@@ -211,27 +213,6 @@ extension CoordinationServiceInstance {
             let first = table[slot].queue.first, case .proposed = first.work
         else { return false }
         return now.monotonic - first.arrivedAt > settings.lostWriteTimeout
-    }
-
-    /// Tells the leader which sessions were active here. On the leader itself, updates its tracker.
-    private mutating func reportTouches(
-        into directives: inout [CoordinationServiceDirective]
-    ) {
-        var active = disconnected
-        disconnected = []
-        guard hasLeader else { return }
-        for slot in table.indices
-        where table[slot].isTouched && table[slot].isLive && !table[slot].isReadOnly {
-            guard let session = authenticatedSession(slot) else { continue }
-            table[slot].isTouched = false
-            active.append(session)
-        }
-        switch leadership {
-        case .unknown: break
-        case .own: for session in active { tracker.touch(session, at: now.monotonic) }
-        case .other(let leader, _):
-            if !active.isEmpty { directives.append(.tellLeader(leader, active)) }
-        }
     }
 
     /// The session that the connection uses or asks for. Its client has shown the password.

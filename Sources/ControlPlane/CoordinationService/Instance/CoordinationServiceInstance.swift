@@ -39,7 +39,7 @@ public struct CoordinationServiceInstance: Sendable {
     var now: Moment
     var nextTick: Instant
     var nextReaping: Instant
-    /// Slots with output to send.
+    /// Slots with output to send, or with output that waits for a confirmation.
     var dirty: [Int] = []
     /// Slots whose next request may be ready.
     var ready: [Int] = []
@@ -47,6 +47,10 @@ public struct CoordinationServiceInstance: Sendable {
     var awaitingBarrier: [Int] = []
     /// Slots whose next request waits for the next turn.
     var awaitingTurn: [Int] = []
+    /// Slots whose touches are sent at the end of the turn, since their leases cover no answer.
+    var awaitingTouch: [Int] = []
+    /// Unconfirmed touches to the present leader, the oldest first.
+    var touchRounds: [TouchRound] = []
     /// Slots of closed connections whose watches are being removed.
     var leaving: [Int] = []
     /// Connections whose handshakes wait. There are few.
@@ -82,7 +86,8 @@ public struct CoordinationServiceInstance: Sendable {
 
     /// The earliest moment at which time alone would change something.
     public var nextDeadline: Instant? {
-        if !awaitingTurn.isEmpty || !leaving.isEmpty { return now.monotonic }
+        if !awaitingTurn.isEmpty || !leaving.isEmpty || hasConfirmedTouches { return now.monotonic }
+        if hasLeader, barriers.isDue(maximum: settings.barriersMaximum) { return now.monotonic }
         guard let retryAt = barriers.retryAt else { return nextTick }
         return min(nextTick, retryAt)
     }
@@ -118,15 +123,24 @@ public struct CoordinationServiceInstance: Sendable {
     /// barrier of the turn's reads.
     public mutating func endTurn(into directives: inout [CoordinationServiceDirective]) {
         if let barrier = takeBarrier() { directives.append(.readBarrier(barrier)) }
+        extendLeases(into: &directives)
+        var held: [Int] = []
         for slot in dirty where table[slot].isDirty {
             guard table[slot].output.count <= settings.backlogBytesMaximum else {
                 closeStuck(slot, into: &directives)
+                continue
+            }
+            guard !holdOutput(slot) else {
+                held.append(slot)
                 continue
             }
             table[slot].isDirty = false
             directives.append(.send(table[slot].id, table[slot].output.take()))
         }
         dirty.removeAll(keepingCapacity: true)
+        dirty += held
+        // The barrier of these touches is requested in the next turn, when they have left.
+        requestConfirmation(into: &directives)
     }
 
     // MARK: Writing to a connection

@@ -281,7 +281,8 @@ struct Ensemble {
     @discardableResult
     mutating func settle(_ index: Int) -> Bool {
         guard !stopped.contains(index) else { return false }
-        endTurn(on: index)
+        // The barrier for the touches of one turn is requested in the next.
+        for _ in 0..<2 { endTurn(on: index) }
         let isServed = leader != nil && nodes[index].knownLeader == leader
         let isHeard = leader.map { !stopped.contains($0) } ?? true
         let hasTouches = isHeard && !nodes[index].touches.isEmpty

@@ -38,9 +38,9 @@ struct LivenessTests {
         for _ in 0..<20 {
             ensemble.advance(by: .milliseconds(1_300))
             ensemble.send(.ping, from: client)
-            ensemble.endTurn(on: node)
+            ensemble.settle()
             guard case .pong? = try ensemble.clients[client].take().last else {
-                Issue.record("a ping was not answered at once")
+                Issue.record("a ping was not answered")
                 return
             }
         }

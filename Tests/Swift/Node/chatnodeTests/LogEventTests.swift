@@ -76,6 +76,7 @@ struct LogEventTests {
         .controllerChanges(.leader(group, peer)), .controllerChanges(.format(.newest)),
         .coordination(.connectionRefused(host: "127.0.0.1")),
         .coordination(.strangeBytes(ConnectionID(5))), .coordination(.clientStuck(ConnectionID(5))),
+        .coordination(.sessionUnconfirmed(ConnectionID(5))),
         .coordination(.pauseNoticed(milliseconds: 900)), .coordination(.sessionsExpiring(count: 3)),
         .coordination(.treeFull),
         .coordination(.quotaExceeded("/team")),
@@ -218,6 +219,7 @@ struct LogEventTests {
         #expect(
             Set(limited.map(\.event)).sorted() == [
                 "controller.failed_change", "coordination.closed_slow_client",
+                "coordination.closed_unconfirmed_client",
                 "coordination.exceeded_quota", "coordination.limited_address",
                 "coordination.received_invalid_frame", "coordination.rejected_connection",
                 "coordination.rejected_session", "coordination.rejected_write",
@@ -325,6 +327,7 @@ struct LogEventTests {
         coordination.became_read_only warn
         coordination.became_writable info
         coordination.closed_slow_client warn connection
+        coordination.closed_unconfirmed_client warn connection
         coordination.detected_pause warn ms
         coordination.exceeded_quota warn
         coordination.expired_sessions info count
