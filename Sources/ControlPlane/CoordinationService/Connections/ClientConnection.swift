@@ -48,6 +48,8 @@ struct ClientConnection: Sendable {
     var isAwaitingTurn = false
     /// The client does not read fast enough, so no request is served.
     var isBacklogged = false
+    /// The socket's unsent output, as last reported.
+    var backlogBytes = 0
     var isPaused = false
     var session = CoordinationSessionID.none
     var timeoutMilliseconds: Int32 = 0

@@ -56,6 +56,12 @@ extension CoordinationServiceInstance {
     ) {
         advanceClock(to: moment, into: &directives)
         guard let slot = table.slot(of: id) else { return }
+        if table[slot].isPaused, bytes < table[slot].backlogBytes {
+            // The client's pings are not read now, but it takes its answers.
+            table[slot].lastReceivedAt = now.monotonic
+            noteActivity(slot)
+        }
+        table[slot].backlogBytes = bytes
         if bytes > settings.backlogBytesMaximum {
             closeStuck(slot, into: &directives)
         } else if bytes > settings.backlogBytesPausing {

@@ -48,6 +48,23 @@ struct LivenessTests {
         #expect(!ensemble.clients[client].isClosed)
     }
 
+    @Test(
+        "a client whose pings are not read keeps its session only while it takes its answers",
+        arguments: [0, 1_000])
+    func busyReader(bytesPerSecond: Int) throws {
+        var ensemble = Ensemble(nodes: 2)
+        let client = ensemble.connect(to: 1, timeoutMilliseconds: 4_000)
+        ensemble.backlog(2 << 20, of: client)
+        ensemble.send(.ping, from: client)
+        #expect(ensemble.clients[client].isPaused)
+        for second in 1...10 {
+            ensemble.advance(by: .seconds(1))
+            ensemble.backlog(2 << 20 - second * bytesPerSecond, of: client)
+        }
+        #expect(ensemble.expired.isEmpty == (bytesPerSecond > 0))
+        #expect(ensemble.clients[client].isOpen == (bytesPerSecond > 0))
+    }
+
     @Test("a disconnected client may return until its session expires")
     func comesBack() throws {
         var ensemble = Ensemble(nodes: 2)
