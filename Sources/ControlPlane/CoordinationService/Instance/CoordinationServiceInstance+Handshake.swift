@@ -73,7 +73,10 @@ extension CoordinationServiceInstance {
             return true
         }
         table[slot].stage = .opening(request)
-        let timeout = negotiated(request.timeoutMilliseconds)
+        // A node's fence relies on the timeout that it asks for.
+        let timeout: Int32 =
+            table[slot].isInternal
+            ? request.timeoutMilliseconds : negotiated(request.timeoutMilliseconds)
         if !table[slot].isInternal {
             table[slot].lease = SessionLease(timeout: .milliseconds(timeout), at: now.monotonic)
         }

@@ -6,6 +6,15 @@ import ZooKeeperWire
 
 @Suite("Sessions")
 struct SessionTests {
+    @Test("a node's own session has the timeout that it asks for", arguments: [1_000, 60_000])
+    func ownTimeout(milliseconds: Int32) {
+        var ensemble = Ensemble()
+        let own = ensemble.connect(
+            timeoutMilliseconds: milliseconds,
+            identities: [AccessIdentity(scheme: "rookery", id: "cluster")])
+        #expect(ensemble.clients[own].response?.timeoutMilliseconds == milliseconds)
+    }
+
     @Test(
         "the session timeout is between the minimum and the maximum",
         arguments: [
