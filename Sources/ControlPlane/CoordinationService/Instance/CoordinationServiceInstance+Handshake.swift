@@ -82,7 +82,9 @@ extension CoordinationServiceInstance {
         }
         let command: CoordinationCommand =
             request.session == .none
-            ? .openSession(.none, timeoutMilliseconds: timeout, owner: owner(of: slot))
+            ? .openSession(
+                passwords.newSession(for: owner(of: slot), at: now.wall),
+                timeoutMilliseconds: timeout, owner: owner(of: slot))
             : .attachSession(
                 request.session, timeoutMilliseconds: timeout, owner: owner(of: slot))
         propose(command, slot, into: &directives)

@@ -1,3 +1,4 @@
+import Coordination
 import Credentials
 import Base
 import ZooKeeperWire
@@ -8,6 +9,17 @@ struct SessionPasswords: Sendable {
     private let code: HMAC
 
     init(secret: Bytes) { code = HMAC(key: secret) }
+
+    /// Returns the id for a new session: the byte 1 and 56 pseudorandom bits. An id that followed
+    /// from the zxid would return after a restore, and its password with it.
+    func newSession(for owner: CoordinationOwner, at time: WallTime) -> CoordinationSessionID {
+        var writer: ByteWriter = ByteWriter(reserving: 40)
+        writer.writeRaw(Bytes("new id  "))
+        writer.write(owner)
+        writer.writeBigEndian(time.milliseconds)
+        let bytes: [UInt8] = code.code(for: writer.take()).slice(0..<7).array
+        return CoordinationSessionID(bytes.reduce(Int64(1)) { $0 << 8 | Int64($1) })
+    }
 
     /// 16 bytes.
     func password(of session: CoordinationSessionID) -> Bytes {

@@ -6,6 +6,23 @@ import ZooKeeperWire
 
 @Suite("Sessions")
 struct SessionTests {
+    @Test("after a restore, an earlier client does not get the session of a new one")
+    func restore() {
+        var (before, after) = (Ensemble(), Ensemble())
+        let earlier = before.connect()
+        after.advance(by: .seconds(1))
+        let new = after.connect()
+        let returning = after.dial()
+        after.handshake(
+            ConnectRequest(
+                timeoutMilliseconds: 10_000, session: before.clients[earlier].session,
+                password: before.clients[earlier].response?.password ?? Bytes()),
+            from: returning)
+        after.settle()
+        #expect(after.clients[returning].response?.timeoutMilliseconds == 0)
+        #expect(after.clients[new].isOpen)
+    }
+
     @Test("a node's own session has the timeout that it asks for", arguments: [1_000, 60_000])
     func ownTimeout(milliseconds: Int32) {
         var ensemble = Ensemble()
