@@ -70,7 +70,7 @@ extension CoordinationServiceInstance {
             let round: TouchRound = touchRounds.removeFirst()
             for id in round.connections {
                 guard let slot = table.slot(of: id), let lease = table[slot].lease else { continue }
-                if now.monotonic < lease.end {
+                if !lease.hasEnded(at: now.monotonic) {
                     table[slot].lease?.confirmedAt = round.sentAt
                 } else {
                     // An expiry may be in the log and not yet committed. Only a new handshake is

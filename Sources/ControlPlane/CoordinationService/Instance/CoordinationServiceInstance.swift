@@ -171,10 +171,12 @@ public struct CoordinationServiceInstance: Sendable {
     }
 
     /// Closes a connection after its output is sent. Its session continues.
+    ///
+    /// Output is discarded if the lease has ended: it could grant a lock that another client has.
     mutating func drop(_ slot: Int, into directives: inout [CoordinationServiceDirective]) {
         let id = table[slot].id
-        if table[slot].isDirty {
-            table[slot].isDirty = false
+        let isLate: Bool = table[slot].lease?.hasEnded(at: now.monotonic) == true
+        if table[slot].isDirty, !(isLate && table[slot].isOpen) {
             directives.append(.send(id, table[slot].output.take()))
         }
         directives.append(.close(id))

@@ -21,12 +21,12 @@ struct SessionLease: Sendable {
         (confirmedAt, touchedAt, sentAt) = (now, now, now)
     }
 
-    /// From then on the leader may expire the session.
-    var end: Instant { confirmedAt + timeout }
+    /// Whether the leader may have expired the session by this time.
+    func hasEnded(at time: Instant) -> Bool { time >= confirmedAt + timeout }
 
     var awaitsConfirmation: Bool { touchedAt > confirmedAt }
 
-    /// Whether a client that is answered at this time stops trusting its session before `end`.
+    /// Whether a client that is answered at this time stops trusting its session in time.
     func covers(_ time: Instant) -> Bool { time < confirmedAt + timeout / 4 }
 
     /// Whether the connection must be closed.
@@ -36,6 +36,6 @@ struct SessionLease: Sendable {
         // The client has the rest of the lease to move its session to another node.
         if let heldSince, now - heldSince >= timeout / 3 { return true }
         // A silent client got an event, so its own timer would run out too late.
-        return !covers(sentAt) && now + margin >= end
+        return !covers(sentAt) && hasEnded(at: now + margin)
     }
 }

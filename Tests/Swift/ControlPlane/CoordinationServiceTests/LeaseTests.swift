@@ -86,6 +86,21 @@ struct LeaseTests {
         #expect(ensemble.clients[client].isClosed)
     }
 
+    @Test("a node that lags does not grant a lock that the session has lost since")
+    func expiredMeanwhile() throws {
+        var ensemble: Ensemble = Ensemble(nodes: 2)
+        let client: Int = ensemble.connect(to: 1, timeoutMilliseconds: 4_000)
+        ensemble.stopped = [1]
+        ensemble.send(
+            .create(CreateRequest(path: "/lock", data: nil, mode: .ephemeral)), from: client)
+        ensemble.commit(from: 1)
+        ensemble.advance(by: .seconds(8))
+        #expect(ensemble.expired.count == 1)
+        ensemble.apply(on: 1)
+        #expect(ensemble.clients[client].isClosed)
+        #expect(try ensemble.clients[client].take().isEmpty)
+    }
+
     @Test("a silent client gets its events at once, and is disconnected before its session ends")
     func silent() throws {
         var ensemble: Ensemble = Ensemble(nodes: 2)
