@@ -15,7 +15,7 @@ struct RevocationList: Sendable {
     private var known = LogIndex.zero
     private var mustRead = true
     private var isReading = false
-    /// The read under way began before the group was recovered.
+    /// The read under way began before the group was recovered, or before the fence rose.
     private var isReadStale = false
     /// As the gateway was told; nil after a recovery.
     private var epoch: TokenEpoch? = .first
@@ -45,7 +45,7 @@ struct RevocationList: Sendable {
         return list
     }
 
-    mutating func fenced() { (isRead, mustRead) = (false, true) }
+    mutating func fenced() { (isRead, mustRead, isReadStale) = (false, true, isReading) }
 
     // MARK: Reading
 
@@ -61,7 +61,8 @@ struct RevocationList: Sendable {
     ) {
         let isStale = isReadStale
         (isReading, isReadStale) = (false, false)
-        guard !isStale else { return beginRead(into: &directives) }
+        // The next read waits for `readIfDue`, which the node never calls behind the fence.
+        guard !isStale else { return }
         guard let (through, list, epoch) = answer?.revocationsPage else {
             mustRead = true
             retryAt = now + Self.retryDelay

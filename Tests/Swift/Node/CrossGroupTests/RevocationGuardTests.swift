@@ -82,6 +82,22 @@ struct RevocationGuardTests {
         #expect(scene.lines() == ["read after i9"])
     }
 
+    @Test("no read begins behind the fence, and none that the fence interrupts counts")
+    func fencedDuringRead() {
+        for isDone in [true, false] {
+            var scene = Scene()
+            scene.tokens.readIfDue(at: scene.now)
+            _ = scene.lines()
+            scene.tokens.fenced()
+            scene.list(through: 7, isDone: isDone)
+            #expect(scene.lines().isEmpty)
+            #expect(!scene.tokens.mayServe && scene.tokens.nextDeadline == scene.now)
+            scene.tokens.readIfDue(at: scene.now)
+            scene.list(1, through: 9)
+            #expect(scene.lines() == ["read after i0", "revoke 1", "acknowledge i9", "serve"])
+        }
+    }
+
     @Test("only an acknowledgement without a new revocation is periodic, and may be deferred")
     func periodicAcknowledgements() {
         var tokens = RevocationGuard(first: Self.group, at: Self.start)
@@ -156,6 +172,7 @@ struct RevocationGuardTests {
         _ = scene.lines()
         scene.tokens.groupRecovered(Self.group)
         scene.list(through: 95)
+        scene.tokens.readIfDue(at: scene.now)
         #expect(scene.lines() == ["read after i0"])
         scene.list(1, through: 96)
         #expect(scene.lines() == ["revoke 1", "confirm v0", "acknowledge i96"])
