@@ -70,7 +70,8 @@ public struct ListedChats: Hashable, Sendable {
     public var isDone: Bool
     /// Groups that did not answer in time, with the index from which their part is missing.
     public var missing: [HeadsPosition] = []
-    /// Groups of the request that no longer serve. New cursors leave them out.
+    /// Groups of the request that no longer serve, or in which the user has left the last chat. New
+    /// cursors leave them out.
     public var ended: [ReplicaGroupID] = []
     /// Personal settings of the user's chats, where there are some. Only used for look-ups.
     public var settings: [ChatID: ChatSettings] = [:]

@@ -116,12 +116,16 @@ struct ChatList: Sendable {
     func cursor(after count: Int, of found: ListedChats) -> SyncCursor {
         var groups = cursor.unfinished?.groups ?? cursor.raised(by: found)
         if !found.missing.isEmpty {
-            // The next list begins where this one did, for the chats that are left out.
+            // The next list begins where this one did, for the chats that are left out. That is
+            // before the cursor if this one had to repeat unchanged rows.
             groups = groups.compactMap { position in
-                guard found.missing.contains(where: { $0.group == position.group }) else {
+                guard let part = found.missing.first(where: { $0.group == position.group }) else {
                     return position
                 }
-                return cursor.groups.first { $0.group == position.group }
+                return cursor.groups.first { $0.group == part.group }.map {
+                    SyncCursor.GroupPosition(
+                        group: $0.group, index: part.index, timeline: $0.timeline)
+                }
             }
         }
         let stream = cursor.unfinished?.stream ?? found.stream

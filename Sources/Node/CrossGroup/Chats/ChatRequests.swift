@@ -38,6 +38,9 @@ public struct ChatRequests: Sendable {
         var account: UserChatList?
         /// Names the groups that were asked. It follows the node's map only where one has ended.
         var partitions: PartitionMap?
+        /// For each group that was asked: whether the user is a member again of a chat that the
+        /// updates report as left.
+        var hasRejoined: SortedMap<ReplicaGroupID, Bool> = SortedMap()
         /// The newest query to each group.
         var queries: SortedMap<ReplicaGroupID, MessageQuery> = SortedMap()
         var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
@@ -59,7 +62,7 @@ public struct ChatRequests: Sendable {
     private static let answerTimeout: Duration = .milliseconds(800)
 
     /// The answer to one query holds the last entry of each of its chats, and must fit one frame.
-    private static let queryChatsMaximum = 32
+    fileprivate static let queryChatsMaximum = 32
 
     /// The first membership group. A user's position stands under it in all cursors, whichever
     /// group has the account now: a successor continues the indexes, and a missing position would
@@ -141,6 +144,7 @@ public struct ChatRequests: Sendable {
         at now: Instant
     ) {
         guard let wanted = pending[request]?.wanted else { return }
+        pending.update(request) { $0.partitions = partitions }
         let (stream, queries): (UInt64, [(MessageQuery, ReplicaGroupID)])
         switch answer {
         case .found(.chatList(let list)):
@@ -158,7 +162,7 @@ public struct ChatRequests: Sendable {
             pending.removeValue(forKey: request)
             return directives.append(.answer(request, answer))
         }
-        pending.update(request) { ($0.stream, $0.partitions) = (stream, partitions) }
+        pending.update(request) { $0.stream = stream }
         let end = now + Self.answerTimeout + linkAllowance
         deadlines.append(ListDeadline(request: request, at: max(end, deadlines.last?.at ?? end)))
         ask(queries, for: request)
@@ -206,6 +210,14 @@ public struct ChatRequests: Sendable {
             pending.update(request) { $0.queries[group] = earlier }
             return directives.append(.query(earlier, group, for: request))
         }
+        // Only format 1, which has no `account`, gets its rows as `heads`.
+        if case .page(.heads(_, let heads)) = answer, pending[request]?.account != nil {
+            pending.update(request) {
+                $0.hasRejoined[group] = !heads.isEmpty
+                $0.unanswered[group] = nil
+            }
+            return ask(pending[request]?.firstQueries(to: [group]) ?? [], for: request)
+        }
         pending.update(request) { list in
             switch answer {
             case .page(.list(let index, let heads, let isDone, let totals)):
@@ -241,17 +253,6 @@ public struct ChatRequests: Sendable {
     }
 }
 
-extension UserChatList {
-    /// Whether a block may have begun or ended since the cursor. That changes the rows of chats in
-    /// which nothing has happened. The end of a block looks like that of a friendship.
-    fileprivate var hasNewBlocks: Bool {
-        updates.updates.contains { update in
-            guard case .friend(_, let change) = update else { return false }
-            return change == .blocked || change == .removed
-        }
-    }
-}
-
 extension ListRequest {
     fileprivate func position(of group: ReplicaGroupID) -> LogIndex? {
         since.first { $0.group == group }?.index
@@ -269,15 +270,55 @@ extension ChatRequests.PendingList {
             .map(\.0)
         var shown = ShownChats(account, of: wanted.user, except: uncounted)
         shown.counted.archived = account.archived(at: time)
-        return groups.map { (query(to: $0, shown, before: wanted.before, limit: share), $0) }
+        return groups.map { group in
+            let first: MessageQuery =
+                rejoinQuery(to: group)
+                ?? query(to: group, shown, before: wanted.before, limit: share)
+            return (first, group)
+        }
+    }
+
+    /// Asks whether the user is a member of the chats that were left; nil if rows come next.
+    private func rejoinQuery(to group: ReplicaGroupID) -> MessageQuery? {
+        let chats: [ChatID] = leftChats(in: group)
+        guard !chats.isEmpty, chats.count <= ChatRequests.queryChatsMaximum,
+            hasRejoined[group] == nil, wanted.since(group) > .zero
+        else { return nil }
+        return .heads(user: wanted.user, chats: chats, since: .zero)
+    }
+
+    private func leftChats(in group: ReplicaGroupID) -> [ChatID] {
+        var chats: [ChatID] = []
+        for case .left(let chat) in account?.updates.updates ?? []
+        where partitions?.group(of: chat) == group {
+            chats.append(chat)
+        }
+        return chats
+    }
+
+    /// The index after which a group's changed rows are needed. It is zero if the account's updates
+    /// may have changed or removed rows that the group takes for unchanged.
+    private func since(_ group: ReplicaGroupID) -> LogIndex {
+        guard let list = account?.updates else { return wanted.since(group) }
+        let needsAllRows: Bool = list.updates.contains { update in
+            switch update {
+            // Only the last update about a user is kept, so any one may hide the end of a block.
+            case .friend: true
+            // An earlier list may have brought the row of a later membership, which this removes.
+            case .left(let chat):
+                partitions?.group(of: chat) == group && (hasRejoined[group] ?? true)
+            case .settings(let chat, let settings):
+                settings.hiddenThrough > .zero && partitions?.group(of: chat) == group
+            case .muted, .data: false
+            }
+        }
+        return needsAllRows || !list.isComplete ? .zero : wanted.since(group)
     }
 
     private func query(
         to group: ReplicaGroupID, _ shown: ShownChats, before: ListPlace?, limit: Int
     ) -> MessageQuery {
-        .shownList(
-            shown, since: account?.hasNewBlocks == true ? .zero : wanted.since(group),
-            before: before, limit: UInt16(clamping: limit))
+        .shownList(shown, since: since(group), before: before, limit: UInt16(clamping: limit))
     }
 
     /// Returns the queries that replace the one to a group that has ended; nil if `newer` does not
@@ -299,12 +340,15 @@ extension ChatRequests.PendingList {
         return firstQueries(to: newer.groups(of: own))
     }
 
-    /// The message groups of the cursor that the map does not have.
+    /// The message groups of the cursor that the map does not have, and those in which the user has
+    /// left the last chat. The note that lists this chat again may be late.
     private func endedGroups() -> [ReplicaGroupID] {
         guard let serving = partitions?.messageGroups else { return [] }
         // A group that has answered is in the map, which saves a pass over all groups.
-        return wanted.since.map(\.group).filter {
-            $0 != accountsGroup && positions[$0] == nil && !serving.contains($0)
+        return wanted.since.map(\.group).filter { group in
+            guard group != accountsGroup, positions[group] == nil else { return false }
+            return !serving.contains(group)
+                || (queries[group] == nil && !leftChats(in: group).isEmpty)
         }
     }
 
@@ -361,9 +405,7 @@ extension ChatRequests.PendingList {
             user: wanted.user, stream: stream,
             positions: positions.values.filter { unanswered[$0.group] == nil },
             heads: [], isDone: false)
-        page.missing = unanswered.keys.map {
-            HeadsPosition(group: $0, index: wanted.since($0))
-        }
+        page.missing = unanswered.keys.map { HeadsPosition(group: $0, index: since($0)) }
         page.ended = endedGroups()
         let end = end
         // Places are sorted, not rows, which are costly to move.

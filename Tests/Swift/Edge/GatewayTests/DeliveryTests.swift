@@ -307,6 +307,21 @@ import Testing
             try rig.frames(on: client) == [.gap(push: 1, chat: chat, head: SequenceNumber(5))])
     }
 
+    @Test func `a missing group that owes all its rows goes back to zero in the cursor`() throws {
+        var rig = Rig()
+        let client = try rig.session(ada)
+        _ = try rig.messages(on: client)
+        let cursor = SyncCursor(groups: [.init(group: Rig.group, index: LogIndex(30))])
+        rig.text(#"{"op":"sync","id":1,"cursor":"\#(cursor.encoded().text ?? "")"}"#, on: client)
+        rig.answerList([], missing: [HeadsPosition(group: Rig.group, index: .zero)])
+        guard case .ok(_, .conversations(let page))? = try rig.frames(on: client).first else {
+            Issue.record("no page")
+            return
+        }
+        #expect(
+            SyncCursor(decoding: page.cursor)?.groups == [.init(group: Rig.group, index: .zero)])
+    }
+
     @Test func `a closed connection gets nothing, and soon holds no state`() throws {
         var rig = Rig()
         let client = try rig.session(ada)
