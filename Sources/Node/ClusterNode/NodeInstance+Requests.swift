@@ -46,7 +46,9 @@ extension NodeInstance {
         case .command(let command, let chat):
             submit(command, about: chat, for: purpose, at: moment)
         case .groupCommand(let command, let group):
-            route(command.encoded(), to: group, as: .command)
+            route(
+                command.encoded(), to: group, as: .command,
+                command.isRepeatable ? .harmless : .harmful)
         case .mark(let mark):
             chatRequests.add(mark, to: group(of: mark.chat), at: now)
             finish(purpose, with: .message(.marked), at: moment)
@@ -80,7 +82,8 @@ extension NodeInstance {
         }
         let payload = buffers.commands.encode(command)
         let place = tables.partitions.place(of: chat)
-        let handling = RequestHandling(.harmless, isDeferrable: purpose.isDeferrable)
+        let handling = RequestHandling(
+            command.isRepeatable ? .harmless : .harmful, isDeferrable: purpose.isDeferrable)
         router.submit(
             payload, to: (place.group, place.partition), as: .command, handling, for: purpose,
             at: moment.monotonic)

@@ -76,7 +76,7 @@ public struct Upload: Hashable, Sendable {
     }
 }
 
-/// Each of these may be repeated.
+/// Changes the attachments of a message group. Each of these is idempotent.
 public enum AttachmentCommand: Hashable, Sendable {
     case create(AttachmentID, Upload, quotaBytes: UInt64)
     /// Ignored unless exactly `offset` bytes are stored. The client's chunk goes on to `chunkEnd`.
