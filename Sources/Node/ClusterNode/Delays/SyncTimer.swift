@@ -5,9 +5,8 @@ import Settings
 package struct SyncTimer: Sendable {
     /// Shorter syncs count as zero: the configured time-outs allow for them.
     private static let timeMinimum: Duration = .milliseconds(100)
-    /// A slow disk that has been idle for this long gets an empty batch, to see if it is still
-    /// slow.
-    private static let probeInterval: Duration = .seconds(1)
+    /// The log is idle when it has had no batch for this long.
+    private static let idleTime: Duration = .seconds(1)
 
     private var beganAt: Instant?
     private var endedAt = Instant(nanoseconds: 0)
@@ -32,8 +31,10 @@ package struct SyncTimer: Sendable {
         return time < Self.timeMinimum ? .zero : time
     }
 
+    func isIdle(at now: Instant) -> Bool { beganAt == nil && now - endedAt >= Self.idleTime }
+
+    /// An idle slow disk gets an empty batch, to see if it is still slow.
     package func wantsProbe(at now: Instant) -> Bool {
-        mean >= Self.timeMinimum && beganAt == nil && now - endedAt >= Self.probeInterval
-            && !isPlanted(.idleDiskStaysSlow)
+        mean >= Self.timeMinimum && isIdle(at: now) && !isPlanted(.idleDiskStaysSlow)
     }
 }

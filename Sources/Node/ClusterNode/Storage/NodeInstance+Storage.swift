@@ -146,7 +146,10 @@ extension NodeInstance {
         guard let changes = storage.watch.check(at: moment.monotonic) else { return }
         observations += changes.map(Observation.disk)
         followDelays(at: moment.monotonic)
-        if isReady, stopping == nil { storage.probeIfIdle(at: moment.monotonic) }
+        if isReady, stopping == nil {
+            storage.probeIfIdle(at: moment.monotonic)
+            storage.confirmIfIdle(at: moment.monotonic)
+        }
         for late in work.takeLateReadings(storage.watch) {
             switch late {
             case .download(let id, let query): submit(query, for: .gateway(id), at: moment)

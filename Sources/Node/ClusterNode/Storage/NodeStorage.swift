@@ -291,6 +291,18 @@ package struct NodeStorage: Sendable {
         if syncs.value.wantsProbe(at: now), leaving == nil, level == .ample { log.requestBatch() }
     }
 
+    /// Writes an empty batch behind the last batch with records, once the log is idle.
+    ///
+    /// Only a later frame proves that a batch was synced. Without one, the start after a crash
+    /// would take damage in that batch for a torn write, and drop acknowledged records.
+    /// `confirm` would not do: no token follows its write, so the next batch could overtake it.
+    package mutating func confirmIfIdle(at now: Instant) {
+        guard hasRecorded, log.durableToken == lastRecord, syncs.value.isIdle(at: now),
+            leaving == nil, level != .full
+        else { return }
+        log.requestBatch()
+    }
+
     /// How long the log may get before the groups that need its oldest segments save snapshots.
     ///
     /// With a fixed length, each byte of the log would cause more bytes of snapshots as the states

@@ -96,6 +96,25 @@ struct StartTests {
         }
     }
 
+    @Test("is refused after a crash if the last records of an idle log are damaged")
+    func damagedLastBatch() throws {
+        var cluster = try Cluster(1, shards: 1)
+        cluster.pass(.seconds(5))
+        let name = Array("last_person".utf8)
+        _ = try cluster.register("last_person")
+        cluster.pass(.seconds(2))
+        var files = cluster.nodes[0].files
+        let segment = try #require(files.keys.last { $0.text.hasPrefix("wal-") })
+        var bytes = try #require(files[segment]?.array)
+        bytes[try #require(bytes.indices.last { bytes[$0...].starts(with: name) })] ^= 1
+        files[segment] = Bytes(bytes)
+        guard case .damaged(let damage) = Self.failure(Self.plan, files) else {
+            Issue.record("\(String(describing: Self.failure(Self.plan, files)))")
+            return
+        }
+        #expect(damage.map(\.file) == [segment])
+    }
+
     @Test("is refused with a damaged snapshot")
     func damagedSnapshot() throws {
         let files = try Self.files()

@@ -82,6 +82,20 @@ struct NodeStorageTests {
         #expect(disk.storage.oldestWait == nil)
     }
 
+    @Test("an idle log gets one empty batch behind its last records, and no more")
+    func confirmsOnce() throws {
+        var disk = try Disk()
+        disk.storage.completed(disk.startToken)
+        _ = disk.lines()
+        disk.storage.append(.hardState(Self.group, term: Term(2), vote: nil))
+        let batches = (1...4).map { second in
+            disk.storage.confirmIfIdle(at: Self.start + .seconds(second))
+            disk.storage.flush()
+            return disk.lines(completing: true).count
+        }
+        #expect(batches == [1, 1, 0, 0])
+    }
+
     @Test("a replica is created once, when its id is durable")
     func createsReplicas() throws {
         var disk = try Disk()
