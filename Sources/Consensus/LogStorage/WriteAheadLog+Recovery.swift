@@ -236,6 +236,7 @@ extension WriteAheadLog {
             writeFrame(batch.records, at: writer.count, oldest: header.oldest, into: &writer)
         }
         offset = writer.count
+        if isReserveSpent { enlargeRemnant(into: &directives) }
         appendBirth(of: header.sequence, from: spare, bytes: writer.take(), into: &directives)
         directives += last
 

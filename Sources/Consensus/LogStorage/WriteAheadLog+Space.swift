@@ -15,6 +15,10 @@ extension WriteAheadLog {
     /// Beyond the first frames of a scarce segment: some hundred votes and terms.
     var scarceRoomBytes: Int { min(32 << 10, settings.segmentBytes / 8) }
 
+    private var remnantBytesMaximum: Int { min(settings.segmentBytes / 2, 2 << 20) }
+
+    mutating func debit(_ bytes: Int) { freeBytes = max(0, freeBytes - bytes) }
+
     /// No new spare is made: one more segment must remain for snapshots, which let old segments go.
     var isShortOfSpace: Bool { freeBytes < 2 * settings.segmentBytes }
 
@@ -25,12 +29,13 @@ extension WriteAheadLog {
     }
 
     /// Even the reserve is nearly used up: take nothing that can be refused.
+    ///
+    /// Only the log's own files count. Snapshots and other programs may take free space at any
+    /// time, and a segment that finds none ends the node.
     public var isReserveSpent: Bool {
-        let written = segments[segments.count - 1].capacity - offset
-        let left = written + spares.count * settings.segmentBytes
-        guard isReserveInUse,
-            left + min(freeBytes, settings.segmentBytes) < settings.segmentBytes / 4
-        else { return false }
+        let unwritten = segments[segments.count - 1].capacity - offset
+        let left = unwritten + spares.count * settings.segmentBytes
+        guard isReserveInUse, left - queuedBytes < settings.segmentBytes / 4 else { return false }
         // A start may have turned the last spare into a remnant. The node must still register.
         let margin = max(min(settings.segmentBytes / 4, 1 << 20), 4 * scarceRoomBytes)
         return (remnant?.bytes ?? 0) - queuedBytes <= margin
@@ -48,8 +53,23 @@ extension WriteAheadLog {
             directives.append(.remove(spare))
             freed += settings.segmentBytes
         }
-        // File systems count whole pages, for both files.
-        let kept = min(freed - bytes, settings.segmentBytes / 2, 2 << 20) & ~4_095
+        createRemnant(upTo: freed - bytes, into: &directives)
+    }
+
+    /// Lets a node that starts without a reserve register. Only a start may rely on `freeBytes`,
+    /// which has just been measured.
+    mutating func enlargeRemnant(into directives: inout [StorageDirective]) {
+        let old = remnant
+        guard min(freeBytes / 2, remnantBytesMaximum) >= (old?.bytes ?? 0) + 4_096 else { return }
+        createRemnant(upTo: freeBytes / 2, into: &directives)
+        debit(remnant?.bytes ?? 0)
+        if let old { directives.append(.remove(old.name)) }
+    }
+
+    private mutating func createRemnant(upTo bytes: Int, into directives: inout [StorageDirective])
+    {
+        // File systems count whole pages.
+        let kept = min(bytes, remnantBytesMaximum) & ~4_095
         guard kept > 0 else { return }
         let name = makeSpareName()
         directives.append(.create(name, zeroFilledBytes: kept))

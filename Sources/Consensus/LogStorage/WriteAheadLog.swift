@@ -96,12 +96,13 @@ public struct WriteAheadLog: Sendable {
     var nextToken: UInt64
 
     var spares: [FileName]
-    /// A small file that holds what is left of a spare that was given up.
+    /// A small file that holds space for small segments, such as the rest of a deleted spare.
     var remnant: (name: FileName, bytes: Int)?
     var nextSpare: UInt64
     var upkeep: Upkeep?
     var nextUpkeepToken: UInt64 = 1
-    /// What the disk has left, as far as is known. No new spare may use up the last of it.
+    /// What the disk had left when it was measured, less the log's new files since. No new spare
+    /// may use up the last of it.
     public var freeBytes = Int.max
 
     /// Every record whose `append` answered this token or an earlier one is durable.
@@ -243,6 +244,8 @@ public struct WriteAheadLog: Sendable {
             guard let upkeep else { unreachable("\(token) completed, no upkeep under way") }
             invariant(upkeep.token == token, "\(token) completed, \(upkeep.token) under way")
             spares += upkeep.recycled + upkeep.created
+            // Not earlier: the disk would count as full while its last spare is being made.
+            debit(upkeep.created.count * settings.segmentBytes)
             self.upkeep = nil
         case .snapshot, .history:
             unreachable("\(token) is not the log's")
@@ -251,9 +254,9 @@ public struct WriteAheadLog: Sendable {
 
     /// Writes, without a sync, that everything so far is durable.
     ///
-    /// From then on damage of the last batch is told from a torn tail. Cheap; to be called when the
-    /// log has been idle for a while, and at the end of a graceful stop. Does nothing if there is
-    /// nothing to say.
+    /// From then on damage of the last batch is told from a torn tail. Does nothing if there is
+    /// nothing to say. Only for a graceful stop or a finished restore: the write has no token, so a
+    /// later batch could overtake it. An idle log gets `requestBatch` instead.
     public mutating func confirm(into directives: inout [StorageDirective]) {
         guard flight == nil, queue.isEmpty, durableFrame > confirmedFrame else { return }
         let current = segments[segments.count - 1]
@@ -390,9 +393,11 @@ public struct WriteAheadLog: Sendable {
         bytes: Int, into directives: inout [StorageDirective]
     ) -> FileName {
         if bytes == settings.segmentBytes, !spares.isEmpty { return spares.removeFirst() }
-        if bytes > freeBytes { releaseReserve(for: bytes, into: &directives) }
+        // The remnant is certain, while others may have taken the free space.
+        if remnant != nil || bytes > freeBytes { releaseReserve(for: bytes, into: &directives) }
         let spare = makeSpareName()
         directives.append(.create(spare, zeroFilledBytes: bytes))
+        debit(bytes)
         return spare
     }
 

@@ -68,6 +68,46 @@ struct FullDiskTests {
         #expect(created(by: steps).isEmpty)
     }
 
+    @Test("does not rely on free space, which others may have taken since it was measured")
+    func staleMeasurement() throws {
+        var log = try full()
+        log.freeBytes = settings().segmentBytes
+        var steps: [StorageDirective] = []
+        for index in 1...40 as ClosedRange<UInt64> where !log.isReserveSpent {
+            log.append(.entries(g1, entries(index...index, bytes: 30_000)))
+            let token = log.flush(into: &steps)
+            log.didComplete(try #require(token))
+        }
+        #expect(log.isReserveSpent)
+        #expect(created(by: steps).isEmpty)
+    }
+
+    @Test("counts what waits for a slow sync as part of the reserve")
+    func slowSync() throws {
+        var log = try full()
+        var steps: [StorageDirective] = []
+        var index: UInt64 = 0
+        while !log.isReserveSpent, index < 60 {
+            index += 1
+            log.append(.entries(g1, entries(index...index, bytes: 30_000)))
+            if !log.isReserveInUse, let token = log.flush(into: &steps) { log.didComplete(token) }
+        }
+        while let token = log.flush(into: &steps) { log.didComplete(token) }
+        #expect(created(by: steps).isEmpty)
+    }
+
+    @Test("subtracts its own files from the free space until the next measurement")
+    func ownFiles() throws {
+        let recovery = try recovery(freeBytes: 4 * settings().segmentBytes)
+        var log = recovery.log
+        log.didComplete(recovery.token)
+        var steps: [StorageDirective] = []
+        let token = log.maintain(into: &steps)
+        #expect(!log.isReserveInUse)
+        log.didComplete(try #require(token))
+        #expect(log.freeBytes == settings().segmentBytes)
+    }
+
     @Test("keeps some of the reserve for restarts when new formats begin segments")
     func changesHeader() throws {
         var log = try full()
@@ -154,6 +194,37 @@ struct FullDiskTests {
         disk.perform(all: steps)
         log = try recover(disk, freeBytes: 0).log
         #expect(log.isReserveInUse && !log.isReserveSpent)
+    }
+
+    @Test("sets space aside for a node's registration if it starts without a spare")
+    func startsWithoutSpare() throws {
+        var settings = settings()
+        settings.segmentBytes = 1 << 20
+        var disk = VirtualDisk()
+        func start(freeBytes: Int) throws -> WriteAheadLog {
+            let recovery = try WriteAheadLog.recover(
+                from: StoredFiles(disk.content, freeBytes: freeBytes), identity: identity,
+                settings: settings, random: SeededRandom(seed: 1))
+            disk.perform(all: recovery.directives)
+            var log = recovery.log
+            log.didComplete(recovery.token)
+            return log
+        }
+        func usedBytes() -> Int { disk.content.values.reduce(0) { $0 + $1.count } }
+        _ = try start(freeBytes: 1 << 30)
+        var log = try start(freeBytes: 3 << 19)
+        #expect(log.isReserveInUse && !log.isReserveSpent)
+
+        // Then something else takes the rest.
+        let capacity = usedBytes()
+        for index in 1...20 as ClosedRange<UInt64> where !log.isReserveSpent {
+            var steps: [StorageDirective] = []
+            log.append(.entries(g1, entries(index...index, bytes: 30_000)))
+            let token = log.flush(into: &steps)
+            log.didComplete(try #require(token))
+            disk.perform(all: steps)
+        }
+        #expect(usedBytes() <= capacity)
     }
 
     @Test("starts more often than it has spares, although all space that it frees is taken")
