@@ -320,7 +320,7 @@ def no_majority(proxy, barrier):
         return anna.attempt("GET", f"/v1/chats/{chat}/messages")[0]
 
     with concurrent.futures.ThreadPoolExecutor(len(chats)) as pool:
-        # The first round also waits for elections and leases to end.
+        # The first round also waits for elections to end.
         for _ in range(2):
             statuses = dict(zip(chats, pool.map(read, chats), strict=True))
         lost = [chat for chat in chats if statuses[chat] != 200]

@@ -45,11 +45,6 @@ extension PlantedFault {
             (.raft, "no change before an entry of the leader's term commits")
         case .snapshotWithoutConfiguration: (.raft, "a snapshot contains its configuration")
         case .wipedDiskVotesAsOld: (.raft, "a replica with a wiped disk is a new voter")
-        case .leaseFromAnswerTime: (.raft, "a lease begins when its heartbeat round was sent")
-        case .leaseKeptDuringTransfer:
-            (.raft, "a leader ends its lease before a leadership transfer")
-        case .anyVotePassesThePromise:
-            (.raft, "a voter keeps its vote lease for the current leader")
         case .readBeforeOwnTermCommits:
             (.raft, "no read before an entry of the leader's term commits")
         case .tornTailTakenForDamage: (.log, "recovery cuts a torn last batch")
@@ -434,13 +429,11 @@ extension PlantedFault {
             (.plan("slow_machines"), "a transfer allows for the measured delays")
         case .catchUpLimitFixed:
             (.swiftTest, "a learner need not be faster than the voters")
-        case .leaseGrowsWithDelays: (.raft, "a lease keeps its configured length")
         case .greetingTimeoutFixed: (.plan("slow_machines"), "a greeting allows for a slow link")
         case .renewalsNeverOverlap:
             (.plan("slow_machines"), "a slow request does not fence its node")
         case .lateReadConfirmsSession:
             (.swiftTest, "a session that may be expiring is attached again")
-        case .controllerNeedsLease: (.plan("slow_machines"), "the controller runs without a lease")
         case .slowNodeKeepsLeading: (.plan("slow_machines"), "a slow node gives its groups away")
         case .slowNodeTakesLeadership: (.plan("slow_machines"), "a slow node gets no group back")
         case .slowVoterCounts: (.plan("slow_machines"), "status counts only voters that can elect")

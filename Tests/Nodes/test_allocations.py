@@ -15,7 +15,7 @@ import unittest.mock
 from harness.histories import Cluster
 from harness.nodes import UPGRADE, User, frame, message
 
-MAXIMUM = {"send": 3, "page": 64, "list": 128}
+MAXIMUM = {"send": 3, "page": 80, "list": 176}
 SEAL_BYTES = 1 << 20
 BURST = 32
 

@@ -12,7 +12,7 @@ public enum WideRange: Sendable {
     case turnMilliseconds
     /// From a throttled control group to a migrating virtual machine.
     case pauseMilliseconds
-    /// Far beyond real clocks, and within the bound that leases assume.
+    /// Far beyond real clocks.
     case driftPartsPerMillion
     case faultMilliseconds
 

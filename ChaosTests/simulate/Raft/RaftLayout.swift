@@ -15,11 +15,9 @@ public struct RaftLayout: Sendable {
     /// The group is bootstrapped as in a real cluster. Otherwise all hosts start with its
     /// configuration.
     public var usesBootstrap = true
-    /// Leaders answer reads under their lease when they hold one.
-    public var usesLeases = true
     /// How much a drifting clock may run fast or slow, in parts per million.
     ///
-    /// A tenth either way is far more than any real clock drifts, and less than leases allow for.
+    /// A tenth either way is far more than any real clock drifts.
     public var driftMaximum: Int64 = 100_000
     public var settings = RaftSettings()
     public var faults: [RaftFaultKind] = []
@@ -57,7 +55,6 @@ public struct RaftLayout: Sendable {
         faults = Self.swarm(&random)
         if faults.contains(where: \.needsSpares) { spares = random.within(0...3) }
         usesBootstrap = random.chance(0.6)
-        usesLeases = random.chance(0.7)
         faultSeconds = random.choice(of: [20, 40, 60, 120])
         faultInterval = random.choice(of: [150, 400, 800, 2_000]) * Nanoseconds.millisecond
         clients = random.within(1...5)

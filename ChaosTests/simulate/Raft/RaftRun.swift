@@ -133,8 +133,7 @@ public struct RaftRun: Sendable {
             simulated: world.now, eventsCount: events, writesCount: world.clients.writesCount,
             readsCount: world.clients.readsCount, faultsCount: nemesis.count,
             electionsCount: world.invariants.elections.electionsCount,
-            changesCount: world.changesCount, leaseReadsCount: world.leaseReadsCount,
-            tail: world.transcript.tail)
+            changesCount: world.changesCount, tail: world.transcript.tail)
     }
 }
 
@@ -153,7 +152,6 @@ public struct RaftRunResult: Sendable {
     public let electionsCount: Int
     /// Committed configurations, counted once for each replica that reported them.
     public let changesCount: Int
-    public let leaseReadsCount: Int
     /// The last lines of the transcript, if any were kept.
     public let tail: [String]
 

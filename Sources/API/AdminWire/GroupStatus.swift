@@ -42,7 +42,8 @@ public struct GroupStatus: AdminShape {
     public var members: [GroupMember] = []
     /// The configuration is joint: old and new voters must both agree.
     public var isJoint = false
-    /// This replica leads and may answer reads without asking a quorum.
+    /// Always false, except from a leader of release 0.7 or earlier that may answer reads without
+    /// asking a quorum.
     public var holdsLease = false
     /// The node that should lead.
     public var preferred: NodeID?

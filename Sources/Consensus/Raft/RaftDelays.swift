@@ -1,6 +1,6 @@
 /// How slow a group's voters are, as the node has measured it.
 ///
-/// The values only decide when a replica campaigns, gives up or steps down. No lease and no vote
+/// The values only decide when a replica campaigns, gives up or steps down. No read and no vote
 /// lease depends on them, so wrong values cannot break consistency.
 public struct RaftDelays: Hashable, Sendable {
     /// The delays of one voter, or the longest ones among several.

@@ -39,6 +39,8 @@ struct PendingReads: Sendable {
     /// The confirmed queries that a state which has applied `index` may answer.
     mutating func takeAnswerable(at index: LogIndex) -> [QueuedRequest] {
         guard confirmed.contains(where: { $0.index <= index }) else { return [] }
+        // The usual case needs no new array.
+        if confirmed.count == 1 { return confirmed.removeLast().queries }
         let ready = confirmed.filter { $0.index <= index }.flatMap(\.queries)
         confirmed.removeAll { $0.index <= index }
         return ready

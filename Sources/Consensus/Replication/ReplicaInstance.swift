@@ -130,11 +130,6 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         }
     }
 
-    /// What a read that came before `now` must see; nil where a quorum has to be asked first.
-    public func leaseReadIndex(at now: Instant) -> LogIndex? {
-        isStopped ? nil : raft.leaseReadIndex(at: now)
-    }
-
     // MARK: Requests
 
     /// Takes a command for the log; a reply follows, now or after it is applied.
@@ -235,15 +230,6 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
                 directives.append(answer(query))
             }
             return queuedQueries.removeAll()
-        }
-        // The lease is compared with a moment that was read after the questions, in the call that
-        // takes the answers: the next leader has answered nothing before it.
-        if let index = raft.leaseReadIndex(at: now), index <= applied {
-            for query in queuedQueries {
-                directives.append(answer(query))
-            }
-            queuedQueries.removeAll(keepingCapacity: true)
-            return
         }
         let batch = reads.add(queuedQueries)
         queuedQueries.removeAll(keepingCapacity: true)

@@ -18,9 +18,6 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case changeBeforeOwnTermCommits
     case snapshotWithoutConfiguration
     case wipedDiskVotesAsOld
-    case leaseFromAnswerTime
-    case leaseKeptDuringTransfer
-    case anyVotePassesThePromise
     case readBeforeOwnTermCommits
 
     // MARK: The write-ahead log
@@ -608,8 +605,6 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case transferTimeoutFixed
     /// A learner must catch up within the configured time, however slow the voters are.
     case catchUpLimitFixed
-    /// A lease grows with the measured delays, although the vote leases do not.
-    case leaseGrowsWithDelays
     /// Each step of a greeting gets only the configured time.
     case greetingTimeoutFixed
     /// All round trips of a call to a seed share one deadline.
@@ -620,8 +615,6 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case lateReadConfirmsSession
     /// A renewal counts although it was answered after the confirmation had run out.
     case lateRenewalCounts
-    /// The controller starts only on a leader with a lease.
-    case controllerNeedsLease
     /// A node that is slower than the other voters does not offer them its groups.
     case slowNodeKeepsLeading
     /// A slow node asks for the groups of which it is the preferred leader.

@@ -132,9 +132,6 @@ extension NodeInstance {
     /// Without a coordination group, every configured node must know of a revocation.
     private mutating func askTreeIndex(for requester: Requester, at moment: Moment) {
         guard coordination != nil else { return revocations.mustApply(.zero, for: requester) }
-        if let index = replicas.treeLeaseIndex(at: moment.monotonic) {
-            return revocations.mustApply(index, for: requester)
-        }
         submit(.treeIndex, for: .registrations(requester), at: moment)
     }
 

@@ -132,8 +132,12 @@ extension NodeInstance {
             let result = RequestResult.ended(successors: end.successors)
             return reply(result, to: requester, of: request.group, at: moment)
         }
+        // A node that stops still reads the tree: its session ends only after its earlier reads.
+        let isOwnTreeRead: Bool =
+            node == plan.node && request.group == GroupNumbers.coordination
+            && request.kind == .query
         let isLeader =
-            isReady && stopping == nil && replicas.isLeader(of: request.group)
+            isReady && (stopping == nil || isOwnTreeRead) && replicas.isLeader(of: request.group)
             && mayLead(request.group)
         let refusal =
             isLeader && request.kind != .query

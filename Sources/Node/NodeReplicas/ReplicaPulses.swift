@@ -44,7 +44,7 @@ struct ReplicaPulses: Sendable {
     mutating func noteRequest(to group: ReplicaGroupID) { queued.list(group, true) }
 
     /// The groups whose replicas must learn the time, ascending. The coordination group is always
-    /// among them, because the node looks at its lease whenever it has handled an event.
+    /// among them, because the node's services follow that replica after each of its events.
     mutating func takeDue(at now: Instant) -> [ReplicaGroupID] {
         guard now < nextSweep else {
             nextSweep = now + Self.sweepInterval

@@ -58,9 +58,4 @@ extension ReplicaSet {
     ) -> Value? {
         coordination.readFirst(body)
     }
-
-    /// What a read of the tree must see, if this node leads and has a lease.
-    public func treeLeaseIndex(at now: Instant) -> LogIndex? {
-        readCoordination { $0.leaseReadIndex(at: now) }
-    }
 }

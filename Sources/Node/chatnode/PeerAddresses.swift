@@ -138,14 +138,14 @@ package struct PeerAddresses {
     }
 
     /// Another program may listen at that address, so its end would say nothing of the peer. If it
-    /// was the peer, and it died during the greeting, its leases end only by their timeouts.
+    /// was the peer, and it died during the greeting, only election timeouts replace it.
     package mutating func failedGreeting(_ dial: Dial) {
         failed(dial)
         guard names["\(dial.endpoint)"]?.answering == dial.address else { return }
         names["\(dial.endpoint)"]?.answering = nil
     }
 
-    /// Whether a refused dial shows that the peer's process is gone, which ends its leases. It
+    /// Whether a refused dial shows that the peer's process is gone, which starts elections. It
     /// shows nothing at an address on which the peer may never have listened.
     package func isConclusive(_ dial: Dial) -> Bool {
         guard let name = names["\(dial.endpoint)"] else { return false }

@@ -22,9 +22,7 @@ struct CoordinationChecker: Sendable {
 
     init(nodes: Int, isEnabled: Bool, settings: NodeSettings) {
         self.isEnabled = isEnabled
-        expiries = SessionsEndInTime(
-            nodes: nodes, tick: settings.coordination.tick,
-            lease: settings.replica.raft.leaseDuration)
+        expiries = SessionsEndInTime(nodes: nodes, tick: settings.coordination.tick)
     }
 
     /// Called after each turn of a node.

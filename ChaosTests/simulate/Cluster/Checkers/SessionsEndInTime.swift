@@ -35,10 +35,8 @@ struct SessionsEndInTime: Sendable {
     private var attachedAt: [CoordinationSessionID: WorldTime] = [:]
     private var connections: [Endpoint: CoordinationSessionID] = [:]
     private let tickNanoseconds: Int64
-    private let leaseDuration: Duration
 
-    init(nodes: Int, tick: Duration, lease: Duration) {
-        leaseDuration = lease
+    init(nodes: Int, tick: Duration) {
         leaderTerms = Array(repeating: nil, count: nodes)
         resumedAt = Array(repeating: .start, count: nodes)
         tickNanoseconds = tick.nanoseconds
@@ -159,8 +157,9 @@ struct SessionsEndInTime: Sendable {
         for other in elected where other.term > leaderTerm.term && other.at < over {
             fault = "but \(other.term) had a leader before the timeout"
         }
-        // The proof is a round that began after the timeout, or a lease that did.
-        let proof = Duration.nanoseconds(max(late, 0)) + leaseDuration + .milliseconds(20)
+        // The proof is a round that began after the timeout. The node's clock may run fast.
+        let elapsed = max(late, 0)
+        let proof = Duration.nanoseconds(elapsed + elapsed / 200) + .milliseconds(20)
         if !observation.raft.isQuorumResponding(within: proof, at: observation.clock) {
             fault = "without proof that it leads: no quorum responded within \(proof)"
         }

@@ -103,8 +103,6 @@ extension Rewind {
     private mutating func checkRefusal(
         of revoked: Person, afterRestartOf node: Int
     ) throws(Violation) {
-        // Until its lease ends, a surviving leader of that group still hands out the list.
-        pass(seconds: 1)
         stop([node])
         start(node, after: 1)
         let request = Request(.gateway).with(revoked.session.token)

@@ -32,7 +32,6 @@ extension RaftWorld {
             invariants.noteLeader(
                 hosts[host].member, in: term, hosts[host].raft.configuration, into: &violations)
             invariants.checkCompleteness(of: host, into: &violations)
-            checkNoOtherLease(host)
             triggerLeaderFaults(host)
         }
         if commit > invariants.states[host].commit {
@@ -127,38 +126,6 @@ extension RaftWorld {
         return count > voters.count / 2
     }
 
-    /// No two hosts may hold a lease at the same time.
-    mutating func checkLeases() {
-        var holder: Int?
-        for host in hosts.indices where hosts[host].isUp {
-            let moment = hosts[host].clock.monotonic(at: now)
-            guard hosts[host].raft.leaseReadIndex(at: moment) != nil else { continue }
-            if let holder {
-                violations.append(
-                    Violation(
-                        "LeaseIsExclusive",
-                        "n\(holder + 1) and n\(host + 1) hold leases at one time"))
-            }
-            holder = host
-        }
-    }
-
-    /// No host of an earlier term holds a lease when a leader is elected: each voter has honoured
-    /// its vote lease or was released from it. A candidate may still count late votes of a term
-    /// that others have left. That is safe, since no round is confirmed in such a term any more.
-    private mutating func checkNoOtherLease(_ leader: Int) {
-        let term = hosts[leader].raft.term
-        for host in hosts.indices
-        where host != leader && hosts[host].isUp && hosts[host].raft.term < term {
-            let moment = hosts[host].clock.monotonic(at: now)
-            guard hosts[host].raft.leaseReadIndex(at: moment) != nil else { continue }
-            violations.append(
-                Violation(
-                    "LeaseIsExclusive",
-                    "n\(leader + 1) was elected while n\(host + 1) holds a lease"))
-        }
-    }
-
     /// A follower commits only what the current message has verified (consensus pitfall 6).
     mutating func checkVerified(_ message: RaftMessage, _ host: Int, before: LogIndex) {
         let bound: LogIndex
@@ -233,7 +200,6 @@ extension RaftWorld {
             hosts[host].raft.checkInvariants()
             compareLog(host)
         }
-        checkLeases()
         let configuration = invariants.committedConfiguration
         // The end of a joint phase is committed by one set of voters alone: by the incoming ones,
         // or by the outgoing ones if the change is reverted. Until it is known as committed, either

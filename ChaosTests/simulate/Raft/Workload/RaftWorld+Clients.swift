@@ -89,9 +89,6 @@ extension RaftWorld {
         switch request.kind {
         case .read:
             let moment = hosts[host].clock.monotonic(at: now)
-            if layout.usesLeases, let index = hosts[host].raft.leaseReadIndex(at: moment) {
-                return answerUnderLease(request, host, index)
-            }
             let id = RequestID(UInt64(request.client) << 32 | UInt64(request.operation))
             hosts[host].raft.requestRead(id, at: moment, into: &directives)
         case .write(let count): propose(request, count, host)
@@ -125,21 +122,6 @@ extension RaftWorld {
             }
             answer(request.client, request.operation, .refused(leader: leader))
         }
-    }
-
-    /// Answers a read without a quorum. No other host may hold a lease now.
-    private mutating func answerUnderLease(
-        _ request: ClientRequest, _ host: Int, _ index: LogIndex
-    ) {
-        leaseReadsCount += 1
-        checkLeases()
-        if index != hosts[host].machine.applied {
-            violations.append(
-                Violation(
-                    "ReadsAreFresh",
-                    "n\(host + 1) reads at \(index) with \(hosts[host].machine.applied) applied"))
-        }
-        answer(request.client, request.operation, .done(at: index))
     }
 
     mutating func answerWrites(_ host: Int, _ entry: LogEntry) {

@@ -27,7 +27,6 @@ struct RaftWorld: Sendable {
     var changesPausedUntil: Int64 = 0
     var replicasCount = 0
     var changesCount = 0
-    var leaseReadsCount = 0
     var armedFaults: [ArmedFault] = []
     /// The host that triggered an armed fault. The nemesis injects it.
     var triggeredFault: (host: Int, fault: ArmedFault)?

@@ -267,7 +267,6 @@ extension RaftInstance {
     ) -> Bool {
         // The leader that holds the vote lease has released it, or is the candidate itself.
         if request.isTransfer { return false }
-        if isPlanted(.anyVotePassesThePromise) { return false }
         if now < votesWithheldUntil { return true }
         if role == .leader {
             return isQuorumResponding(within: settings.electionTimeoutMinimum, at: now)

@@ -49,7 +49,9 @@ extension RaftInstance {
         into directives: inout [RaftDirective]
     ) {
         guard heartbeat.term == term else {
-            let response = RaftMessage.HeartbeatResponse(term: term, round: heartbeat.round)
+            // Rounds are numbered anew in each term. If the sender has come to lead this term when
+            // the response arrives, the old number would confirm a round that was never received.
+            let response = RaftMessage.HeartbeatResponse(term: term, round: 0)
             sendWhenDurable(.heartbeatResponse(response), to: sender, into: &directives)
             return
         }
@@ -141,8 +143,9 @@ extension RaftInstance {
         _ outcome: RaftMessage.AppendResponse.Outcome, to request: RaftMessage.AppendRequest,
         from sender: RaftMember, into directives: inout [RaftDirective]
     ) {
-        let response = RaftMessage.AppendResponse(
-            term: term, round: request.round, outcome: outcome)
+        // As with heartbeats, a round of an earlier term is not confirmed.
+        let round = request.term == term ? request.round : 0
+        let response = RaftMessage.AppendResponse(term: term, round: round, outcome: outcome)
         sendWhenDurable(.appendResponse(response), to: sender, into: &directives)
     }
 }

@@ -67,14 +67,11 @@ extension RaftInstance {
 
     private func checkTransfer(_ leadership: Leadership) {
         invariant(pendingTransferTarget == nil, "a leader waits for a successor")
-        invariant(leadership.leaseFloor <= leadership.round, "lease floor above the newest round")
         guard let transfer = leadership.transfer else { return }
         invariant(transfer.target != identity.member, "a leader transfers to itself")
         invariant(
             configurations.isCommitted && configuration.isVoter(transfer.target),
             "\(transfer.target) is the target, but no voter of \(configuration)")
-        invariant(
-            transfer.timeoutNowRound ?? 0 <= leadership.round, "timeoutNow for a future round")
     }
 
     private func checkLeadership() {

@@ -19,7 +19,7 @@ extension RaftInstance {
 
     /// Begins a round for the waiting reads, unless enough rounds are in flight.
     mutating func beginReadRound(at now: Instant, into directives: inout [RaftDirective]) {
-        guard leadership?.reads.mayBeginRound == true, hasCommittedInTerm else { return }
+        guard leadership?.reads.mayBeginRound == true, knowsCommitIndex else { return }
         beginRound(at: now, into: &directives)
     }
 
@@ -30,12 +30,15 @@ extension RaftInstance {
         return commitIndex >= leadership.firstIndex
     }
 
+    private var knowsCommitIndex: Bool {
+        hasCommittedInTerm || isPlanted(.readBeforeOwnTermCommits)
+    }
+
     /// Asks the followers to confirm that this node leads. Any response to this round, or to a
     /// later one, was sent after the round began.
     mutating func beginRound(at now: Instant, into directives: inout [RaftDirective]) {
         guard let round = leadership.map({ $0.round + 1 }) else { return }
         leadership?.round = round
-        leadership?.marks.note(round, at: now, spacing: durations.markSpacing)
         let includesLearners = takeLearnersTurn(at: now)
         for position in electorate.members.indices where position != electorate.ownPosition {
             guard includesLearners || electorate.isVoter(position) else { continue }
@@ -45,7 +48,7 @@ extension RaftInstance {
             let heartbeat = RaftMessage.Heartbeat(term: term, commit: commit, round: round)
             directives.append(.send(.heartbeat(heartbeat), to: electorate.members[position]))
         }
-        if hasCommittedInTerm {
+        if knowsCommitIndex {
             leadership?.reads.roundDidBegin(round, commit: commitIndex)
         }
         answerReads(at: now, into: &directives)

@@ -63,7 +63,9 @@ extension RaftInstance {
             let delay =
                 drawDuration(from: .zero, to: settings.heartbeatInterval * 3)
                 + spread * Int(UInt8.max - priority) / Int(UInt8.max)
-            electionDeadline = min(electionDeadline, now + delay)
+            // A campaign includes the own vote, which a restarted voter withholds like any other.
+            let earliest = electorate.isOwnOnlyVoter ? now : max(now, votesWithheldUntil)
+            electionDeadline = min(electionDeadline, earliest + delay)
         } else if !mayLead, role != .follower {
             follow(nil, because: .notAllowed, at: now, into: &directives)
         }

@@ -54,6 +54,9 @@ extension RaftInstance {
         leadership?.heartbeatDeadline = next
         continueTransfer(at: now, into: &directives)
         guard diskAllowsHeartbeat(at: now, into: &directives) else { return }
+        for position in electorate.members.indices {
+            leadership?.followers[position].heartbeatIntervalDidPass()
+        }
         beginRound(at: now, into: &directives)
         timeNewestRound(at: now)
         continueConfigurationChange(at: now, into: &directives)
@@ -201,11 +204,6 @@ extension RaftInstance {
         leadership?.followers[position].hasResponded = true
         if let known = leadership?.followers[position].round, known < round {
             leadership?.followers[position].round = round
-            if leadership?.unconfirmedTransfers.isEmpty == false {
-                leadership?.unconfirmedTransfers.removeAll {
-                    $0.member == sender && $0.round < round
-                }
-            }
         }
         return position
     }

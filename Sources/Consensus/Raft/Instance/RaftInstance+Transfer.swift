@@ -3,7 +3,7 @@ import Settings
 
 // Leadership transfer without an election timeout (thesis §3.10).
 extension RaftInstance {
-    /// Brings the node's voter up to date, gives up the lease and tells the voter to campaign.
+    /// Brings the node's voter up to date and tells it to campaign.
     /// Refuses proposals until the voter leads, or for `transferTimeout`.
     public mutating func transferLeadership(
         to node: NodeID, at now: Instant, into directives: inout [RaftDirective]
@@ -45,7 +45,6 @@ extension RaftInstance {
             electorate.members[position] == transfer.target,
             leadership?.followers[position].match == log.lastIndex, let round = leadership?.round
         else { return }
-        leadership?.transfer?.timeoutNowRound = round
         let order = RaftMessage.TimeoutNow(term: term, round: round)
         directives.append(.send(.timeoutNow(order), to: transfer.target))
     }
@@ -59,15 +58,7 @@ extension RaftInstance {
             }
             return
         }
-        let round = leadership?.round ?? 0
         leadership?.transfer = nil
-        leadership?.leaseFloor = round
-        // The target may still receive the message and campaign, until it has confirmed a later
-        // round.
-        if let round = transfer.timeoutNowRound {
-            leadership?.unconfirmedTransfers.removeAll { $0.member == transfer.target }
-            leadership?.unconfirmedTransfers.append((transfer.target, round))
-        }
         directives.append(.observe(.transferEnded(to: transfer.target.node, succeeded: false)))
     }
 
@@ -84,9 +75,9 @@ extension RaftInstance {
         _ order: RaftMessage.TimeoutNow, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]
     ) {
-        // Ignore a request that is older than a round confirmed here: the leader has cancelled it
-        // and may hold a lease again. After a restart, this node does not know which rounds it
-        // confirmed.
+        // Ignore a request that is older than a round confirmed here: the leader has cancelled it,
+        // and a leader of release 0.7 may hold a read lease again. After a restart, this node does
+        // not know which rounds it confirmed.
         guard order.term == term, role == .follower, leaderMember == sender,
             order.round >= leaderRound, electorate.isOwnVoter, canCampaign,
             now >= votesWithheldUntil

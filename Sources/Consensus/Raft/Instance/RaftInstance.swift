@@ -4,9 +4,9 @@ public import Settings
 /// One replica of a replicated log, as a value that receives events and returns directives.
 ///
 /// Implements Raft by Ongaro and Ousterhout (extended version, and the thesis), with pre-vote,
-/// check-quorum, ReadIndex, leases, joint consensus, learners and leadership transfer. It has no
-/// clock, disk or network: time and randomness are arguments, and a directive appears only when it
-/// is safe to carry out. `RaftInstance+Invariants.swift` lists the rules that always hold.
+/// check-quorum, ReadIndex, joint consensus, learners and leadership transfer. It has no clock,
+/// disk or network: time and randomness are arguments, and a directive appears only when it is safe
+/// to carry out. `RaftInstance+Invariants.swift` lists the rules that always hold.
 public struct RaftInstance: Sendable {
     public let identity: RaftIdentity
     public let settings: RaftSettings
@@ -72,9 +72,9 @@ public struct RaftInstance: Sendable {
     var electionAwaitedSince: Instant?
     /// The term in which it has yielded since it last heard from a leader.
     var yieldedTerm: Term?
-    /// Until this time the node votes for no candidate but `leader`, whose own lease relies on it.
-    /// The vote lease outlives the term in which it was given. Nil if the leader's process is known
-    /// to be gone.
+    /// Until this time the node votes for no candidate but `leader`. That protects a working leader
+    /// from disruption, and the read leases of release 0.7 rely on it. The vote lease outlives the
+    /// term in which it was given. Nil if the leader has refused a connection.
     var voteLease: (leader: RaftMember, until: Instant)?
     /// Whether this replica knows its group only from its disk, which may be an old copy.
     var mayBeRestored: Bool
@@ -281,7 +281,8 @@ public struct RaftInstance: Sendable {
         }
     }
 
-    /// `node` refuses connections. Its process is gone, and with it any vote lease between the two.
+    /// `node` refuses connections. Its process is probably gone, so its followers campaign soon. If
+    /// it lives, the cost is one needless election.
     public mutating func peerRefusedConnection(
         _ node: NodeID, at now: Instant, into directives: inout [RaftDirective]
     ) {

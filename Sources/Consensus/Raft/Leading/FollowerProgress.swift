@@ -49,7 +49,9 @@ struct FollowerProgress: Sendable {
     var lastResponseAt: Instant
     /// The follower has responded to this leader in this term.
     var hasResponded = false
-    /// `match` at the last heartbeat response.
+    /// No heartbeat response has arrived since the last timed heartbeat.
+    private var awaitsHeartbeatResponse = true
+    /// `match` at the last response that ended this wait.
     private var matchAtHeartbeat = LogIndex.zero
     /// For learners: they catch up in rounds, each up to the end of the log when the round began
     /// (thesis §4.2.1).
@@ -150,10 +152,16 @@ struct FollowerProgress: Sendable {
         isPaused = position == nil
     }
 
+    mutating func heartbeatIntervalDidPass() { awaitsHeartbeatResponse = true }
+
     /// Returns true if appends seem to be lost: none was acknowledged between two heartbeats.
     ///
     /// - Parameter last: the end of the leader's log.
     mutating func didRespondToHeartbeat(last: LogIndex) -> Bool {
+        // Rounds for reads follow each other faster than a disk syncs, so only the first response
+        // after each timed heartbeat counts.
+        guard awaitsHeartbeatResponse else { return false }
+        awaitsHeartbeatResponse = false
         defer { matchAtHeartbeat = match }
         isPaused = false
         // The follower has the whole log, so no probe would ever be sent. Without this, a replica

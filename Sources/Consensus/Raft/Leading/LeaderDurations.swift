@@ -4,11 +4,8 @@ import Settings
 /// The durations that a leader derives from its settings. They are computed once, because dividing
 /// a `Duration` is slow.
 struct LeaderDurations: Sendable {
-    let lease: Duration
     /// A disk counts as stalled when a write has waited longer than this.
     let diskStall: Duration
-    /// The least time between two rounds in `RoundMarks`.
-    let markSpacing: Duration
     /// A heartbeat that is this late shows that the process was suspended.
     let suspension: Duration
     /// The interval between heartbeats to many learners, a multiple of the voters' interval. It is
@@ -16,9 +13,7 @@ struct LeaderDurations: Sendable {
     let learnerHeartbeat: Duration
 
     init(_ settings: RaftSettings) {
-        lease = settings.leaseDuration
-        diskStall = lease / 2
-        markSpacing = lease / 12
+        diskStall = settings.electionTimeoutMinimum * 297 / 800
         suspension = settings.quorumTimeout / 2
         let silence = min(settings.electionTimeoutMinimum, settings.quorumTimeout)
         let heartbeats = silence.nanoseconds / settings.heartbeatInterval.nanoseconds

@@ -10,7 +10,6 @@ struct Leadership: Sendable {
     let lateRoundsAllowedUntil: Instant
     /// The newest confirmation round.
     var round: UInt64 = 0
-    var marks = RoundMarks()
     /// One round at a time is timed until a quorum has confirmed it.
     var timedRound: (round: UInt64, began: Instant)?
     var reads = ReadQueue()
@@ -26,9 +25,4 @@ struct Leadership: Sendable {
     var commitNoticeDeadline: Instant?
     /// The running leadership transfer.
     var transfer: LeadershipTransfer?
-    /// Targets of failed transfers that may still campaign. There is no lease before each of them
-    /// has confirmed a later round, after which it ignores the request.
-    var unconfirmedTransfers: [(member: RaftMember, round: UInt64)] = []
-    /// Only rounds above this one count for the lease.
-    var leaseFloor: UInt64 = 0
 }

@@ -4,6 +4,4 @@ import Base
 struct LeadershipTransfer: Sendable {
     let target: RaftMember
     let deadline: Instant
-    /// The newest round that was sent with a `timeoutNow` message; nil if none was sent.
-    var timeoutNowRound: UInt64?
 }

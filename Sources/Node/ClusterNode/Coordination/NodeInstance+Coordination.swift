@@ -152,14 +152,11 @@ extension NodeInstance {
         submit(.treeIndex, for: .renewal(sentAt: moment.monotonic, epoch: epoch), at: moment)
     }
 
-    /// A leader with a lease knows the index at once.
     private mutating func askBarrier(_ barrier: CoordinationBarrier, at moment: Moment) {
-        var index = replicas.treeLeaseIndex(at: moment.monotonic)
-        if isPlanted(.readServedWithoutBarrier) { index = coordination?.appliedThrough }
-        guard let index else {
-            return submit(.treeIndex, for: .barrier(barrier), at: moment)
+        if isPlanted(.readServedWithoutBarrier) {
+            return barrierEnded(barrier, coordination?.appliedThrough, at: moment)
         }
-        barrierEnded(barrier, index, at: moment)
+        submit(.treeIndex, for: .barrier(barrier), at: moment)
     }
 
     /// - Parameter index: nil if no leader has named it.

@@ -57,11 +57,7 @@ extension NodeInstance {
         let refusal = PendingTreeReads.refusal(
             of: subject, replicas: replicas, node: plan.node, voters: router.voters(of: group))
         if let refusal { return admin.respond(refusal, to: connection) }
-        guard let index = replicas.treeLeaseIndex(at: moment.monotonic) else {
-            return submit(.treeIndex, for: .treeRead(connection, subject), at: moment)
-        }
-        treeReads.wait(connection, for: subject, through: index, at: moment.monotonic)
-        answerTreeReads(at: moment)
+        submit(.treeIndex, for: .treeRead(connection, subject), at: moment)
     }
 
     /// The leader named the log index that this node has to apply first, or no leader answered.

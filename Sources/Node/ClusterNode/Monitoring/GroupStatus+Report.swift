@@ -50,7 +50,6 @@ extension GroupStatus {
         if !configuration.isEmpty, !configuration.isVoter(raft.identity.member) { role = .learner }
         replica = raft.identity.replica
         isJoint = configuration.isJoint
-        holdsLease = raft.leaseReadIndex(at: now) != nil
         self.preferred = preferred
         waitsFor = raft.awaitedInitialVoters
         let followers = raft.followers

@@ -164,7 +164,7 @@ extension NodeInstance {
 
     /// The controller runs on the leader of the coordination group, which may have changed.
     mutating func updateController(at moment: Moment) {
-        let leads = leadsCoordination(at: moment)
+        let leads = leadsCoordination()
         if leads, controller?.read({ $0.isLeading }) == false {
             controller?.call { instance, _ in instance.leadershipDidBegin(at: moment.monotonic) }
             showTreeToController(at: moment)
@@ -174,14 +174,9 @@ extension NodeInstance {
     }
 
     /// Whether this node leads and its replica has applied all that was committed before.
-    @inline(never) private func leadsCoordination(at moment: Moment) -> Bool {
+    @inline(never) private func leadsCoordination() -> Bool {
         guard case .own = coordination?.leadership, stopping == nil else { return false }
         if controller?.read({ $0.isLeading }) == true { return true }
-        if isPlanted(.controllerNeedsLease) || isPlanted(.slownessIgnored),
-            replicas.treeLeaseIndex(at: moment.monotonic) == nil
-        {
-            return false
-        }
         return replicas.isCaughtUpLeader(of: GroupNumbers.coordination)
     }
 

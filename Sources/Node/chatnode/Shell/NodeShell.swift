@@ -426,8 +426,8 @@ final class NodeShell {
     }
 
     /// Passes an event to the node. The clock is read after the event was: if the process was
-    /// paused in between, an old time could otherwise let the node answer a new request with an old
-    /// lease.
+    /// paused in between, an old time could otherwise let the node answer a new request although it
+    /// should be fenced.
     func handle(_ event: NodeEvent) {
         if case .clientReceived(let connection, let bytes) = event {
             pace.noteRead(from: connection)

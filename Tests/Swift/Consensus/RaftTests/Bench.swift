@@ -228,6 +228,16 @@ struct Bench {
         sent(to: node).compactMap { if case .append(let request) = $0 { request } else { nil } }
     }
 
+    /// The round of the newest heartbeat.
+    var lastRound: UInt64 {
+        for sent in sent.reversed() {
+            if case .heartbeat(let heartbeat) = sent.message, heartbeat.round > 0 {
+                return heartbeat.round
+            }
+        }
+        return 0
+    }
+
     var writes: [RaftWrite] {
         directives.compactMap { if case .persist(let write) = $0 { write } else { nil } }
     }

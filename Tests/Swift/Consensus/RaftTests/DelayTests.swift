@@ -3,7 +3,7 @@ import Raft
 import Settings
 import Testing
 
-/// Time-outs that follow the measured delays, and the leases that must not.
+/// Time-outs that follow the measured delays, and the vote leases that must not.
 @Suite struct DelayTests {
     private func delays(sync: Int = 0, roundTrip: Int = 0) -> RaftDelays {
         var delays = RaftDelays()
@@ -60,13 +60,8 @@ import Testing
         #expect(bench.instance.role == (rivalsEntries == 0 ? .candidate : .preCandidate))
     }
 
-    @Test("a lease and a vote lease keep their lengths, whatever the delays are")
-    func leasesStay() {
-        var bench = leader(delays(sync: 2_000, roundTrip: 1_000))
-        bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 2)
-        #expect(bench.instance.leaseReadIndex(at: bench.now + .milliseconds(296)) != nil)
-        #expect(bench.instance.leaseReadIndex(at: bench.now + .milliseconds(297)) == nil)
-
+    @Test("a vote lease keeps its length, whatever the delays are")
+    func voteLeaseStays() {
         var voter = Bench()
         voter.instance.setDelays(delays(sync: 2_000, roundTrip: 1_000))
         voter.receive(heartbeat(1), from: 2)

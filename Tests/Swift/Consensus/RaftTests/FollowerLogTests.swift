@@ -64,7 +64,7 @@ import Base
             Case(
                 testDescription: "of an old term is rejected with the current one",
                 message: append(1, after: (3, 2), [2]),
-                answer: rejected(2, 3, hint: (3, 2), round: 1), terms: [1, 1, 2]),
+                answer: rejected(2, 3, hint: (3, 2), round: 0), terms: [1, 1, 2]),
         ])
     func takesAppend(example: Case) {
         var bench = Bench(term: example.own.last ?? 0, log: log(example.own))
@@ -118,7 +118,7 @@ import Base
     func oldHeartbeat() {
         var bench = Bench(term: 5, log: log(1, 1))
         bench.receive(heartbeat(4, commit: 2, round: 7), from: 2)
-        #expect(bench.sent(to: 2) == [heartbeatResponse(5, round: 7)])
+        #expect(bench.sent(to: 2) == [heartbeatResponse(5, round: 0)])
         #expect(bench.instance.commitIndex == .zero)
         #expect(bench.instance.leader == nil)
     }

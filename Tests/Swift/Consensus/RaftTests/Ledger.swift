@@ -217,12 +217,6 @@ struct Ledger {
         }
     }
 
-    mutating func leaseIsHeld(by node: NodeID, at index: LogIndex) {
-        if let last = applied.last?.index, index < last {
-            violations.append("\(node) reads at \(index) by its lease, \(last) is committed")
-        }
-    }
-
     mutating func readDidBegin(_ read: RequestID) {
         readBounds[read] = applied.last?.index ?? .zero
     }

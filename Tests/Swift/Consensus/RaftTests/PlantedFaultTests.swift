@@ -12,8 +12,7 @@ import Testing
             .commitBeyondVerifiedMatch, .learnerCounted, .jointNeedsOnlyNewMajority,
             .jointNeedsOnlyOldMajority, .configurationInForceWhenCommittedOnly,
             .truncatedConfigurationKept, .secondChangeAllowed, .changeBeforeOwnTermCommits,
-            .snapshotWithoutConfiguration, .wipedDiskVotesAsOld, .leaseFromAnswerTime,
-            .leaseKeptDuringTransfer, .anyVotePassesThePromise, .readBeforeOwnTermCommits,
+            .snapshotWithoutConfiguration, .wipedDiskVotesAsOld, .readBeforeOwnTermCommits,
         ])
     func finds(fault: PlantedFault) {
         #expect(PlantedFault.plant(fault, during: findsViolation), "\(fault) is not found")

@@ -233,4 +233,48 @@ import Base
         #expect(cluster.leaders == [3])
         #expect(cluster.instance(3).term == t(1))
     }
+
+    @Test("a vote lease outlives the term in which it was given")
+    func voteLeaseOutlivesTerm() {
+        var bench = Bench(term: 1)
+        bench.wait(900)
+        bench.receive(heartbeat(5), from: 2)
+        // A delayed response with a higher term removes the leader, but not its vote lease.
+        bench.receive(preVote(6, granted: false), from: 3)
+        #expect(bench.instance.term == t(6))
+        bench.clear()
+        bench.receive(voteRequest(7), from: 3)
+        #expect(bench.sent == [])
+        bench.receive(voteRequest(7), from: 2)
+        #expect(bench.sent(to: 2) == [vote(7)])
+    }
+
+    @Test("restarted voters elect nobody before their vote leases are over", arguments: 1...10)
+    func supporterRestarts(seed: UInt64) {
+        var cluster = RaftCluster(3, seed: seed)
+        cluster.elect(0)
+        cluster.advance(.milliseconds(500))
+        cluster.cutOff(0)
+        for place in 1...2 {
+            cluster.crash(place)
+            cluster.start(place)
+        }
+        let restart = cluster.now
+        while !cluster.leaders.contains(where: { $0 != 0 }) {
+            cluster.advance(.milliseconds(1))
+        }
+        #expect(cluster.now >= restart + .milliseconds(400))
+        #expect(cluster.ledger.violations == [])
+    }
+
+    @Test("a restarted voter that may lead again withholds its own vote too", arguments: [1, 3])
+    func ownVoteAfterRestart(voters: Int) {
+        var bench = Bench(voters: voters, term: 1)
+        let restart = bench.now
+        for mayLead in [false, true] { bench.step { $0.setMayLead(mayLead, at: $1, into: &$2) } }
+        bench.expire()
+        #expect(bench.instance.role != .follower)
+        // A sole voter has followed no other leader.
+        #expect((bench.now >= restart + .milliseconds(400)) == (voters > 1))
+    }
 }

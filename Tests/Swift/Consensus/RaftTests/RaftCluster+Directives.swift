@@ -116,33 +116,6 @@ extension RaftCluster {
             ledger.violations.append("\(peers[place].node) commits beyond \(verified)")
         }
     }
-
-    /// A lease ends before the vote leases of a majority, which begin when a message arrives.
-    private mutating func checkVoteLeases(of leader: NodeID, voters: [NodeID]) {
-        let bound = voters.count { voter in
-            let heard = voter == leader ? now : heardAt[Link(from: leader, to: voter)]
-            return heard.map { now - $0 < settings.electionTimeoutMinimum } ?? false
-        }
-        if bound <= voters.count / 2 {
-            ledger.violations.append("\(leader) holds a lease that only \(bound) voters respect")
-        }
-    }
-
-    /// No two leases at a time, and none that does not see all that is committed (I9, I10).
-    mutating func checkLeases() {
-        var holder: NodeID?
-        for peer in peers {
-            guard let instance = peer.instance, instance.isLeader,
-                let index = instance.leaseReadIndex(at: now)
-            else { continue }
-            if let other = holder {
-                ledger.violations.append("\(other) and \(peer.node) both hold a lease")
-            }
-            holder = peer.node
-            checkVoteLeases(of: peer.node, voters: instance.configuration.voters.map(\.node))
-            ledger.leaseIsHeld(by: peer.node, at: index)
-        }
-    }
 }
 
 extension RaftInstance {

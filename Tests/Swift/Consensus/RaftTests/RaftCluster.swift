@@ -58,8 +58,6 @@ struct RaftCluster {
     var bootstrapsAgain = false
     /// A failed invariant ends the process, so tests that break a rule on purpose turn this off.
     var checksInvariants = true
-    /// When the last message arrived over each link.
-    var heardAt: [Link: Instant] = [:]
     private var lastReplica: UInt64 = 100
 
     /// - Parameters:
@@ -154,7 +152,6 @@ struct RaftCluster {
         ledger.note(instance)
         peers[place].instance = instance
         for directive in directives { perform(directive, of: place) }
-        checkLeases()
     }
 
     mutating func fire(_ place: Int) {
@@ -200,7 +197,6 @@ struct RaftCluster {
         switch envelope.content {
         case .message(let message):
             if isLost { return }
-            heardAt[envelope.link] = now
             let commit = peers[place].instance?.commitIndex ?? .zero
             defer { checkCommit(of: place, was: commit, before: message) }
             step(place) {

@@ -20,7 +20,7 @@ import Base
         bench.receive(append(3, after: (0, 0), [3]), from: 2)
         bench.receive(voteRequest(3), from: 3)
         #expect(bench.instance.lastIndex == .zero)
-        #expect(bench.sent(to: 2) == [rejected(4, 0, hint: (0, 0), round: 1)])
+        #expect(bench.sent(to: 2) == [rejected(4, 0, hint: (0, 0), round: 0)])
         #expect(bench.sent(to: 3) == [vote(4, granted: false)])
     }
 

@@ -78,7 +78,7 @@ import Base
         }
 
         /// Time passes as in a running group, while links stay cut and one more may be cut. This
-        /// tests vote leases and leases, which depend on time.
+        /// tests vote leases, which depend on time.
         private mutating func letTimePass() {
             let leader = cluster.leader ?? 0
             if random.chance(0.7) {

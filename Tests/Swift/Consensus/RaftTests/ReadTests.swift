@@ -185,4 +185,69 @@ import Base
         #expect(cluster.peers[0].refused == [RequestID(1)])
         #expect(cluster.leaders.count == 1)
     }
+
+    @Test("the index of a read covers entries that are committed and not applied yet")
+    func readsWaitForApplying() {
+        var settings = RaftSettings()
+        settings.applyEntriesMaximum = 2
+        var bench = Bench.leader(settings: settings)
+        bench.receive(matched(1, 1), from: 2)
+        bench.propose(Array(repeating: "x", count: 5))
+        bench.receive(matched(1, 6), from: 2)
+        bench.read(7)
+        bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 2)
+        #expect(bench.instance.appliedIndex == i(3))
+        #expect(bench.directives.contains(.readReady([RequestID(7)], at: i(6))))
+    }
+
+    @Test("a leader that refuses connections is replaced at once, and answers no read")
+    func refusingLeader() {
+        var cluster = RaftCluster(3)
+        cluster.elect(0)
+        cluster.advance(.milliseconds(500))
+        cluster.cutOff(0)
+        cluster.reportRefusal(of: 0)
+        cluster.advance(.milliseconds(200))
+        #expect(cluster.leaders.count == 2)
+        cluster.propose(cluster.leader ?? 0, ["new"])
+        cluster.settle()
+        cluster.read(0, RequestID(1))
+        cluster.advance(.seconds(1))
+        #expect(cluster.peers[0].ready == [])
+        #expect(cluster.peers[0].refused == [RequestID(1)])
+        #expect(cluster.ledger.violations == [])
+    }
+
+    @Test(
+        "a delayed response to a message of an earlier term confirms no round",
+        arguments: [heartbeat(1, round: 1), append(1, after: (0, 0), round: 1)])
+    func responseToEarlierTerm(message: RaftMessage) throws {
+        var follower = Bench(term: 3)
+        follower.receive(message, from: 2)
+        let response = try #require(follower.sent(to: 2).first)
+
+        var bench = Bench.leader(term: 3)
+        bench.receive(matched(3, 1), from: 3)
+        bench.read(7)
+        #expect(bench.lastRound == 1)
+        bench.receive(response, from: 2)
+        #expect(bench.ready == [])
+    }
+
+    @Test("rounds for reads cause no empty appends while a write is in flight")
+    func noEmptyAppends() {
+        var bench = leader()
+        bench.exchangeHeartbeats()
+        bench.propose("a")
+        bench.clear()
+        for id: UInt64 in 1...10 {
+            bench.read(id)
+            bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 2)
+        }
+        #expect(bench.ready.count == 10)
+        #expect(bench.appends(to: 2) == [])
+        // A lost append is still found.
+        bench.exchangeHeartbeats()
+        #expect(bench.appends(to: 2).map(\.entries) == [[]])
+    }
 }

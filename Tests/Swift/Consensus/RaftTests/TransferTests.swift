@@ -79,31 +79,6 @@ import Base
         #expect(cluster.transfer(0, to: 2) == .refused(.unreachable(n(3))))
     }
 
-    @Test("no lease while leadership may be elsewhere, nor until the target has confirmed again")
-    func lease() {
-        var bench = Bench.leader()
-        bench.receive(matched(1, 1), from: 2)
-        bench.receive(matched(1, 1), from: 3)
-        func expireHeartbeat() {
-            bench.expire()
-        }
-        expireHeartbeat()
-        let first = bench.lastRound
-        bench.receive(heartbeatResponse(1, round: first), from: 3)
-        #expect(bench.instance.leaseReadIndex(at: bench.now) != nil)
-        bench.step { _ = $0.transferLeadership(to: n(2), at: $1, into: &$2) }
-        #expect(bench.instance.leaseReadIndex(at: bench.now) == nil)
-        for _ in 0..<10 {
-            expireHeartbeat()
-            bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 3)
-        }
-        // Given up; but node 2 may still get the order.
-        #expect(bench.observations.contains(.transferEnded(to: n(2), succeeded: false)))
-        #expect(bench.instance.leaseReadIndex(at: bench.now) == nil)
-        bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 2)
-        #expect(bench.instance.leaseReadIndex(at: bench.now) != nil)
-    }
-
     @Test("an order that a later round overtook is not obeyed")
     func late() {
         var bench = Bench(term: 1)

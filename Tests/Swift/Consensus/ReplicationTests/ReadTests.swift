@@ -9,6 +9,8 @@ struct ReadTests {
         var cluster = try ReplicaCluster(3)
         cluster.elect(0)
         cluster.carryOut(["a"], at: 0)
+        // Heartbeats that were confirmed before the question prove nothing.
+        cluster.pass(.milliseconds(200))
         _ = cluster.takeSaid(0)
         let requester = cluster.ask(0)
         cluster.endTurn(0)
@@ -17,29 +19,29 @@ struct ReadTests {
         #expect(cluster.takeReplies(0) == [requester: [.done("1 lines")]])
     }
 
-    @Test func isAnsweredAtOnceWhileTheLeaseHolds() throws {
-        var cluster = try ReplicaCluster(3)
+    @Test func isAnsweredInItsTurnByASoleVoter() throws {
+        var cluster = try ReplicaCluster(1)
         cluster.elect(0)
         cluster.carryOut(["a"], at: 0)
-        cluster.pass(.milliseconds(200))
         _ = cluster.takeSaid(0)
         let requester = cluster.ask(0)
         cluster.endTurn(0)
-        #expect(cluster.takeSaid(0).map(\.word) == ["done(\(Bytes("1 lines")))"])
-        #expect(requester.node == NodeID(9))
+        #expect(cluster.takeReplies(0) == [requester: [.done("1 lines")]])
     }
 
-    @Test func isComparedWithTheMomentOfItsAnswerAndNotOfItsArrival() throws {
+    @Test func isNotAnsweredByAReplacedLeaderWhoseClockStoodStill() throws {
         var cluster = try ReplicaCluster(3)
         cluster.elect(0)
         cluster.carryOut(["a"], at: 0)
         cluster.pass(.milliseconds(200))
-        // It comes while the lease holds. Then the process stands still, and another one leads.
-        let requester = cluster.ask(0)
+        let stopped = cluster.now
         cluster.members[0].isCutOff = true
         cluster.elect(1)
         cluster.carryOut(["b"], at: 1)
+        #expect(cluster.members[0].replica.isLeader && cluster.members[1].replica.isLeader)
         _ = cluster.takeSaid(0)
+        cluster.now = stopped
+        let requester = cluster.ask(0)
         cluster.endTurn(0)
         #expect(cluster.takeReplies(0)[requester] == nil)
     }

@@ -1,6 +1,8 @@
+import AdminWire
 import Base
 import ChatWire
 import ClusterNode
+import HTTPWire
 import Placement
 import Raft
 import Settings
@@ -27,6 +29,16 @@ struct StopTests {
         cluster.pass(.milliseconds(200))
         #expect(cluster.nodes[1].isFinished)
         #expect(cluster.nodes[1].halt == nil)
+    }
+
+    @Test("of a node without a successor leaves its tree readable")
+    func readsTree() throws {
+        var cluster = try Cluster(1)
+        let anna = try cluster.register("anna")
+        _ = try Phone(anna, at: 0, in: &cluster)
+        cluster.tell(0, .shutdownRequested)
+        cluster.settle()
+        #expect(try cluster.ask(AdminRoutes.sessions(), at: 0).status == 200)
     }
 
     @Test("keeps snapshots, so that the next start has no log to apply")

@@ -65,4 +65,23 @@ import Base
         cluster.advance(.seconds(3))
         #expect(cluster.leaders == [2])
     }
+
+    @Test("priority decides which node campaigns first, not which one may lead")
+    func priorityOnlyOrders() {
+        for seed in 1...20 {
+            var cluster = RaftCluster(3, seed: UInt64(seed))
+            cluster.elect(0)
+            cluster.step(1) { instance, _, _ in instance.setPriority(0) }
+            cluster.advance(.milliseconds(200))
+            cluster.crash(0)
+            cluster.advance(.seconds(2))
+            #expect(cluster.leader == 2)
+            cluster.start(0)
+            cluster.advance(.milliseconds(500))
+            cluster.step(0) { instance, _, _ in instance.setPriority(0) }
+            cluster.crash(2)
+            cluster.advance(.seconds(3))
+            #expect(cluster.leader != nil)
+        }
+    }
 }

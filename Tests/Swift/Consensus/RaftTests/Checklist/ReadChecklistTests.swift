@@ -66,4 +66,27 @@ import Base
         #expect(cluster.peers[0].refused == [RequestID(1)])
         #expect(cluster.ledger.violations == [])
     }
+
+    @Test("while joint, both majorities must confirm a read", arguments: [[2, 3], [4, 5]])
+    func needsBothMajorities(first: [UInt16]) {
+        var bench = Bench.settledLeader(configuration([1, 2, 3], learners: [4, 5]))
+        bench.change(.setVoters([n(1), n(4), n(5)]))
+        #expect(bench.instance.configuration.isJoint)
+        bench.read(7)
+        bench.exchangeHeartbeats(first)
+        #expect(bench.ready == [])
+        bench.exchangeHeartbeats()
+        #expect(bench.ready == [RequestID(7)])
+    }
+
+    @Test("learners and unknown replicas confirm no read")
+    func learnersConfirmNothing() {
+        var bench = Bench.settledLeader(configuration([1, 2, 3], learners: [4, 5]))
+        bench.read(7)
+        bench.exchangeHeartbeats([4, 5])
+        bench.receive(heartbeatResponse(1, round: bench.lastRound), from: m(2, 77))
+        #expect(bench.ready == [])
+        bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 2)
+        #expect(bench.ready == [RequestID(7)])
+    }
 }

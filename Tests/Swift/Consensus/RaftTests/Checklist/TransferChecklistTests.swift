@@ -234,23 +234,17 @@ import Base
         #expect(bench.instance.hardState == HardState(term: t(2), vote: n(2)))
     }
 
-    @Test("no lease reads from the order on, nor after giving up until the lease is earned again")
-    func noLeaseAfterTimeoutNow() {
+    @Test("during a transfer, a read is confirmed by a quorum or refused")
+    func readsDuringTransfer() {
         var bench = leader()
-        bench.exchangeHeartbeats()
-        #expect(bench.instance.leaseReadIndex(at: bench.now) != nil)
         bench.transfer(to: 2)
-        #expect(bench.instance.leaseReadIndex(at: bench.now) == nil)
-        for _ in 0..<10 {
-            bench.exchangeHeartbeats([3])
-            #expect(bench.instance.leaseReadIndex(at: bench.now) == nil)
-        }
-        #expect(bench.observations.contains(.transferEnded(to: n(2), succeeded: false)))
-        // A majority confirms, but the target has not and may still campaign.
-        bench.exchangeHeartbeats([3])
-        #expect(bench.instance.leaseReadIndex(at: bench.now) == nil)
-        bench.exchangeHeartbeats()
-        #expect(bench.instance.leaseReadIndex(at: bench.now) != nil)
+        bench.read(7)
+        #expect(bench.ready == [])
+        bench.receive(heartbeatResponse(1, round: bench.lastRound), from: 3)
+        bench.read(8)
+        bench.receive(heartbeatResponse(2, round: 0), from: 3)
+        #expect(bench.ready == [RequestID(7)])
+        #expect(bench.refused == [RequestID(8)])
     }
 
     @Test("a target that has confirmed a later round ignores an older timeoutNow")

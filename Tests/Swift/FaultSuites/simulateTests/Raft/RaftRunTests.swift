@@ -21,7 +21,7 @@ struct RaftRunTests {
         #expect(result.writesCount > 0)
     }
 
-    @Test("without faults there is one election, and leases answer the reads")
+    @Test("without faults there is one election, and reads are answered")
     func calm() {
         var layout = RaftLayout()
         layout.faultSeconds = 20
@@ -29,7 +29,7 @@ struct RaftRunTests {
         let result = run.run()
         #expect(result.violations.isEmpty)
         #expect(result.electionsCount == 1)
-        #expect(result.leaseReadsCount > result.readsCount / 2)
+        #expect(result.readsCount > 0)
     }
 
     @Test("configurations change and disks are wiped", arguments: 1...5 as ClosedRange<UInt64>)
@@ -46,9 +46,9 @@ struct RaftRunTests {
         #expect(result.changesCount > layout.initialVoters)
     }
 
-    // MARK: Clocks beyond the bound
+    // MARK: Clocks of very different rates
 
-    /// Leases require similar clock rates. The runs above let them differ by a tenth.
+    /// The runs above let clock rates differ by only a tenth.
     private static func skewed(_ seed: UInt64) -> [Violation] {
         var layout = RaftLayout()
         layout.initialVoters = 5
@@ -60,12 +60,9 @@ struct RaftRunTests {
         return run.run().violations
     }
 
-    @Test("clocks beyond the bound break leases, and the checkers find it", .needsOptimizer)
-    func clocksBeyondTheBound() {
-        let checkers = (1...40 as ClosedRange<UInt64>).flatMap { seed in
-            Self.skewed(seed).map(\.checker)
-        }
-        #expect(!checkers.isEmpty)
-        #expect(checkers.allSatisfy { $0 == "LeaseIsExclusive" || $0 == "ReadsAreFresh" })
+    @Test("clocks can cost progress, but never safety", .needsOptimizer)
+    func safetyNeedsNoClock() {
+        let violations = (1...20 as ClosedRange<UInt64>).flatMap(Self.skewed)
+        #expect(violations.allSatisfy { $0.checker == "WorkCompletes" }, "\(violations)")
     }
 }

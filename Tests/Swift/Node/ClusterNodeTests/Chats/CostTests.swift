@@ -55,9 +55,10 @@ struct CostTests {
         }
         let counts = cluster.counts
         #expect(Double(counts.syncs) / 300 <= 3.5, "\(counts)")
-        #expect(Double(counts.peerWrites) / 300 <= 8, "\(counts)")
+        // A typing takes two reads, and each batch of receipts one. A read's round has four frames.
+        #expect(Double(counts.peerWrites) / 300 <= 18, "\(counts)")
         #expect(Double(counts.clientWrites) / 300 <= 6, "\(counts)")
-        #expect(Double(counts.turns) / 300 <= 15, "\(counts)")
+        #expect(Double(counts.turns) / 300 <= 25, "\(counts)")
     }
 
     @Test("on an idle cluster, typing arrives and a receipt comes within 50 ms")

@@ -153,7 +153,6 @@ struct CoordinationInquiryTests {
         let leader = try #require(cluster.leader(of: Self.group))
         for lonely in [(leader + 1) % 3, leader] {
             cluster.cutOff(lonely)
-            // An earlier lease may still be valid for a moment.
             cluster.pass(.seconds(2))
             for request in [
                 AdminRoutes.sessions().request,
