@@ -194,6 +194,8 @@ def fault_parts() -> Iterator[Part]:
         "outage": "need_root; " + real_nodes("long_outage.py"),
     }
     yield long("full-disks", "disks that fill up, also while the bucket is down", disks)
+    kernel = real_nodes("kernel_faults.py")
+    yield long("kernel-faults", "reads at a leader that the kernel cuts off", kernel, (RELEASE,))
     yield long("overload", "all ports overloaded", real_nodes("overload.py"))
     # "ports" takes 30 minutes: the metrics grow for the first 15, which would hide a leak.
     fuzz = {"ports": real_nodes("fuzz.py"), "links": real_nodes("fuzz_links.py")}
