@@ -118,6 +118,12 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case cancelMove
     /// Nodes start again at other addresses.
     case addresses
+    /// A leader lives on, but its connections with the other nodes are reset, and new ones are
+    /// refused. Its followers take it for dead.
+    case refusingPartition
+    /// One node restarts with much longer Raft timeouts, as during a rolling change. The next time
+    /// it gets the usual ones back.
+    case otherTimeouts
 
     // MARK: Only on real processes
 
@@ -178,7 +184,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
             .backUp, .harmRun,
             .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
             .fallBehind, .oneClockAhead, .loseDomain, .otherLife, .wipeGroup, .smallDisk,
-            .setReplicas, .cancelMove, .addresses,
+            .setReplicas, .cancelMove, .addresses, .refusingPartition, .otherTimeouts,
         ].contains($0)
     }
 }

@@ -42,6 +42,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case servedWhileSlow, tooSlowToServe, loneSlowNodes
     /// What succeeded while a cluster was slow.
     case slowFailovers, slowTransfers, slowReplacements
+    /// Reads that were sent to a leader after its successor had acknowledged a write.
+    case pagesAtDeposedLeaders, znodesAtDeposedLeaders
 
     /// Chats that were deleted, by whom, and those whose first answer got lost.
     case deletedByOwner, deletedByKey, deletedByOperator, deletionsRepeated

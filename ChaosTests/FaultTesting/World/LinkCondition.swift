@@ -12,6 +12,9 @@ public struct LinkCondition: Hashable, Sendable {
     public var reordering = 0.0
     /// Whether nothing passes.
     public var isBlocked = false
+    /// Whether new connections are refused, although a process listens. No refusal passes a blocked
+    /// link.
+    public var isRefusing: Bool = false
     /// A larger frame does not pass, and neither does anything after it on its connection.
     public var frameBytesMaximum = Int.max
 

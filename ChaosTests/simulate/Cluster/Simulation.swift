@@ -21,6 +21,7 @@ public struct Simulation: Sendable {
     var stage: Stage
     var nemesis: Nemesis
     private var growth: GrowthOperator
+    private var leaderReaders: LeaderReaders?
     var phase = Phase.faults
     /// Keeps the run from reading and checking while a `Caller` is at work.
     var isHeld = false
@@ -61,6 +62,7 @@ public struct Simulation: Sendable {
         stage = Stage(plan: plan, client: plan.stageClient, chance: chance)
         nemesis = Nemesis(plan: plan, random: chance.stream(.nemesis))
         growth = GrowthOperator(plan: plan, chance: chance)
+        leaderReaders = LeaderReaders(plan: plan)
         workload = Workload(plan: plan, nemeses: nemesis.kinds, chance: chance)
         workload.history.recentMessagesCount = blueprint.recentMessagesCount
         workload.history.hasEarlierNodes = blueprint.plans[0].formats.upperBound < .fourth
@@ -191,6 +193,7 @@ public struct Simulation: Sendable {
         handle(next.event)
         cluster.deliver(to: &workload, and: &stage)
         coordination.takeDeliveries(&cluster)
+        if phase != .restored { leaderReaders?.advance(&workload, &coordination, &cluster) }
         nemesis.isolateNewLeader(&cluster)
         eventsCount += 1
         return true

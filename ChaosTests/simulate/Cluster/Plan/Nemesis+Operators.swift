@@ -29,6 +29,23 @@ extension Nemesis {
         cluster.notify(node, .shutdownRequested)
     }
 
+    /// The longer timeouts let an isolated leader outlast the election of its successor by seconds.
+    /// A node that is down gets them at its next start.
+    mutating func restartWithOtherTimeouts(_ node: Int, _ cluster: inout SimulatedCluster) {
+        let current: RaftSettings = cluster.plans[node].settings.replica.raft
+        var other: RaftSettings = usualRaftSettings ?? current
+        usualRaftSettings = other
+        if other == current {
+            let factor: Int = 8
+            other.electionTimeoutMinimum *= factor
+            other.electionTimeoutMaximum *= factor
+            other.quorumTimeout *= factor
+        }
+        cluster.plans[node].settings.replica.raft = other
+        cluster.note("n\(node + 1) gets an election timeout of \(other.electionTimeoutMinimum)")
+        cluster.notify(node, .shutdownRequested)
+    }
+
     mutating func setLimit(_ node: Int, _ cluster: inout SimulatedCluster) {
         let value = random.choice(of: Self.textLimits)
         let setting = SettingsStatus.Setting(

@@ -15,11 +15,11 @@ extension Nemesis {
     private static let lastingOnNodes: [NemesisKind] = [
         .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .slowLinks,
         .clockDrift, .wallJump, .diskStall, .logStall, .slowDisk, .diskFull, .rollBack,
-        .loseDomain, .smallDisk,
+        .loseDomain, .smallDisk, .refusingPartition,
     ]
     private static let instantOnNodes: [NemesisKind] = [
         .killMidWrite, .killInRecovery, .failSync, .wipe, .damage, .harmRun, .otherLimits,
-        .otherShards, .addresses,
+        .otherShards, .addresses, .otherTimeouts,
     ]
 
     /// In nanoseconds; nil unless a step with `seconds` is being taken.

@@ -20,6 +20,14 @@ extension Nemesis {
         }
     }
 
+    /// Refuses in both directions, since the node would otherwise dial some of its peers again.
+    mutating func refuseConnections(of node: Int, _ cluster: inout SimulatedCluster) {
+        changeLinks(&cluster) { from, to, link in
+            if from == node || to == node { link.isRefusing = true }
+        }
+        for number in cluster.network.peerConnections(of: node) { cluster.breakConnection(number) }
+    }
+
     mutating func cutOneWay(_ node: Int, _ cluster: inout SimulatedCluster) {
         let cutsIncoming = random.chance(0.5)
         changeLinks(&cluster) { from, to, link in

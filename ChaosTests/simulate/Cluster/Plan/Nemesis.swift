@@ -35,6 +35,8 @@ struct Nemesis: Sendable {
     var weekOffset: Int64 = 0
     /// The node whose clock `oneClockAhead` moves.
     var wrongClockNode: Int?
+    /// What all nodes had before the first `otherTimeouts`.
+    var usualRaftSettings: RaftSettings?
     var count = 0
     /// The step of the plan that is being taken.
     var step: PlanStep?
@@ -83,8 +85,7 @@ struct Nemesis: Sendable {
             for victim in cluster.nodes.indices { cluster.end(victim, by: .powerLoss) }
         case .killMidWrite where !cluster.nodes[node].isUp: break
         case .killMidWrite: cluster.nodes[node].killAfterDirectives = random.below(6)
-        case .killVoter:
-            cluster.triggeredFaults.append(.voter(random.chance(0.5) ? .kill : .powerLoss))
+        case .killVoter: killNextVoter(&cluster)
         case .killInRecovery: killInRecovery(node, &cluster)
         case .crashTwice: cluster.triggeredFaults.append(.snapshotRecord)
         case .secondProcess: startSecondProcess(&cluster)
@@ -103,6 +104,7 @@ struct Nemesis: Sendable {
         case .isolate: isolate(node, &cluster)
         case .isolateLeader: isolate(someLeader(cluster) ?? node, &cluster)
         case .isolateNextLeader: cluster.triggeredFaults.append(.newLeader)
+        case .refusingPartition: refuseConnections(of: someLeader(cluster) ?? node, &cluster)
         case .oneWay: cutOneWay(node, &cluster)
         case .partialPartition: cut(node, random.below(cluster.nodes.count), &cluster)
         case .noise: makeNoise(&cluster)
@@ -116,6 +118,7 @@ struct Nemesis: Sendable {
         case .oneClockAhead: moveOneClockAhead(&cluster)
         case .setLimit: setLimit(node, &cluster)
         case .otherLimits: restartWithOtherLimits(node, &cluster)
+        case .otherTimeouts: restartWithOtherTimeouts(node, &cluster)
         case .otherShards: cluster.startWithOtherShards(node)
         case .diskStall: stallDisk(node, &cluster)
         case .logStall: stallLog(node, &cluster)
@@ -213,6 +216,10 @@ struct Nemesis: Sendable {
     }
 
     // MARK: Processes
+
+    private mutating func killNextVoter(_ cluster: inout SimulatedCluster) {
+        cluster.triggeredFaults.append(.voter(random.chance(0.5) ? .kill : .powerLoss))
+    }
 
     private mutating func killInRecovery(_ node: Int, _ cluster: inout SimulatedCluster) {
         cluster.end(node, by: random.chance(0.5) ? .kill : .powerLoss)

@@ -39,6 +39,19 @@ extension CoordinationWorkload {
         }
     }
 
+    /// Lets each client of these nodes read a znode, unless it sleeps or waits for a response.
+    mutating func readZnode(at nodes: [Int], _ cluster: inout SimulatedCluster) {
+        for (index, client) in clients.enumerated() {
+            let endpoint: Endpoint = client.endpoint(of: .session, client.connection)
+            guard client.isIdle, !client.isFinishing, client.sleepsUntil <= cluster.now,
+                case .node(let node)? = cluster.network.otherPlace(than: endpoint),
+                nodes.contains(node)
+            else { continue }
+            cluster.count(.znodesAtDeposedLeaders)
+            send(.getData(ReadRequest(path: Self.paths[index % Self.paths.count])), index, &cluster)
+        }
+    }
+
     mutating func beginOperation(_ client: Int, _ cluster: inout SimulatedCluster) {
         switch clients[client].random.below(1_000) {
         case 0..<6: sleep(client, &cluster)

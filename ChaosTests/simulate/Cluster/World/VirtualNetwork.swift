@@ -289,7 +289,8 @@ public struct VirtualNetwork: Sendable {
         let accepted = connections[number].acceptor.endpoint
         guard case .node(let node) = accepted.place else { return }
         let answer = arrival(number, from: .acceptor, at: now)
-        guard let processNumber = listening[node] else {
+        guard let processNumber = listening[node], !condition(number, from: .dialler).isRefusing
+        else {
             return schedule(number, .dialFails(refused: true), at: answer, &events)
         }
         connections[number].acceptor.endpoint.processNumber = processNumber

@@ -76,6 +76,20 @@ struct SimulationTests {
         #expect(expiries > 0)
     }
 
+    @Test("clients read at a leader behind a refusing partition", .needsOptimizer)
+    func deposedLeaders() {
+        let result: SimulationResult = Self.run(1) { plan in
+            (plan.shards, plan.operationIntervalMilliseconds) = (1, 100)
+            plan.steps = [3_000, 6_000, 9_000].map { (time: Int64) -> PlanStep in
+                var step: PlanStep = PlanStep(.refusingPartition, atMilliseconds: time)
+                (step.on, step.milliseconds) = (.leader(of: ReplicaGroupID(100)), 1_000)
+                return step
+            }
+        }
+        #expect(result.violations.isEmpty)
+        #expect(result.checked[.pagesAtDeposedLeaders] != nil)
+    }
+
     @Test("clusters of one node and of five work", .needsOptimizer)
     func sizes() {
         for nodes in [1, 5] {

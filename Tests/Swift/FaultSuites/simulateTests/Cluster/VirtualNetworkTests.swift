@@ -112,6 +112,25 @@ struct VirtualNetworkTests {
         #expect(silent.deliveries.isEmpty)
     }
 
+    @Test("a refusing link refuses connections to a living node, unless it is also blocked")
+    func refusing() {
+        var condition: LinkCondition = LinkCondition()
+        condition.isRefusing = true
+        var refused: Wire = Wire(condition)
+        refused.dial(.consensus)
+        #expect(refused.hasFailed(wasRefused: true))
+        #expect(refused.network.openConnections().isEmpty)
+
+        refused.network.changeLinks { _, _, link in link.isRefusing = false }
+        refused.dial(.consensus)
+        #expect(refused.network.openConnections().count == 1)
+
+        condition.isBlocked = true
+        var silent: Wire = Wire(condition)
+        silent.dial(.consensus)
+        #expect(silent.deliveries.isEmpty)
+    }
+
     @Test("a blocked link delays streams and loses frames")
     func blocked() {
         for (channel, expected) in [(PeerChannel.bulk, "late"), (.consensus, "")] {

@@ -1,0 +1,115 @@
+import Base
+import ChatWire
+import ClusterNode
+import FaultTesting
+import HTTPWire
+import Placement
+import Raft
+import ZooKeeperWire
+
+/// Looks for stale reads. As soon as a client has an acknowledgement, clients read at each node
+/// that still takes itself for the leader of that group, although a later term has one.
+///
+/// That lasts a fraction of a second, so random reads seldom reach such a node. The nodes' state
+/// only aims the reads. `Linearizable` and `OrderIsReal` judge the pages, and
+/// `OperationsAreLinearizable` the znodes, by what the clients saw.
+struct LeaderReaders: Sendable {
+    /// A request for the newest page, by the sender of an acknowledged message.
+    private struct Read: Sendable {
+        let send: History.Send
+        let node: Int
+        let processNumber: UInt32
+        let connection: ConnectionID
+        let invoked: WorldTime
+    }
+
+    /// Older sends are not searched for new acknowledgements.
+    private static let recentSendsCount: Int = 32
+
+    /// At most one for each node, since concurrent reads multiply the orders that a checker tries.
+    private var reads: [Read] = []
+    /// The time of the previous event.
+    private var lastEventAt: WorldTime = .start
+    private var lastZxid: Zxid = .zero
+
+    /// Nil unless the plan has a fault that lets a leader overlap with its successor.
+    init?(plan: FaultPlan) {
+        guard plan.has(.refusingPartition) || plan.has(.otherTimeouts) else { return nil }
+    }
+
+    /// Call it after each event.
+    mutating func advance(
+        _ workload: inout Workload, _ coordination: inout CoordinationWorkload,
+        _ cluster: inout SimulatedCluster
+    ) {
+        reads.removeAll { Self.finish($0, &workload, &cluster) }
+        if cluster.coordination.highestReported > lastZxid {
+            lastZxid = cluster.coordination.highestReported
+            let deposed: [Int] = Self.deposedLeaders(of: GroupNumbers.coordination, &cluster)
+            if !deposed.isEmpty { coordination.readZnode(at: deposed, &cluster) }
+        }
+        // A read that begins at the very time of an acknowledgement counts as concurrent with it.
+        guard cluster.now > lastEventAt else { return }
+        for send in workload.history.sends.suffix(Self.recentSendsCount)
+        where send.completed == lastEventAt && send.acceptedAt != nil {
+            guard let token = workload.currentToken(of: send.client) else { continue }
+            readPage(after: send, token: token, &cluster)
+        }
+        lastEventAt = cluster.now
+    }
+
+    private static func deposedLeaders(
+        of group: ReplicaGroupID, _ cluster: inout SimulatedCluster
+    ) -> [Int] {
+        var leaders: [(node: Int, term: Term)] = []
+        for node in cluster.nodes.indices {
+            cluster.nodes[node].forEachReplica {
+                if $0.group == group, $0.role == .leader { leaders.append((node, $0.term)) }
+            }
+        }
+        return leaders.filter { own in leaders.contains { $0.term > own.term } }.map(\.node)
+    }
+
+    private mutating func readPage(
+        after send: History.Send, token: Bytes, _ cluster: inout SimulatedCluster
+    ) {
+        let group: ReplicaGroupID = cluster.growth.messageGroup(of: send.chat)
+        let request: Request = Request(.read(send.chat, after: nil)).with(token)
+        for node in Self.deposedLeaders(of: group, &cluster) {
+            guard !reads.contains(where: { $0.node == node }),
+                let connection = cluster.beginDirectCall(request, to: node)
+            else { continue }
+            cluster.note("client\(send.client + 1) reads \(send.chat) at deposed n\(node + 1)")
+            cluster.count(.pagesAtDeposedLeaders)
+            reads.append(
+                Read(
+                    send: send, node: node, processNumber: cluster.nodes[node].processNumber,
+                    connection: connection, invoked: cluster.now))
+        }
+    }
+
+    /// Adds the page to the history. Returns false while the read still waits for its response.
+    private static func finish(
+        _ read: Read, _ workload: inout Workload, _ cluster: inout SimulatedCluster
+    ) -> Bool {
+        let response: HTTPResponse? = cluster.directCalls[read.connection]?.response
+        guard response != nil || !cluster.isCurrentProcess(read.node, read.processNumber) else {
+            return false
+        }
+        cluster.directCalls[read.connection] = nil
+        // The workload judges refusals: the user may have left or logged out meanwhile.
+        guard let response, response.status == 200 else { return true }
+        do throws(FrameFailure) {
+            let page: EntryPage = try EntryPage(decoding: response.body)
+            var reading: History.Reading = History.Reading(
+                client: read.send.client, user: read.send.user, chat: read.send.chat,
+                times: read.invoked...cluster.now, entries: page.entries, head: page.head)
+            reading.node = read.node
+            workload.history.readings.append(reading)
+        } catch {
+            cluster.violations.append(
+                Violation("AnswersAreWellFormed", "a page of n\(read.node + 1): \(error)"))
+        }
+        return true
+    }
+}
