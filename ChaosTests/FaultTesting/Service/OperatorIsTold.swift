@@ -12,7 +12,8 @@ public enum OperatorIsTold {
     private static let severe: Set<NemesisKind> = [
         .killOne, .killLeader, .killSeveral, .killAll, .stayAway, .gracefulRestart, .pause,
         .powerOffOne, .powerOffAll, .partition, .isolate, .isolateLeader, .oneWay,
-        .partialPartition, .diskStall, .logStall, .logHangs, .diskFull, .loseDomain,
+        .partialPartition, .refusingPartition, .diskStall, .logStall, .logHangs, .diskFull,
+        .loseDomain,
     ]
 
     /// Problems that outlast their cause by 30 s or more, or come from the machine or the plan.

@@ -11,6 +11,9 @@ extension LinkFaults {
         Nemesis(.partition, cut, on: .nobody, "cuts the nodes of `on` off from the others"),
         Nemesis(.isolate, cut, "cuts all links of a node"),
         Nemesis(.isolateLeader, cut, on: .leader, "the same for a group's leader"),
+        Nemesis(
+            .refusingPartition, cut, on: .leader,
+            "a leader's connections end, and new ones are refused"),
         Nemesis(.oneWay, cut, keys: all, "a node cannot send (`value` 0) or receive (1)"),
         Nemesis(.partialPartition, cut, keys: [.on, .to], "cuts the links between `on` and `to`"),
         Nemesis(

@@ -138,6 +138,8 @@ final class LinkFaults: RunPart {
             rule.bytesPerSecond = value
         } else if kind == .largeFramesLost {
             rule.condition.frameBytesMaximum = Int(value)
+        } else if kind == .refusingPartition {
+            rule.condition.isRefusing = true
         } else if kind == .breakConnections || kind == .flippedByte {
             rule.damage = kind == .flippedByte ? .flipsBit : .breaks
         } else {

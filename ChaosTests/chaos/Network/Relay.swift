@@ -69,6 +69,10 @@ final class Relay {
         nextDue = nil
         // The dialer has given up before the acceptor knew of it, or nobody is left to tell.
         if sides[0].hasEnded, sides[1].key == nil || sides[1].hasEnded { return close() }
+        if let refusal = relays.refusal(on: link) {
+            refusal.hitsCount += 1
+            return close()
+        }
         var isAcknowledged = true
         for index in 0...1 where !isOver {
             let rules = rules(of: index)

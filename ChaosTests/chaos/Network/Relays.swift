@@ -55,6 +55,11 @@ final class Relays: SocketOwner {
         }
     }
 
+    /// The rule by which the link ends and refuses connections. No refusal passes a cut.
+    func refusal(on link: Link) -> LinkRule? {
+        rules.first { $0.condition.isRefusing && $0.links.contains(link) && !isCut(link) }
+    }
+
     /// Opens the second socket of a relay. It passes TLS through as it is.
     func dial(for relay: Relay) -> UInt64 {
         let key = sockets.open(run.files[relay.link.to].peers, for: self, isSecure: false)
@@ -66,7 +71,8 @@ final class Relays: SocketOwner {
     /// node that is down are closed, except behind a cut, which no refusal passes.
     func updatePorts() throws(ChaosFailure) {
         for (index, port) in ports.enumerated() {
-            let listens = run[port.link.to].isUp || isCut(port.link)
+            let listens: Bool =
+                run[port.link.to].isUp && refusal(on: port.link) == nil || isCut(port.link)
             if listens, port.listener == nil {
                 ports[index].listener = try sockets.listen(on: port.address, for: self)
             } else if !listens, let listener = port.listener {
