@@ -154,7 +154,8 @@ struct FollowerProgress: Sendable {
 
     mutating func heartbeatIntervalDidPass() { awaitsHeartbeatResponse = true }
 
-    /// Returns true if appends seem to be lost: none was acknowledged between two heartbeats.
+    /// Returns true if the follower needs an empty append: none was acknowledged between two
+    /// heartbeats, or it is being probed and no entry is left to send.
     ///
     /// - Parameter last: the end of the leader's log.
     mutating func didRespondToHeartbeat(last: LogIndex) -> Bool {
@@ -167,6 +168,8 @@ struct FollowerProgress: Sendable {
         // The follower has the whole log, so no probe would ever be sent. Without this, a replica
         // that was briefly unreachable would seem to lag for ever.
         if mode == .probe, match == last { becomeReplicate() }
+        // Nor would one follow a snapshot of the whole log, whose acknowledgement may be missing.
+        if mode == .probe { return next > last }
         return mode == .replicate && match < next.previous && match == matchAtHeartbeat
     }
 

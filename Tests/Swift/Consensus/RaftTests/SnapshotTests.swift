@@ -70,6 +70,20 @@ import Base
         #expect(bench.instance.followers[1].mode == .replicate)
     }
 
+    @Test("after a snapshot of the whole log, a missing acknowledgement leads to a probe")
+    func snapshotOfWholeLog() {
+        var bench = leader()
+        bench.receive(rejected(2, 9, hint: (2, 1)), from: 3)
+        bench.clear()
+        bench.step {
+            $0.snapshotSendDidEnd(
+                to: m(3), position: position(10, 2), succeeded: true, at: $1, into: &$2)
+        }
+        bench.expire()
+        bench.receive(heartbeatResponse(2, round: 1), from: 3)
+        #expect(bench.appends(to: 3).map(\.previousIndex) == [i(10)])
+    }
+
     @Test("an acknowledgement ends the snapshot as well, also one behind it")
     func snapshotEndsByAcknowledgement() {
         var bench = leader()
