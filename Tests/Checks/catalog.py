@@ -73,7 +73,7 @@ def required(
 
 def readme_units() -> Iterator[Unit]:
     yield Unit("readme/test", "scripts/test --quick", (QUICK,), EXCLUSIVE, REQUIRED)
-    # Release builds do not check Swift's rule of exclusive access at run time.
+    # In a release, many modules do not check Swift's rule of exclusive access at run time.
     nodes = "ROOKERY_PROGRAMS=.build-quick/debug scripts/test-nodes --jobs 1"
     yield Unit("readme/demo", f"{nodes} demo", (QUICK,), SHARED, REQUIRED)
     yield Unit("readme/nodes", f"{nodes} amendments erasures", (QUICK,), SHARED, FURTHER)

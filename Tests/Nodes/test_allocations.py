@@ -15,6 +15,7 @@ import unittest.mock
 from harness.histories import Cluster
 from harness.nodes import UPGRADE, User, frame, message
 
+# The bounds of a page and a list include the rounds that confirm their reads.
 MAXIMUM = {"send": 3, "page": 80, "list": 176}
 SEAL_BYTES = 1 << 20
 BURST = 32
