@@ -10,7 +10,7 @@ EARLIER_SEALS = {"instructions", "syncs", "snapshots"}
 LARGER_MERGES = {"instructions", "read_bytes"}
 # Each connected user also has an account, and each file a message.
 EXCEPTIONS = {
-    ("notification", "groups"): {"instructions"},
+    ("notification", "groups"): {"instructions", "peer_frames", "peer_bytes"},
     ("expiry", "accounts"): LARGER_SNAPSHOTS,
     ("expiry", "connected"): LARGER_SNAPSHOTS,
     ("upload", "accounts"): LARGER_SNAPSHOTS,
