@@ -20,8 +20,13 @@ public struct ClusterFormat: Identifier {
     public static let fourth = ClusterFormat(4)
     /// Adds the fourth version of the rules. Commit 3137a75d cannot read it.
     public static let fifth = ClusterFormat(5)
+    /// What release 0.8 writes. Commit b5b12212 cannot read it.
+    ///
+    /// Code does not compare with it directly. A module names each feature that needs it in an
+    /// extension of this type, so that the comparison says what it decides.
+    public static let sixth = ClusterFormat(6)
 
-    public static let newest = fifth
+    public static let newest = sixth
     /// All that this program reads.
     public static let supported = first...newest
 }
