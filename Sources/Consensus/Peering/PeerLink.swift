@@ -38,6 +38,8 @@ struct PeerLink: Sendable {
         /// Checks since the peer answered a `PeerQuestion`, or a full socket took bytes.
         var unansweredChecks = 0
         var wasAnswered = false
+        /// Checks in a row at which a detour would have been far quicker.
+        var laggingChecks = 0
     }
 
     /// The way through another node.

@@ -46,6 +46,7 @@ extension PeeringInstance {
             ask(index, with: payload, at: moment, into: &directives)
         } else {
             keepAlive(index, at: moment, into: &directives)
+            checkLag(index, at: moment.monotonic, into: &directives)
         }
     }
 

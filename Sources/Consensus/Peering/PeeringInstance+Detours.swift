@@ -40,11 +40,18 @@ extension PeeringInstance {
     private func helper(for link: PeerLink) -> NodeID? {
         if isPlanted(.noWayAround) { return nil }
         guard !link.isFoundGone, !link.failures.isMultiple(of: 2) else { return nil }
-        let helpers = links.filter {
-            $0.peer != link.peer && $0.channel == .consensus && $0.isOpen && $0.detour == nil
+        let helpers = helpers(for: link.peer)
+        return helpers.isEmpty ? nil : helpers[link.failures / 2 % helpers.count]
+    }
+
+    /// The count of failures at which the next attempt leads through this one of the `helpers`.
+    static func failures(beforeHelper position: Int) -> Int { position * 2 + 1 }
+
+    func helpers(for peer: NodeID) -> [NodeID] {
+        links.filter {
+            $0.peer != peer && $0.channel == .consensus && $0.isOpen && $0.detour == nil
                 && $0.format >= .rules
-        }
-        return helpers.isEmpty ? nil : helpers[link.failures / 2 % helpers.count].peer
+        }.map(\.peer)
     }
 
     private func ask(

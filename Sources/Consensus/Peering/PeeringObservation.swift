@@ -6,6 +6,8 @@ public enum PeeringObservation: Hashable, Sendable {
     case lost(NodeID, PeerChannel)
     /// The connection was open and carried nothing.
     case stuck(NodeID, PeerChannel)
+    /// The connections were closed, because a detour is far quicker.
+    case lagging(NodeID, roundTrip: Duration)
     /// The peer answered the hello, but not the ping.
     case lostLargeFrame(NodeID)
     /// The peer cannot be reached directly.
@@ -33,6 +35,12 @@ extension PeeringObservation: Loggable {
                 "closed the connection to \(node) (\(channel)), which carried nothing: check that"
                     + " node, and tunnels and proxies on the way", .peer(node),
                 .channel("\(channel)"))
+        case .lagging(let node, let roundTrip):
+            .warn(
+                "peering.closed_lagging_connection",
+                "closed the connections to \(node), whose round trip takes at least"
+                    + " \(roundTrip.components.seconds) s: check the network between this node and"
+                    + " \(node)", .peer(node))
         case .lostLargeFrame(let node):
             .warn(
                 "peering.lost_large_frame",

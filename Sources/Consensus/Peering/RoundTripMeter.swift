@@ -5,6 +5,9 @@ import Base
 /// Source: RFC 3550 §6.4.1 — the time since the echoed stamp, less the time that the peer held it.
 /// The two clocks need not agree.
 struct RoundTripMeter: Sendable {
+    /// A stamp waits for the next report of each side before it comes back.
+    private static let waitMaximum: Duration = .seconds(3)
+
     /// The last four, the oldest first.
     private var samples: [Duration]
     /// The newest own stamp that has given a sample.
@@ -22,6 +25,13 @@ struct RoundTripMeter: Sendable {
     /// The second longest sample. One pause of either process does not count, but a spell of two
     /// samples stays visible for long enough that a reading each second cannot miss it.
     var roundTrip: Duration { samples.sorted()[max(samples.count - 2, 0)] }
+
+    /// The round trip, or more if an echo is overdue: a link that falls further and further behind
+    /// gives its samples late. Nil if the peer sends no reports.
+    func lag(at now: Instant) -> Duration? {
+        guard peerDelays != nil else { return nil }
+        return max(roundTrip, now - Instant(nanoseconds: sampledStamp) - Self.waitMaximum)
+    }
 
     func report(_ own: NodeDelays, at now: Instant) -> DelayReport {
         DelayReport(
