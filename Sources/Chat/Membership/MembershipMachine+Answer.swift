@@ -51,6 +51,7 @@ extension MembershipMachine {
                 outbox: UInt64(outboxCount))
         case .chatList(let user, let since): return chatList(of: user, since: since)
         case .revocations(let index): return revocations(after: index)
+        case .awaitRevocations: return .revokedAt(revocations.lastIndex)
         case .devices(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .devices(descriptions(of: users[index].devices))

@@ -49,6 +49,8 @@ public enum MembershipAnswer: Hashable, Sendable {
     case logIns([ListedLogIn])
     /// Since format 4. Indirect, because it would make every answer larger.
     indirect case ownAccount(Account, PrivacyChoices)
+    /// To `awaitRevocations`: the index of the group's last revocation, or 0.
+    case revokedAt(LogIndex)
 }
 
 /// What the membership group knows of a user's chat list.
@@ -207,6 +209,7 @@ extension MembershipAnswer: ByteCodable {
         case .timeline(let timeline): writer.write(tag: 104, timeline)
         case .logIns(let logIns): writer.write(tag: 121, logIns)
         case .ownAccount(let account, let choices): writer.write(tag: 122, account, choices)
+        case .revokedAt(let index): writer.write(tag: Self.revokedAtTag, index)
         }
     }
 
@@ -270,6 +273,7 @@ extension MembershipAnswer: ByteCodable {
         case 104: self = .timeline(try reader.readOptional())
         case 121: self = .logIns(try reader.readList())
         case 122: self = try reader.readCase(Self.ownAccount)
+        case Self.revokedAtTag: self = .revokedAt(try reader.read())
         case let tag: throw reader.unknown("membership answer", tag: tag)
         }
     }

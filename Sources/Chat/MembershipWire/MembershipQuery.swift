@@ -19,6 +19,9 @@ public enum MembershipQuery: Hashable, Sendable {
     /// Where the chats of `user` are, and what has changed for the user after `since`.
     case chatList(user: UserID, since: LogIndex)
     case revocations(after: LogIndex)
+    /// The leader holds the answer back until all nodes know of its group's last revocation.
+    /// Leaders of format 5 refuse it.
+    case awaitRevocations(RevocationScope)
     case devices(of: UserID)
     case friends(of: UserID)
     case blocked(by: UserID)
@@ -60,6 +63,7 @@ extension MembershipQuery: ByteCodable {
         case .counts: writer.write(tag: 5)
         case .chatList(let user, let since): writer.write(tag: 6, user, since)
         case .revocations(let index): writer.write(tag: 7, index)
+        case .awaitRevocations(let scope): writer.write(tag: 250, scope)
         case .devices(let user): writer.write(tag: 8, user)
         case .friends(let user): writer.write(tag: 9, user)
         case .blocked(let user): writer.write(tag: 10, user)
@@ -93,6 +97,7 @@ extension MembershipQuery: ByteCodable {
         case 5: self = .counts
         case 6: self = try reader.readCase(Self.chatList)
         case 7: self = .revocations(after: try reader.read())
+        case 250: self = .awaitRevocations(try reader.read())
         case 8: self = .devices(of: try reader.read())
         case 9: self = .friends(of: try reader.read())
         case 10: self = .blocked(by: try reader.read())

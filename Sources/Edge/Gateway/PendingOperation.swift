@@ -1,4 +1,5 @@
 import Base
+import ChatWire
 import Credentials
 import MessageWire
 
@@ -23,6 +24,8 @@ enum PendingOperation: Sendable {
     indirect case deleted(Post)
     indirect case download(Download, RequestContext)
     indirect case part(PendingPart, since: Instant)
+    /// The refusal of a call that revokes tokens, until all nodes know of earlier revocations.
+    indirect case refusal(ErrorReport, RequestContext)
     /// The account that is to get a code. The caller has its answer already.
     case code(AccountCode.Purpose)
     /// Nobody waits for the answer.

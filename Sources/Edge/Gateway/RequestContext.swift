@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import MembershipWire
 
 /// Which request a result answers, and in which form.
 struct RequestContext: Hashable, Sendable {
@@ -14,6 +15,8 @@ struct RequestContext: Hashable, Sendable {
 
     let connection: ConnectionID
     let form: Form
+    /// Set for a call that revokes tokens: see `holdBack`.
+    var revokes: RevocationScope?
     /// The fields of the body that the call does not read; nil if there are none.
     var ignored: [String]?
 }

@@ -6,6 +6,7 @@ import HistoryStorage
 import Hooks
 import LogStorage
 import Membership
+import MembershipWire
 import NodeReplicas
 import Peering
 import Placement
@@ -238,7 +239,8 @@ extension NodeInstance {
         notes.follow(group, in: replicas, tables.accounts)
     }
 
-    /// Sends a replica's result to the node that asked. The outbox may hold a decision back.
+    /// Sends a replica's result to the node that asked. The outbox may hold a decision back, and
+    /// the guard of revocations an answer to `awaitRevocations`.
     mutating func reply(
         _ result: RequestResult, to requester: Requester, of group: ReplicaGroupID,
         at moment: Moment
@@ -246,6 +248,10 @@ extension NodeInstance {
         if case .overloaded = result { replicas.isOverloaded = true }
         if CoordinationServer.isProposal(requester.request) {
             proposalEnded(requester, result, at: moment)
+        } else if GroupNumbers.storesAccounts(group), case .done(let bytes) = result,
+            let index = MembershipAnswer.revocation(in: bytes), index > .zero
+        {
+            revocations.await(index, result, for: requester, in: group, at: moment.monotonic)
         } else if !outboxes.takes(result, for: requester, in: group) {
             router.reply(result, to: requester, in: group, at: moment.monotonic)
         }

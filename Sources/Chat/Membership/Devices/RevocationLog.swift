@@ -6,6 +6,9 @@ struct RevocationLog: Sendable {
     private var entries: [(index: LogIndex, user: UserID)] = []
     private var front = 0
 
+    /// 0 if there is none.
+    var lastIndex: LogIndex { entries[front...].last?.index ?? .zero }
+
     /// - Parameter index: above that of all others.
     mutating func append(_ user: UserID, at index: LogIndex) { entries.append((index, user)) }
 

@@ -34,6 +34,8 @@ extension MembershipQuery {
         case .app(.externalIDs(let users, let chats)):
             .partitions(users.map(PartitionID.inAccounts) + chats.map(PartitionID.inAccounts))
         case .app(.keys), .app(.accounts), .app(.matchingAccounts): .all
+        case .awaitRevocations(.partition(let partition)): .one(partition)
+        case .awaitRevocations(.allPartitions): .all
         case .profiles(let users): .users(Array(users.prefix(MembershipBounds.profilesMaximum)))
         case .people(let users): .users(Array(users.prefix(MembershipBounds.peopleMaximum)))
         case .visible(let users, _): .users(Array(users.prefix(LastSeen.usersMaximum)))

@@ -52,6 +52,7 @@ struct BeginFactor: Operation, ProvenOperation {
 /// Turns the second factor on, ends the other log-ins, and shows the recovery codes once.
 struct EnableFactor: Operation, ProvenOperation {
     static let endpoint = Endpoint("PUT /v1/users/me/totp", .user, onBehalf: .needs(.users))
+    static let revokesTokens = true
     static let contract = Contract(
         "enableSecondFactor",
         body: .object("FactorRequest", ["otp": .oneTimeCode, "password?": .text]),

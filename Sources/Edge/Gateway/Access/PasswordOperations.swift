@@ -50,6 +50,7 @@ struct RequestResetCode: Operation {
 /// Checks the code, hashes the new password, and removes all devices.
 struct ResetPassword: Operation {
     static let endpoint = Endpoint("PUT /v1/passwords", .anyone, onBehalf: .never)
+    static let revokesTokens = true
     static let contract = Contract(
         "resetPassword",
         body: .object(
@@ -100,6 +101,7 @@ struct ResetPassword: Operation {
 /// Checks the old password, then hashes the new one.
 struct ChangePassword: Operation, ProvenOperation {
     static let endpoint = Endpoint("PUT /v1/users/me/password", .user, onBehalf: .needs(.users))
+    static let revokesTokens = true
     static let contract = Contract(
         "changePassword",
         body: .object(
@@ -126,6 +128,7 @@ struct ChangePassword: Operation, ProvenOperation {
 /// For a user who logs in at a provider from now on.
 struct RemovePassword: Operation, ProvenOperation {
     static let endpoint = Endpoint("DELETE /v1/users/me/password", .user, onBehalf: .needs(.users))
+    static let revokesTokens = true
     static let contract = Contract(
         "removePassword", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])

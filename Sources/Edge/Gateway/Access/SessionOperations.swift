@@ -149,6 +149,7 @@ struct ListLogIns: Operation {
 
 struct LogOut: Operation {
     static let endpoint = Endpoint("DELETE /v1/sessions/current", .user, onBehalf: .never)
+    static let revokesTokens = true
     static let contract = Contract("logOut", answers: [204: .nothing])
     private let command: AccountCommand
 
@@ -162,6 +163,7 @@ struct LogOut: Operation {
 
 struct EndOtherLogIns: Operation, ProvenOperation {
     static let endpoint = Endpoint("DELETE /v1/sessions/others", .user, onBehalf: .needs(.users))
+    static let revokesTokens = true
     static let contract = Contract(
         "endOtherLogIns", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])
@@ -178,6 +180,7 @@ struct EndOtherLogIns: Operation, ProvenOperation {
 
 struct EndLogIn: Operation, ProvenOperation {
     static let endpoint = Endpoint("DELETE /v1/sessions/{key}", .user, onBehalf: .needs(.users))
+    static let revokesTokens = true
     static let contract = Contract(
         "endLogIn", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])

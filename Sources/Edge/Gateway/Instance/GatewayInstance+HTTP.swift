@@ -4,6 +4,7 @@ import ChatWire
 import ClusterRequests
 import Credentials
 import HTTPWire
+import MembershipWire
 import MessageWire
 import Settings
 
@@ -137,6 +138,8 @@ extension GatewayInstance {
             exchanges[context.connection]?.conditions = HTTPConditions(request.headers)
         }
         if let key = serverKey(of: request) {
+            var context = context
+            if found.type.revokesTokens { context.revokes = .allPartitions }
             return start(found, request, with: key, for: context)
         }
         guard found.type.endpoint.access == .user else {
@@ -152,7 +155,11 @@ extension GatewayInstance {
             exchanges.update(context.connection) { $0.remember(call) }
             return start(call, request.body, for: context)
         } catch {
-            return .refused(error)
+            guard error == .tokenRevoked, found.type.revokesTokens else { return .refused(error) }
+            var context = context
+            let user = request.bearerToken.flatMap(TokenSigner.uncheckedUser)
+            context.revokes = user.map(RevocationScope.init)
+            return holdBack(error, for: context) ? nil : .refused(error)
         }
     }
 

@@ -12,7 +12,11 @@ extension GatewayInstance {
     mutating func start(
         _ type: any Operation.Type, _ request: OperationRequest, for context: RequestContext
     ) -> OperationResult? {
-        var request = request
+        var (request, context) = (request, context)
+        if type.revokesTokens {
+            context.revokes =
+                type.endpoint.access == .user ? RevocationScope(request.user) : .allPartitions
+        }
         (request.time, request.attachments) = (now.wall, settings.attachments)
         (request.format, request.push) = (format, pushOffer)
         (request.reach, request.hasDirectory) = (settings.reach, settings.hasDirectory)
@@ -28,7 +32,6 @@ extension GatewayInstance {
             if let resolving = try ResolvingOperation(type, request) {
                 return start(resolving, for: context)
             }
-            var context = context
             if !request.body.isEmpty, type.namesIgnoredFields, let body = request.body.parse() {
                 let ignored =
                     type.unavailableFields(for: request).filter { request.body[$0] != nil }
@@ -180,6 +183,7 @@ extension GatewayInstance {
         case .deleted(let post): deletedFound(answer, by: post)
         case .download(let download, let context): partFound(answer, for: download, context)
         case .part(let part, let since): partAnswered(answer, for: part, since: since)
+        case .refusal(let report, let context): release(report, after: answer, for: context)
         case .key(let check): keyFound(answer, for: check)
         case .join(let connection): joinChatsFound(answer, connection)
         case .updates(let user, let group): updatesFound(answer, for: user, in: group)
@@ -225,6 +229,11 @@ extension GatewayInstance {
 
     /// Answers a request, then continues with those that waited for it.
     mutating func finish(_ context: RequestContext, _ result: OperationResult) {
+        if context.revokes != nil, case .refused(let report) = result,
+            holdBack(report, for: context)
+        {
+            return
+        }
         if let ignored = context.ignored {
             let plain = RequestContext(connection: context.connection, form: context.form)
             return finish(plain, result.ignoring(ignored))

@@ -1,5 +1,6 @@
 public import Base
 import ChatWire
+import ClusterRequests
 public import MembershipWire
 import Settings
 
@@ -24,6 +25,26 @@ extension GatewayInstance {
             }
         }
         end(&directives)
+    }
+
+    /// Holds back the final refusal of a call that revokes tokens, and returns whether it does.
+    ///
+    /// The call may be the repeat of one that has ended with `timeout`, and is refused because that
+    /// one has taken effect: the device is gone, the password is another, the caller's own token is
+    /// revoked. The client concludes that the tokens work no more, so all nodes must know that.
+    mutating func holdBack(_ report: ErrorReport, for context: RequestContext) -> Bool {
+        guard let scope = context.revokes, report.code.retry == .no else { return false }
+        var context = context
+        context.revokes = nil
+        ask(.lookUp(.awaitRevocations(scope)), .refusal(report, context))
+        return true
+    }
+
+    mutating func release(
+        _ report: ErrorReport, after answer: ClusterResponse, for context: RequestContext
+    ) {
+        let isKnown = if case .found = answer { true } else { false }
+        finish(context, .refused(isKnown ? report : ErrorReport(answer)))
     }
 
     /// Starts or queues `work`, or returns an error if too much waits.

@@ -196,6 +196,7 @@ struct EditProfile: Operation, ProvenOperation {
 /// The user leaves all groups, some with each command, then the account is emptied.
 struct DeleteUser: Operation, ProvenOperation {
     static let endpoint = Endpoint("DELETE /v1/users/me", .user, onBehalf: .needs(.users))
+    static let revokesTokens = true
     static let contract = Contract(
         "deleteUser", body: .object("DeletionRequest", extending: .proof, with: [:]),
         isBodyOptional: true, answers: [204: .nothing], errors: [.wrongCredentials])

@@ -32,6 +32,7 @@ struct ListDevices: Operation {
 
 struct RemoveDevice: Operation, ProvenOperation {
     static let endpoint = Endpoint("DELETE /v1/devices/{id}", .user, onBehalf: .needs(.users))
+    static let revokesTokens = true
     static let contract = Contract(
         "removeDevice", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])

@@ -15,6 +15,8 @@ protocol Operation: RunningOperation {
     static var endpoint: Endpoint { get }
     /// For `/openapi.json`. Answers name the fields of a body that it does not list as ignored.
     static var contract: Contract { get }
+    /// Whether the call ends log-ins, so that its repeat may find nothing left to do.
+    static var revokesTokens: Bool { get }
     /// Reads the path, the query and the body. The user is already authenticated.
     init(_ request: OperationRequest) throws(ErrorReport)
     /// The fields of the contract that have no effect for this caller, or in this cluster format.
@@ -22,6 +24,8 @@ protocol Operation: RunningOperation {
 }
 
 extension Operation {
+    static var revokesTokens: Bool { false }
+
     static func unavailableFields(for request: OperationRequest) -> [String] { [] }
 
     /// Whether the call changes something. Long polling only carries frames, and a chunk of a file

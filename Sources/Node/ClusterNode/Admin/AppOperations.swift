@@ -81,10 +81,11 @@ struct RevokeKeys: AdminOperation {
     }
 
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
-        switch response {
+        let unknown = AdminError(code: "not_found", message: "no such bot or key")
+        return switch response {
         case .membership(.revoked): [.audit, respond(input)]
         case .membership(.refused(.notFound)):
-            [.refuse(404, AdminError(code: "not_found", message: "no such bot or key"))]
+            [.run(RefuseAfterRevocations(refusal: .refuse(404, unknown), change: change))]
         default: nil
         }
     }

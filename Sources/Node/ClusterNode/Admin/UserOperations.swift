@@ -107,6 +107,11 @@ struct ChangeUser: AdminOperation {
                 return account.resetObstacle.map { [.refusing($0)] }
             }
         }
+        if response.isNotFound, [.revoke, .revokeLogIn, .erase].contains(input.body.action) {
+            let hasUnknownID = user != nil && input.body.id != nil
+            let refusal = hasUnknownID ? unknownID : AdminDirective(failing: response)
+            return [.run(RefuseAfterRevocations(refusal: refusal, change: change))]
+        }
         guard let user, let change else { return nil }
         let show = ShowUser(input: .id(user))
         guard let wanted = AccessChange(input.body) else { return [unknownID] }
