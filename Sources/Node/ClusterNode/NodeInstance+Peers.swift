@@ -41,15 +41,18 @@ extension NodeInstance {
             }
             // A piece of a snapshot that was due while there was no connection is lost.
             driveAll(.bulkLinkLost(node), at: moment)
-        case .opened(let node, .consensus): peerConnected(node, at: moment)
+        case .opened(let node, .consensus):
+            peers.noteGreeting(of: node)
+            peerConnected(node, at: moment)
         case .lost(let node, .bulk): bulkLost(to: node, at: moment)
         case .lost(let node, .consensus):
             followDelays(at: moment.monotonic, isCorrection: true)
             driveAll(.peerUnreachable(node), at: moment)
         case .refused(let node):
             rollback.peerIsSilent(node)
-            driveAll(.peerRefused(node), at: moment)
-        case .replaced(let node): driveAll(.peerRefused(node), at: moment)
+            processSeemsGone(on: node, at: moment)
+        // This precedes `opened`, so the last greeting is still that of the replaced process.
+        case .replaced(let node): processSeemsGone(on: node, at: moment)
         case .received(let node, _, let sections, let progress):
             if peers.reported(progress.wall, by: node, at: moment) { followClocks(at: moment) }
             if let frame = progress.durableFrame {
@@ -77,6 +80,15 @@ extension NodeInstance {
         coordinationPeerLost(node, at: moment)
         delivery.peerLost(node, at: moment.monotonic)
         driveAll(.bulkLinkLost(node), at: moment)
+    }
+
+    /// The process may live on behind a firewall or a dead proxy. If it has read leases, a quick
+    /// election would make its answers stale, so its followers wait for their election timeout.
+    private mutating func processSeemsGone(on node: NodeID, at moment: Moment) {
+        let mayHaveLeases: Bool = peers.mayHaveReadLeases(node)
+        for group in replicas.groups where !mayHaveLeases || replicas.leader(of: group) != node {
+            drive(group, .peerRefused(node), at: moment)
+        }
     }
 
     private mutating func driveAll(_ event: ReplicaEvent, at moment: Moment) {

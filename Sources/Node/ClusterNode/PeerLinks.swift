@@ -13,6 +13,8 @@ package struct PeerLinks: Sendable {
     /// All nodes of the cluster.
     private(set) var nodes: [NodeID]
     private var instance: PeeringInstance
+    /// The peers whose last consensus greeting offered `withoutReadLeases`. Only for look-ups.
+    private var peersWithoutReadLeases: Set<NodeID> = []
     private var clocks = PeerClocks()
     private var watch: Boxed<DelayWatch>
     private var outgoing: OutgoingFrames
@@ -114,6 +116,18 @@ package struct PeerLinks: Sendable {
     func runningProcesses(at moment: Moment) -> SortedMap<NodeID, Incarnation> {
         instance.runningProcesses(at: moment.monotonic)
     }
+
+    /// Call it when a consensus connection has opened. The link forgets its format when it closes.
+    mutating func noteGreeting(of node: NodeID) {
+        if speaks(.withoutReadLeases, with: node) {
+            peersWithoutReadLeases.insert(node)
+        } else {
+            peersWithoutReadLeases.remove(node)
+        }
+    }
+
+    /// Whether the node's last process may answer reads under a lease; true if none has greeted.
+    func mayHaveReadLeases(_ node: NodeID) -> Bool { !peersWithoutReadLeases.contains(node) }
 
     /// The node's present process takes part: no other one takes its place while it lives.
     mutating func confirm(_ node: NodeID, at moment: Moment) {
@@ -302,6 +316,11 @@ package struct PeerLinks: Sendable {
             DroppedCount(reason: "disk_full", count: dropped.diskFull),
         ]
     }
+}
+
+extension ClusterFormat {
+    /// A program that offers this format confirms every read with a quorum, in any format in force.
+    fileprivate static let withoutReadLeases: ClusterFormat = .sixth
 }
 
 /// Messages of peers that this node could not use.
