@@ -8,20 +8,19 @@ import TestSupport
 ///
 /// Each `.txt` file has a name and hexadecimal digits on each line, `log` the files of a small log,
 /// and `node` the data directory of a cluster of one node, in which people wrote to each other.
-/// Those of format 1 were written by commit 66b1e09, and those of format 4 by 3137a75d. With
-/// `REWRITE=1` tests write those of the newest format anew; commit only a difference that you can
-/// explain.
+/// Those of format 1 were written by commit 66b1e09, those of format 4 by 3137a75d, and those of
+/// format 5 by b5b12212. With `REWRITE=1` tests write those of the newest format anew; commit only
+/// a difference that you can explain.
 struct FormatCorpus {
     static let isRewriting = ProcessInfo.processInfo.environment["REWRITE"] == "1"
 
-    private let folder: URL
+    private let format: ClusterFormat
     private let valuesFile: URL
     private(set) var values: [String: Bytes] = [:]
 
     init(_ format: ClusterFormat, file: String = "values.txt") throws {
-        folder = URL(filePath: Repository.path("Tests/Swift/Node/ClusterNodeTests"))
-            .appending(path: "Formats/\(format.digits)")
-        valuesFile = folder.appending(path: file)
+        self.format = format
+        valuesFile = Self.folder(of: format).appending(path: file)
         if format == .newest, Self.isRewriting { return }
         let text = try String(contentsOf: valuesFile, encoding: .utf8)
         for line in text.split(separator: "\n") {
@@ -30,11 +29,13 @@ struct FormatCorpus {
         }
     }
 
-    func log() throws -> SortedMap<FileName, Bytes> { try files(in: "log") }
+    func log() throws -> SortedMap<FileName, Bytes> { try Self.files(in: "log", of: format) }
 
-    func files(in name: String) throws -> SortedMap<FileName, Bytes> {
+    static func files(
+        in name: String, of format: ClusterFormat
+    ) throws -> SortedMap<FileName, Bytes> {
         var files = SortedMap<FileName, Bytes>()
-        let log = folder.appending(path: name)
+        let log = folder(of: format).appending(path: name)
         for name in try FileManager.default.contentsOfDirectory(atPath: log.path) {
             guard let file = FileName(name) else { continue }
             files[file] = Bytes([UInt8](try Data(contentsOf: log.appending(path: name))))
@@ -44,8 +45,14 @@ struct FormatCorpus {
 
     func write(_ values: [(name: String, bytes: Bytes)]) throws {
         let lines = values.map { "\($0.name) \(HexDigits.encode($0.bytes))\n" }.joined()
+        let folder = Self.folder(of: format)
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         try lines.write(to: valuesFile, atomically: true, encoding: .utf8)
+    }
+
+    private static func folder(of format: ClusterFormat) -> URL {
+        URL(filePath: Repository.path("Tests/Swift/Node/ClusterNodeTests"))
+            .appending(path: "Formats/\(format.digits)")
     }
 
     // MARK: Logs
