@@ -105,7 +105,7 @@ struct UpgradeTests {
     func opensFirstFormat() throws {
         var plans = Cluster.plans(1, shards: 1)
         plans[0].cluster = "formats"
-        let files = try FormatCorpus(.first).files(in: "node")
+        let files = try FormatCorpus.files(in: "node", of: .first)
         #expect(files.count == 4)
         var cluster = try Cluster(plans: plans, files: files)
         let isDamaged = cluster.nodes[0].observations.contains {
@@ -139,7 +139,7 @@ struct UpgradeTests {
             try cluster.install(Self.old, at: 0)
             Issue.record("started")
         } catch {
-            guard case .log(.otherFormat(_, 3...5, Self.old)) = error else {
+            guard case .log(.otherFormat(_, 3...6, Self.old)) = error else {
                 Issue.record("\(error)")
                 return
             }
@@ -160,7 +160,7 @@ struct UpgradeTests {
         cluster.pass(.seconds(20))
         #expect(!cluster.serves(0))
         let isRejected = cluster.nodes[1].observations.contains {
-            "\($0)".contains("n1 reads format 1, this node needs format 5")
+            "\($0)".contains("n1 reads format 1, this node needs format 6")
         }
         #expect(isRejected)
     }
@@ -218,6 +218,32 @@ struct UpgradeTests {
         cluster.waitForFormat(next)
         #expect(
             cluster.nodes[0].observations.contains(.audit(AuditedChange(.upgrade(next), .done))))
+    }
+
+    @Test(
+        "a recovery of the coordination group does not undo an upgrade that changed no rules",
+        .needsOptimizer)
+    func lostUpgrade() throws {
+        var plans = Cluster.plans(3, shards: 1)
+        for node in plans.indices { plans[node].formats = .first ... .fifth }
+        var cluster = try Cluster(plans: plans)
+        cluster.waitForFormat(.fifth)
+        cluster.pass(.seconds(2))
+        let term = cluster.nodes[2].instance?.consensus(of: GroupNumbers.coordination)?.term
+        cluster.kill(2)
+        for node in 0..<2 { try cluster.install(.first ... .sixth, at: node) }
+        cluster.pass(.seconds(15))
+        let order = UpgradeOrder(without: [NodeID(3)])
+        #expect(try cluster.ask(AdminRoutes.finishUpgrade(order), at: 0).status == 200)
+        cluster.pass(.seconds(2))
+        for node in 0..<2 { cluster.kill(node) }
+
+        cluster.nodes[2].plan.lostCoordinationTerm = term
+        try cluster.install(.first ... .sixth, at: 2)
+        let isRegistered = cluster.run { $0.nodes[2].instance?.isFenced == false }
+        #expect(isRegistered && cluster.formats[2] == .fifth)
+        for node in 0..<2 { try cluster.start(node) }
+        cluster.waitForFormat(.sixth)
     }
 
     @Test("a node that has just started never answers that there is nothing to finish")
