@@ -26,7 +26,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Loads"))
 
 from bucket_backups import MinIO
 from harness.cold_files import PART_BYTES, ColdCluster
-from harness.nodes import NO_SPLITS_BY_SIZE, attempts
+from harness.nodes import NEWEST_FORMAT, NO_SPLITS_BY_SIZE, attempts
 from harness.uploads import CHUNK, Files
 from large_backup import SlowLink
 from large_store import SMALL_LOG, UPLOADERS, memory_at_rest, send_files
@@ -94,7 +94,7 @@ class Cycle:
         early = self.cluster.run("clusterctl", "bucket", "on", ADDRESS)
         assert early.returncode != 0 and "upgrade" in early.stderr, early
         assert not self.minio.objects()
-        assert self.cluster.order("upgrade", "finish")["format"] == 5
+        assert self.cluster.order("upgrade", "finish")["format"] == NEWEST_FORMAT
 
     def expect_files(self, cluster: ColdCluster) -> None:
         token = cluster.log_in(self.names[0])["token"]

@@ -19,9 +19,9 @@ PLANTED_TESTS = Preparation("build/planted-tests", "scripts/test-planted --build
 PLAIN = Preparation("build/plain", "swift build && swift build --build-tests")
 PORTABLE = Preparation("build/portable", "scripts/build --portable")
 DEBIAN = Preparation("build/debian-package", "need dpkg-shlibdeps; debian_package")
-FORMAT_2, FORMAT_3, FORMAT_4 = (
+FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5 = (
     Preparation(f"build/{commit}", f"build_earlier_release {commit}")
-    for commit in ["f2280241", "94d21d99", "3137a75d"]
+    for commit in ["f2280241", "94d21d99", "3137a75d", "b5b12212"]
 )
 NODES = (RELEASE, PACKAGES)
 
@@ -259,6 +259,8 @@ def upgrade_units() -> Iterator[Unit]:
     needs = (*NODES, FORMAT_2, FORMAT_3, FORMAT_4)
     for name, command in commands.items():
         yield Unit(f"earlier-releases/{name}", f"use_built_releases; {command}", needs)
+    command = 'ROOKERY_LAST_RELEASE="$releases/b5b12212/.build/release" scripts/test-nodes upgrade'
+    yield Unit("earlier-releases/upgrade-from-0.7", command, (*NODES, FORMAT_5))
 
 
 def load_parts() -> Iterator[Part]:

@@ -21,7 +21,7 @@ from typing import Any, ClassVar
 
 from harness.apps import Hook
 from harness.mail import MailCluster
-from harness.nodes import PASSWORD, ROOT, Cluster, attempts
+from harness.nodes import NEWEST_FORMAT, PASSWORD, ROOT, Cluster, attempts
 from harness.people import Caller, Device, server_key
 
 sys.path.insert(0, str(ROOT / ".build/python"))
@@ -592,7 +592,7 @@ class Upgrade(Case):
         self.cluster.start()
         self.assertEqual(anna.outcome("GET /v1/sessions"), "unknown_op")
         self.assertEqual(thieves[0].outcome(f"PATCH {ME}", email=new_address()), NO_PROOF)
-        self.assertEqual(self.cluster.order("upgrade", "finish")["format"], 5)
+        self.assertEqual(self.cluster.order("upgrade", "finish")["format"], NEWEST_FORMAT)
         for _ in attempts("the new calls"):
             if anna.outcome("GET /v1/sessions") == DONE:
                 break

@@ -1,6 +1,6 @@
-"""A cluster of the last release is upgraded node by node.
+"""A cluster of release 0.6 or 0.7 is upgraded node by node.
 
-ROOKERY_LAST_RELEASE names a folder with the programs of commit 3137a75d.
+ROOKERY_LAST_RELEASE names a folder with the programs of commit 3137a75d or b5b12212.
 """
 
 import os
@@ -9,13 +9,13 @@ import re
 import unittest
 
 from harness import nodes, places
-from harness.nodes import attempts
+from harness.nodes import NEWEST_FORMAT, attempts
 
 LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE", "")
 OLD, NEW = pathlib.Path(LAST_RELEASE).resolve(), nodes.PROGRAMS
 
 
-@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 3137a75d")
+@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.6 or 0.7")
 class Upgrade(unittest.TestCase):
     def setUp(self) -> None:
         cluster = self.cluster = self.enterContext(places.Cluster([{}] * 3, shards=1))
@@ -46,24 +46,27 @@ class Upgrade(unittest.TestCase):
     def test_the_way_back_is_open_until_the_upgrade_is_finished(self) -> None:
         cluster = self.cluster
         cluster_id = cluster.order("status", "--wait", 60)["cluster_id"]
+        earlier, newest = cluster.order("upgrade")["format"], f"format {NEWEST_FORMAT}"
         self.install(NEW, 0, 1, 2)
         self.install(OLD, 0)
-        self.assert_refused(NEW, "upgrade", "finish", reason="n1 is not able to read format 5")
+        self.assert_refused(NEW, "upgrade", "finish", reason=f"n1 is not able to read {newest}")
         cluster.order("backup", cluster.folder / "before")
         self.install(NEW, 0)
-        self.assertEqual(cluster.order("upgrade", "finish")["format"], 5)
+        self.assertEqual(cluster.order("upgrade", "finish")["format"], NEWEST_FORMAT)
         self.assert_chat_works()
         self.assertEqual(cluster.order("status", "--wait", 60)["cluster_id"], cluster_id)
 
-        self.assert_refused(OLD, "backup", cluster.folder / "after", reason="format 5")
+        # A backup has the format of the groups' rules, and the newest rules are those of format 5.
+        if earlier < 5:
+            self.assert_refused(OLD, "backup", cluster.folder / "after", reason="format 5")
         newcomer = cluster.add({})
         cluster.stop(0)
         cluster.programs |= {0: OLD, newcomer: OLD}
-        self.assertIn("has format 5, this program reads formats 1 to 4", cluster.refusal(0))
-        self.assertIn("format 5", cluster.refusal(newcomer))
+        self.assertIn(f"has {newest}, this program reads formats 1 to {earlier}", cluster.refusal(0))
+        self.assertIn(newest, cluster.refusal(newcomer))
         cluster.kill_all()
 
-        for programs, written in (OLD, 4), (NEW, 5):
+        for programs, written in (OLD, earlier), (NEW, NEWEST_FORMAT):
             copy = cluster.restored(cluster.folder / "before", [{}], shards=1)
             copy.programs[0] = programs
             copy.start()
@@ -89,8 +92,8 @@ class Upgrade(unittest.TestCase):
         term = re.findall(line + r" (\d+)", cluster.log())[-1]
         cluster.start_node(2, "--recover-coordination", term)
         cluster.start()
-        for _ in attempts("format 5 at n3", 30):
-            if cluster.order("upgrade", "--node", 3)["format"] == 5:
+        for _ in attempts("the newest format at n3", 30):
+            if cluster.order("upgrade", "--node", 3)["format"] == NEWEST_FORMAT:
                 break
         self.assert_chat_works()
 

@@ -72,8 +72,9 @@ class UpgradeWithout(unittest.TestCase):
                 break
         self.assert_refused("upgrade", "finish", "--without", "3,4", advice="n3 is not dead")
 
-        self.assertEqual(cluster.order("upgrade", "finish", "--without", 4)["format"], 5)
-        self.assert_chats_work("in format 5")
+        finished = cluster.order("upgrade", "finish", "--without", 4)
+        self.assertEqual(finished["format"], nodes.NEWEST_FORMAT)
+        self.assert_chats_work("in the newest format")
         self.assert_old_program_stays_out("n4 rejected connection")
         cluster.order("node", "remove", 4, "--wait", 90)
         self.assertEqual(cluster.order("node", "list")[LOST]["state"], "gone")
