@@ -37,7 +37,8 @@ extension CoordinationServiceInstance {
         into directives: inout [CoordinationServiceDirective]
     ) {
         advanceClock(to: moment, into: &directives)
-        appliedThrough = max(appliedThrough, index)
+        // A new replica begins below the one that it replaces, and after a recovery stays there.
+        appliedThrough = index
         for slot in table.indices where table[slot].isLive {
             switch table[slot].stage {
             case .opening, .open: drop(slot, into: &directives)

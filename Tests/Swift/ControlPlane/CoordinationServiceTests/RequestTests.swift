@@ -67,6 +67,30 @@ struct RequestTests {
         #expect(try ensemble.clients[reader].take().map(\.sketch) == ["ok"])
     }
 
+    @Test("a read waits for its barrier also at a node whose longer log a recovery has replaced")
+    func shorterLog() throws {
+        var ensemble = Ensemble(nodes: 2)
+        let moment = ensemble.moment
+        for index in [LogIndex(50), .zero] {
+            ensemble.on(1) { node, directives in
+                node.service.restored(
+                    through: index, machine: node.machine, at: moment, into: &directives)
+            }
+        }
+        let writer = ensemble.connect(to: 0)
+        let reader = ensemble.connect(to: 1)
+        ensemble.stopped = [1]
+        _ = try ensemble.create("/a", from: writer)
+        ensemble.stopped = []
+        ensemble.send(.exists(ReadRequest(path: "/a")), from: reader)
+        ensemble.endTurn(on: 1)
+        ensemble.answerBarriers(on: 1)
+        ensemble.settle()
+        let answers = try ensemble.clients[reader].take().compactMap(\.answer)
+        #expect(answers.map(\.error) == [nil])
+        #expect(answers.map(\.header.zxid) == [Zxid(Int64(ensemble.log.count))])
+    }
+
     @Test("a client may ask for local reads without a barrier")
     func localReads() throws {
         var ensemble = Ensemble(nodes: 2)
