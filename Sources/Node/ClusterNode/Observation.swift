@@ -32,6 +32,8 @@ public enum Observation: Hashable, Sendable {
     /// An order to recover the group names another term than the replica has: it was carried out
     /// before, or is a mistake.
     case recoveryIgnored(ReplicaGroupID, Term)
+    /// An order to recover the group is not carried out, because the group has its majority.
+    case recoveryRefused(ReplicaGroupID, leader: NodeID)
     case snapshotKept(ReplicaGroupID, LogIndex, bytes: Int)
     /// The disk has no space for a snapshot. It is made when there is.
     case snapshotPostponed(ReplicaGroupID, bytes: Int)
@@ -176,6 +178,11 @@ extension Observation: Loggable {
                 "replication.ignored_recovery",
                 "not recovered: the replica is at term \(term.digits), the option names another",
                 .term(term)
+            ).of(group)
+        case .recoveryRefused(let group, let leader):
+            .warn(
+                "replication.refused_recovery",
+                "not recovered: \(leader) leads the group, so it has its majority", .peer(leader)
             ).of(group)
         case .snapshotPostponed(let group, let bytes):
             .warn(

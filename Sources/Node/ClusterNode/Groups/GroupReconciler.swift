@@ -13,6 +13,8 @@ package struct GroupReconciler: Sendable {
     package var voters = VoterReconciler()
     package var changes = PendingGroupChanges()
     var arrivals = ArrivalWatch()
+    /// Until then an ordered recovery of the coordination group waits to hear of a leader.
+    var coordinationRecoveryAt: Instant?
     package private(set) var nextCheck: Instant
 
     package init(at now: Instant) { nextCheck = now + Self.checkInterval }

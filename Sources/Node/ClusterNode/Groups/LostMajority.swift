@@ -40,15 +40,15 @@ enum LostMajority {
     }
 
     /// The coordination group cannot be recovered through its own tree. Its other replicas learn of
-    /// the new era only from this node, so the operator must start them later.
-    ///
-    /// - Parameter term: the term that the operator named. The recovery changes the replica's term,
-    ///   so a restart with the same option does nothing.
-    static func recoverCoordination(_ group: GroupFacts, in term: Term) -> [GroupDirective] {
+    /// the new era only from this node, so the operator must start them later. Like any recovery,
+    /// it is refused while the group has a leader.
+    static func recoverCoordination(_ group: GroupFacts) -> [GroupDirective] {
         guard let raft = group.raft else { return [] }
-        guard raft.term == term, !raft.isPassive else {
-            return [.observe(.recoveryIgnored(group.id, raft.term))]
+        if let leader = group.leader {
+            return [.observe(.recoveryRefused(group.id, leader: leader))]
         }
+        // Meanwhile another recovery may have replaced the replica with an empty one.
+        guard !raft.isPassive else { return [.observe(.recoveryIgnored(group.id, raft.term))] }
         return goOn(from: raft, in: raft.era.next(on: group.node.id))
     }
 

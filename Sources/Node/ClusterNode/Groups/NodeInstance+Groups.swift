@@ -14,6 +14,7 @@ extension NodeInstance {
     mutating func reconcileGroups(at moment: Moment) {
         let now = moment.monotonic
         guard isReady, stopping == nil, reconciler.isCheckDue(at: now) else { return }
+        recoverCoordinationIfDue(at: moment)
         followClocks(at: moment)
         let groups = tables.groups.map(\.id)
         reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
@@ -140,10 +141,26 @@ extension NodeInstance {
         carryOutGroups(directives, at: moment)
     }
 
+    /// The recovery changes the replica's term, so a restart with the same option does nothing.
     mutating func recoverCoordinationIfOrdered(at moment: Moment) {
-        guard let term = plan.lostCoordinationTerm, let group = plan.coordinationGroup?.id
+        guard let term = plan.lostCoordinationTerm, let group = plan.coordinationGroup?.id,
+            let (present, isPassive) = replicas.raft(of: group).map({ ($0.term, $0.isPassive) })
         else { return }
-        reconcile([group], by: { LostMajority.recoverCoordination($0, in: term) }, at: moment)
+        guard present == term, !isPassive else {
+            return observations.append(.recoveryIgnored(group, present))
+        }
+        // Nodes that run may be a majority. They get the time to elect a leader.
+        let isAlone: Bool = !peers.nodes.contains { peers.isOpen($0, .consensus) }
+        let delay: Duration =
+            isAlone ? .zero : plan.settings.replica.raft.electionTimeoutMaximum * 2
+        reconciler.coordinationRecoveryAt = moment.monotonic + delay
+        recoverCoordinationIfDue(at: moment)
+    }
+
+    private mutating func recoverCoordinationIfDue(at moment: Moment) {
+        guard let due = reconciler.coordinationRecoveryAt, due <= moment.monotonic else { return }
+        reconciler.coordinationRecoveryAt = nil
+        reconcile([GroupNumbers.coordination], by: LostMajority.recoverCoordination, at: moment)
     }
 
     /// Transfers a group to the voter that has most of its log. Returns false if no voter can lead.

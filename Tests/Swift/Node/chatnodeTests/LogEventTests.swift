@@ -126,7 +126,7 @@ struct LogEventTests {
             .spaceChanged(.full, freeBytes: 9), .spaceChanged(.full, freeBytes: 9, scarceInodes: 0),
             .disk(.stalled(.reading, .seconds(4))), .disk(.resumed(.reading, .seconds(9))),
             .groupRecovered(group, commit: LogIndex(7), last: LogIndex(9)),
-            .recoveryIgnored(group, Term(3)),
+            .recoveryIgnored(group, Term(3)), .recoveryRefused(group, leader: peer),
             .snapshotRefused(group, from: peer, failure),
             .recovered(group, term: Term(3), snapshot: LogIndex(9), last: LogIndex(40)),
             .rolledBack(frame: 4, verdict), .logHeldBack(verdict), .logKept,
@@ -438,6 +438,7 @@ struct LogEventTests {
         replication.group_ended info group
         replication.ignored_recovery warn group term
         replication.recovered_group warn group index
+        replication.refused_recovery warn group peer
         replication.rejected_snapshot warn group peer reason
         replication.removed_replica info group replica
         replication.saved_snapshot info group index bytes

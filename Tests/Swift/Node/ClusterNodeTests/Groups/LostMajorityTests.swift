@@ -164,4 +164,28 @@ struct LostMajorityTests {
         }
         #expect(cluster.nodes.allSatisfy { $0.halt == nil })
     }
+
+    @Test(
+        "is the coordination group beside running nodes only if none of them leads it",
+        arguments: [false, true])
+    func coordinationBesideOthers(isLost: Bool) throws {
+        let group = GroupNumbers.coordination
+        var cluster = try Cluster(3, shards: 1)
+        let isLed = cluster.waitForLeaders()
+        #expect(isLed)
+        cluster.pass(.seconds(2))
+        let term = try #require(cluster.nodes[2].instance?.consensus(of: group)?.term)
+        cluster.kill(2)
+        if isLost {
+            for node in 0...1 { cluster.kill(node) }
+            cluster.nodes[1].files = SortedMap()
+            try cluster.start(1)
+        }
+        cluster.nodes[2].plan.lostCoordinationTerm = term
+        try cluster.start(2)
+        cluster.pass(.seconds(5))
+        let raft = try #require(cluster.nodes[2].instance?.consensus(of: group))
+        #expect((raft.era > term.era) == isLost)
+        #expect(cluster.leader(of: group) != nil)
+    }
 }
