@@ -91,6 +91,8 @@ class Upgrade(unittest.TestCase):
         cluster.kill(2)
         term = re.findall(line + r" (\d+)", cluster.log())[-1]
         cluster.start_node(2, "--recover-coordination", term)
+        # Otherwise the others may elect a leader first, and n3 would refuse the recovery.
+        cluster.await_line("[replication.recovered_group]")
         cluster.start()
         for _ in attempts("the newest format at n3", 30):
             if cluster.order("upgrade", "--node", 3)["format"] == NEWEST_FORMAT:
