@@ -85,17 +85,21 @@ extension MembershipCommand {
         }
     }
 
-    /// Whether a second execution would change nothing.
+    /// Whether the router may send the command again when its outcome is unknown. The sequence
+    /// command, opposite, repeat must end like the first two alone.
     public var isRepeatable: Bool {
         switch self {
         case .app(let command): command.isRepeatable
         case .partition(let command): command.isRepeatable
         case .access(let command): command.isRepeatable
-        case .createDirect, .delivered, .answered, .awaitChanges: true
+        case .delivered, .answered, .awaitChanges: true
+        // A deletion frees the pair.
+        case .createDirect: false
         case .privacy(let command): command.withoutRequest?.isRepeatable ?? false
         // A late repeat would end log-ins that were made since.
         case .timeline(let command): command != .voidTokens
-        case .createGroup(let creation): !creation.key.isEmpty
+        // With `reuses`, the command may be referred to a group that does not know the key.
+        case .createGroup(let creation): !creation.key.isEmpty && !creation.reuses
         case .group(let command):
             if case .createInvite(_, let key) = command.change { !key.isEmpty } else { false }
         // A late repeat of an addition would bring back a member who was removed since.

@@ -31,9 +31,10 @@ public enum AppCommand: Hashable, Sendable {
     /// Whether a late second execution would change nothing.
     public var isRepeatable: Bool {
         switch self {
-        case .createUser, .createGroup, .createDirect, .report, .moveHook, .audit, .closeReport:
-            true
-        case .createChat(let chat): chat.external != nil || chat.plain.isRepeatable
+        case .report, .moveHook, .audit, .closeReport: true
+        // A deletion frees the external id.
+        case .createUser, .createGroup, .createDirect: false
+        case .createChat(let chat): chat.external == nil && chat.plain.isRepeatable
         case .logIn, .editProfile, .createKey, .revokeKeys, .editData: false
         }
     }
