@@ -98,4 +98,14 @@ struct LateRepeatTests {
         try cluster.decide(.account(AccountCommand(user, .delete)))
         try expectRepeatKeeps(.app(.user(external: "4711")))
     }
+
+    // MARK: Descriptions
+
+    @Test mutating func `keeps a later description of a device`() throws {
+        let device = try logIn().id.device
+        try call(account(.describeDevice(device, ClientDescription(name: "app", version: "1"))))
+        try cluster.decide(
+            account(.describeDevice(device, ClientDescription(name: "app", version: "2"))))
+        try expectRepeatKeeps(.devices(of: users[0]))
+    }
 }
