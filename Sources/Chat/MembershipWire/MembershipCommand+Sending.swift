@@ -108,7 +108,7 @@ extension MembershipCommand {
         case .keyPackages: false
         case .account(let command):
             switch command.change {
-            case .refresh, .logOut, .delete, .erase: true
+            case .logOut, .delete, .erase: true
             // A late repeat would undo a change that was made since.
             default: false
             }

@@ -31,7 +31,8 @@ public enum AccessCommand: Hashable, Sendable {
     /// Whether a second execution would change nothing.
     var isRepeatable: Bool {
         switch self {
-        case .refresh: true
+        // Once the next token is used, a repeat looks like theft and ends the log-in.
+        case .refresh: false
         // A repeated code would count as a wrong one.
         case .change(_, .account(let change), let caller):
             (change == .delete || change == .erase) && caller.proof?.code == nil

@@ -108,4 +108,21 @@ struct LateRepeatTests {
             account(.describeDevice(device, ClientDescription(name: "app", version: "2"))))
         try expectRepeatKeeps(.devices(of: users[0]))
     }
+
+    // MARK: Refreshes
+
+    @Test(arguments: [ClusterFormat.third, .fourth])
+    mutating func `ends no log-in that was refreshed again`(format: ClusterFormat) throws {
+        let (id, issued) = (try logIn().id, WallTime(milliseconds: cluster.now))
+        let refreshes = try (0..<2).map { serial in
+            let use = RefreshUse(
+                device: id.device, generation: id.generation, logIn: 5, serial: UInt32(serial),
+                issued: issued)
+            let command = MembershipCommand.access(.refresh(users[0], use, LogInTerms()))
+            return try #require(command.command(in: format))
+        }
+        try call(refreshes[0])
+        for refresh in refreshes { try cluster.decide(refresh) }
+        try expectRepeatKeeps(.logIns(of: users[0]))
+    }
 }
