@@ -31,7 +31,9 @@ public enum AppCommand: Hashable, Sendable {
     /// Whether a late second execution would change nothing.
     public var isRepeatable: Bool {
         switch self {
-        case .report, .moveHook, .audit, .closeReport: true
+        case .moveHook, .audit, .closeReport: true
+        // After an erasure, a repeat would store the reported message again.
+        case .report: false
         // A deletion frees the external id.
         case .createUser, .createGroup, .createDirect: false
         case .createChat(let chat): chat.external == nil && chat.plain.isRepeatable

@@ -125,4 +125,15 @@ struct LateRepeatTests {
         for refresh in refreshes { try cluster.decide(refresh) }
         try expectRepeatKeeps(.logIns(of: users[0]))
     }
+
+    // MARK: Reports
+
+    @Test mutating func `brings back no reported message of an erased user`() throws {
+        var report = Report(from: users[1], user: users[0], reason: "abuse", text: "")
+        report.message = ReportedMessage(
+            chat: ChatID(1), seq: SequenceNumber(2), entry: #"{"text":"fool"}"#)
+        try call(.app(.report(report)))
+        try cluster.decide(account(.erase))
+        try expectRepeatKeeps(.app(.reports(before: ReportID(.max), limit: 10)))
+    }
 }
