@@ -75,6 +75,8 @@ public struct HookDispatcher: Sendable {
     public var observations: [Observation] = []
     /// The one in force. Groups of earlier formats cannot be asked for the app's ids.
     public var format = ClusterFormat.first
+    /// The message groups in which this node has seen a position for each of the `entryReaders`.
+    public var preparedGroups = SortedMap<ReplicaGroupID, Bool>()
 
     public init(_ hooks: [HookSettings], push: PushSettings) {
         destinations =
@@ -86,6 +88,12 @@ public struct HookDispatcher: Sendable {
     public var isEmpty: Bool { destinations.isEmpty }
     public var hasDirectives: Bool { !directives.isEmpty || !observations.isEmpty }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
+
+    /// The names under which a message group keeps the positions of the hooks that take entries.
+    public func entryReaders(of group: ReplicaGroupID) -> [Bytes] {
+        destinations.flatMap { Self.readers(of: group, for: $0) }
+            .compactMap { ($0 as? EntryReader)?.backlog?.name }
+    }
 
     // MARK: For operators
 

@@ -3,7 +3,10 @@ import ClusterRequests
 import Gateway
 import Hooks
 import MembershipWire
+import MessageWire
 import NodeReplicas
+import Placement
+import Replication
 
 /// What the readers of hooks want from the rest of the node.
 extension NodeInstance {
@@ -13,6 +16,25 @@ extension NodeInstance {
         let led = stopping == nil ? replicas.servedGroups : []
         hooks.format = tables.format
         hooks.timeDidAdvance(to: agreed(moment), leading: led, accounts: tables.accounts)
+    }
+
+    /// Call it before the leader proposes a command. A new hook begins at the end of all chats, and
+    /// its reader's first move comes later than the commands that have waited for this leader.
+    mutating func proposeNewHooks(in group: ReplicaGroupID) {
+        guard hooks.preparedGroups[group] == nil, GroupNumbers.storesMessages(group),
+            tables.format >= .rules
+        else { return }
+        let unknown = hooks.entryReaders(of: group).filter {
+            let query = MessageQuery.backlog(reader: $0, after: ChatID(0), except: [])
+            return replicas.answer(query, of: group) == .refused(.notFound)
+        }
+        if unknown.isEmpty { hooks.preparedGroups[group] = true }
+        // The router gives no request this id, so it ignores the replies.
+        let requester = Requester(node: plan.node, request: RequestID(0))
+        for reader in unknown {
+            let move = MessageCommand.moveHook(reader: reader, past: [], postponed: [])
+            replicas.propose(move.encoded(), for: requester, in: group)
+        }
     }
 
     mutating func carryOutHooks(at moment: Moment, into directives: inout [NodeDirective]) {

@@ -162,7 +162,9 @@ extension NodeInstance {
         case .decision:
             outboxes.proposed(by: requester, in: request.group)
             replicas.propose(request.payload, for: requester, in: request.group)
-        case .command: replicas.propose(request.payload, for: requester, in: request.group)
+        case .command:
+            if !hooks.isEmpty { proposeNewHooks(in: request.group) }
+            replicas.propose(request.payload, for: requester, in: request.group)
         }
     }
 
