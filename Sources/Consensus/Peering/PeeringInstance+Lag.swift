@@ -6,9 +6,11 @@ import Base
 /// nothing else would end the wait for what the link carries, such as revocations. For the same
 /// reason a quicker way exists: the one through that leader.
 extension PeeringInstance {
-    /// A trial of the direct way passes only well below this, so the link does not go back and
-    /// forth.
+    /// With the default `greetingTimeout`, a trial of the direct way gets 2 s, or three round trips
+    /// of the detour. These two limits make it fail while the lag lasts, so the link does not go
+    /// back and forth.
     private static var roundTripMaximum: Duration { .seconds(3) }
+    private static var speedUpMinimum: Int { 3 }
     /// After a pause of this process, and when the peer has become slow for everybody, the
     /// measurements need a few seconds to show it.
     private static var laggingChecksMaximum: Int { 3 }
@@ -21,9 +23,13 @@ extension PeeringInstance {
         guard links[index].dials, links[index].channel == .consensus,
             let roundTrip = meters[peer]?.lag(at: now), roundTrip > Self.roundTripMaximum,
             let helper = helpers(for: peer).firstIndex(where: {
-                time(through: $0, to: peer, at: now).map { $0 * 2 < roundTrip } == true
+                time(through: $0, to: peer, at: now).map { $0 * Self.speedUpMinimum < roundTrip }
+                    == true
             })
-        else { return links[index].watch.laggingChecks = 0 }
+        else {
+            links[index].watch.laggingChecks = 0
+            return
+        }
         links[index].watch.laggingChecks += 1
         guard links[index].watch.laggingChecks > Self.laggingChecksMaximum else { return }
         directives.append(.observe(.lagging(peer, roundTrip: roundTrip)))

@@ -29,6 +29,10 @@ struct Pair {
     var stuck: Set<End> = []
     /// Ways on which a connection sticks at its first large frame.
     var narrow: Set<Way> = []
+    /// How long bytes take on these ways.
+    var lags: [Way: Duration] = [:]
+    /// What lags, in the order in which it was sent.
+    private var underWay: [(to: End, bytes: Bytes, due: Instant)] = []
     /// The network puts this id into each challenge.
     var forgedID: ClusterID?
 
@@ -91,6 +95,11 @@ struct Pair {
 
     mutating func advance(_ duration: Duration) {
         now = Moment(monotonic: now.monotonic + duration, wall: now.wall)
+        while let index = underWay.firstIndex(where: { $0.due <= now.monotonic }) {
+            let (end, bytes, _) = underWay.remove(at: index)
+            guard wires[end] != nil else { continue }
+            run(end.node) { $0.received(end.connection, bytes, at: $1, into: &$2) }
+        }
         for node in ids where !dead.contains(node) {
             run(node) { $0.timeDidAdvance(to: $1, into: &$2) }
         }
@@ -124,6 +133,12 @@ struct Pair {
             }
             guard !stuck.contains(end) else { return }
             let arriving = forged(bytes)
+            // No bytes overtake earlier ones of their connection.
+            let earlier = underWay.last { $0.to == other }?.due ?? now.monotonic
+            let due = max(earlier, now.monotonic + (lags[Way(from: node, to: other.node)] ?? .zero))
+            guard due == now.monotonic, !underWay.contains(where: { $0.to == other }) else {
+                return underWay.append((other, arriving, due))
+            }
             run(other.node) { $0.received(other.connection, arriving, at: $1, into: &$2) }
         case .close(let connection):
             cut(End(node: node, connection: connection))

@@ -43,6 +43,7 @@ struct LogEventTests {
         .peering(.opened(peer, .bulk)), .peering(.lost(peer, .consensus)),
         .peering(.unreachable(peer)), .peering(.detoured(peer, through: NodeID(3))),
         .peering(.stuck(peer, .bulk)), .peering(.lostLargeFrame(peer)),
+        .peering(.lagging(peer, roundTrip: .seconds(4))),
         .peering(.rejected(ConnectionID(5), .wrongSecret(peer))),
         .peering(.rejected(ConnectionID(5), .staleIncarnation)),
         .peering(.rejected(ConnectionID(5), .frame(.notOurProtocol(magic: 1)))),
@@ -400,6 +401,7 @@ struct LogEventTests {
         node.started_shutdown info
         node.stopped info
         node.unfenced info
+        peering.closed_lagging_connection warn peer
         peering.closed_stuck_connection warn peer channel
         peering.connected info peer channel
         peering.dropped_malformed_message warn peer reason
