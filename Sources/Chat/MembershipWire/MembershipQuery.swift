@@ -20,7 +20,7 @@ public enum MembershipQuery: Hashable, Sendable {
     case chatList(user: UserID, since: LogIndex)
     case revocations(after: LogIndex)
     /// The leader holds the answer back until all nodes know of its group's last revocation.
-    /// Leaders of format 5 refuse it.
+    /// Leaders of release 0.7 refuse it.
     case awaitRevocations(RevocationScope)
     case devices(of: UserID)
     case friends(of: UserID)

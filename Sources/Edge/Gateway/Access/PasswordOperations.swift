@@ -134,13 +134,23 @@ struct RemovePassword: Operation, ProvenOperation {
         errors: [.wrongCredentials])
 
     var check: ProofCheck
+    private let user: UserID
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         try request.requireFourthFormat(for: Self.endpoint)
-        check = try ProofCheck(request)
+        (user, check) = (request.user, try ProofCheck(request))
     }
 
     func begin() -> Step { check.decide(.removePassword) }
+
+    func resume(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        // A repeat finds no password and succeeds, so it waits as a refusal does: see `holdBack`.
+        case .membership(.recorded): .ask(.lookUp(.awaitRevocations(RevocationScope(user))))
+        case .found: .end(.noContent)
+        default: answer.recorded
+        }
+    }
 }
 
 extension Step {

@@ -85,7 +85,7 @@ struct RevokeKeys: AdminOperation {
         return switch response {
         case .membership(.revoked): [.audit, respond(input)]
         case .membership(.refused(.notFound)):
-            [.run(RefuseAfterRevocations(refusal: .refuse(404, unknown), change: change))]
+            [.run(AwaitRevocations(user: nil, change: change, then: [.refuse(404, unknown)]))]
         default: nil
         }
     }

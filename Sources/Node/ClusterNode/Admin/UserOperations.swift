@@ -107,10 +107,12 @@ struct ChangeUser: AdminOperation {
                 return account.resetObstacle.map { [.refusing($0)] }
             }
         }
-        if response.isNotFound, [.revoke, .revokeLogIn, .erase].contains(input.body.action) {
+        let isNotFound: Bool =
+            response == .found(.refused(.notFound)) || response == .membership(.refused(.notFound))
+        if isNotFound, [.revoke, .revokeLogIn, .erase].contains(input.body.action) {
             let hasUnknownID = user != nil && input.body.id != nil
             let refusal = hasUnknownID ? unknownID : AdminDirective(failing: response)
-            return [.run(RefuseAfterRevocations(refusal: refusal, change: change))]
+            return [.run(AwaitRevocations(user: user, change: change, then: [refusal]))]
         }
         guard let user, let change else { return nil }
         let show = ShowUser(input: .id(user))
@@ -121,6 +123,8 @@ struct ChangeUser: AdminOperation {
         case .membership(.refused(.notFound)) where input.body.id != nil: [unknownID]
         case .membership(.revoked) where input.body.action == .erase:
             [.run(TellEveryGroup(.erase(user), as: change, then: show))]
+        case .membership(.recorded) where input.body.action == .removePassword:
+            [.run(AwaitRevocations(user: user, change: change, then: [.audit, .run(show)]))]
         case .membership(.revoked), .membership(.recorded): [.audit, .run(show)]
         default: nil
         }

@@ -1,0 +1,22 @@
+import AdminWire
+import Base
+import ClusterRequests
+import MembershipWire
+
+/// Ends a request that has found nothing to revoke, once all nodes know of the revocations so far.
+/// The request may be the repeat of one that has ended with a timeout.
+struct AwaitRevocations: AdminSteps {
+    /// Nil if the account was not found, so that any membership group may have had it.
+    let user: UserID?
+    let change: AuditedChange.Request?
+    let then: [AdminDirective]
+
+    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        [.ask(.lookUp(.awaitRevocations(user.map(RevocationScope.init) ?? .allPartitions)))]
+    }
+
+    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+        // The refusal by a leader of release 0.7 counts too, as it does in the gateway.
+        if case .found = response { then } else { nil }
+    }
+}
