@@ -124,6 +124,19 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     /// One node restarts with much longer Raft timeouts, as during a rolling change. The next time
     /// it gets the usual ones back.
     case otherTimeouts
+    /// A pause during which the node's monotonic clock stands still, as in a suspended machine.
+    case suspend
+    /// One link holds back what it carries until two elections have passed, and then delivers it.
+    case holdLink
+    /// One node's requests reach their leaders, but the replies are lost. Then its connections are
+    /// reset.
+    case loseReplies
+    /// One link falls up to 30 seconds behind, and is never silent.
+    case laggingLink
+    /// ZooKeeper clients send many large reads at once, and take the answers slowly.
+    case slowReader
+    /// One node restarts with other values of the settings that may differ from node to node.
+    case otherSettings
 
     // MARK: Only on real processes
 
@@ -184,7 +197,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
             .backUp, .harmRun,
             .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
             .fallBehind, .oneClockAhead, .loseDomain, .otherLife, .wipeGroup, .smallDisk,
-            .setReplicas, .cancelMove, .addresses, .refusingPartition, .otherTimeouts,
+            .setReplicas, .cancelMove, .addresses, .refusingPartition, .otherTimeouts, .suspend,
+            .holdLink, .loseReplies, .laggingLink, .slowReader, .otherSettings,
         ].contains($0)
     }
 }
