@@ -37,6 +37,8 @@ public struct FaultPlan: Sendable {
     public var hasBucket = false
     /// Whether further users and thieves try log-ins, proof, codes and identities.
     public var hasThefts = false
+    /// Whether further users revoke tokens, repeat these calls, and try the tokens at every node.
+    public var hasRevocations: Bool = false
     /// Whether an app checks all messages, and three further users try each of its answers.
     public var hasCheck = false
     /// Whether four further users check what is unread for them.

@@ -47,6 +47,7 @@ public struct PlanKey: Sendable {
         PlanKey("bucket", .flag(\.hasBucket), "attachments move into a faulty bucket"),
         PlanKey("check", .flag(\.hasCheck), "an app checks messages before they are published"),
         PlanKey("thefts", .flag(\.hasThefts), "further users, whose tokens and codes get stolen"),
+        PlanKey("revocations", .flag(\.hasRevocations), "further users, who revoke their tokens"),
         PlanKey("readers", .flag(\.hasReaders), "further users, who check what is unread"),
         PlanKey("phones", .flag(\.hasPhones), "further users, who check notifications and badges"),
         PlanKey("newMachines", .flag(\.replacesMachines), "all machines are replaced at the end"),

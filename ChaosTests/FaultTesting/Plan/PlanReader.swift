@@ -80,6 +80,7 @@ private struct PlanReader {
         if plan.hasDeletions { checkDeletions() }
         if plan.hasBucket { checkBucket() }
         if plan.hasThefts { checkThefts() }
+        if plan.hasRevocations { checkRevocations() }
         if plan.hasReaders { checkReaders() }
         if plan.hasPhones { checkPhones() }
         if plan.hasPush, plan.scenes == 0 { refuse("push", "needs \"scenes\"") }
@@ -126,6 +127,18 @@ private struct PlanReader {
         }
         if plan.acquaintances > 0 || plan.hasCorrespondents || plan.scenes > 0 {
             refuse("thefts", "does not fit \"acquaintances\", \"correspondents\" or \"scenes\"")
+        }
+    }
+
+    /// No token may expire. Scripted users act one kind after the other, so only the first kind
+    /// would meet the faults.
+    private mutating func checkRevocations() {
+        if hasClockJumps { refuse("revocations", "needs \"nemeses\" without jumps of clocks") }
+        if plan.acquaintances > 0 || plan.hasCorrespondents || plan.hasThefts || plan.hasReaders
+            || plan.hasDeletions || plan.hasCheck || plan.hasPhones || plan.hasBucket
+            || plan.scenes > 0
+        {
+            refuse("revocations", "does not fit other keys that add further users")
         }
     }
 

@@ -40,6 +40,9 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// Runs that had to serve while slow, those that were too slow for that, and those in which one
     /// node was much slower than the others.
     case servedWhileSlow, tooSlowToServe, loneSlowNodes
+    /// Revoking calls that ended with a success, with a refusal because an earlier attempt had done
+    /// the work, and with either while a link lagged.
+    case revocationsAccepted, revocationsFoundDone, revocationsWhileLagging
     /// What succeeded while a cluster was slow.
     case slowFailovers, slowTransfers, slowReplacements
     /// Reads that were sent to a leader after its successor had acknowledged a write.

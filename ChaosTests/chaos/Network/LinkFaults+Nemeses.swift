@@ -21,6 +21,9 @@ extension LinkFaults {
             "links are cut and whole in turns of `value` ms"),
         Nemesis(.slowLinks, cut, keys: all, "links delay bytes by about `value` ms"),
         Nemesis(
+            .laggingLink, .lasting(LinkLag.lengthMilliseconds), on: .leader, keys: all,
+            "one link falls up to `value` ms behind, and is never silent"),
+        Nemesis(
             .narrowLinks, .lasting(2_000...8_000), keys: all,
             "each connection carries `value` bytes a second"),
         Nemesis(.noise, cut, on: .all, keys: all, "`value` % of packets are lost and sent again"),
@@ -46,6 +49,7 @@ extension LinkFaults {
         .oneWay: (0...1, 0...1),
         .flap: (50...60_000, 200...2_000),
         .slowLinks: (1...10_000, 5...100),
+        .laggingLink: (1...LinkLag.peakMilliseconds.upperBound, LinkLag.peakMilliseconds),
         .narrowLinks: (100...1_000_000_000, 1_000...10_000),
         .noise: (1...50, 1...15),
         .largeFramesLost: (100...65_535, 1_400...1_400),
@@ -79,7 +83,7 @@ extension LinkFaults {
         if case .nodes(let far)? = step.to, let both = far.first(where: near.contains) {
             return "has \(both) in both \"on\" and \"to\""
         }
-        let needsOthers = step.kind == .partition || step.kind == .partialPartition
+        let needsOthers = [.partition, .partialPartition, .laggingLink].contains(step.kind)
         guard step.on == .all || Set(near).count == nodesCount, needsOthers || step.to != nil else {
             return nil
         }

@@ -52,7 +52,14 @@ final class LinkFaults: RunPart {
         let links = links(of: fault)
         guard !links.isEmpty else { return fault.refuse("no node is on the other side") }
         let rule = LinkRule(links, random: fault.random.stream(fault.random.next()))
-        Self.shape(rule, as: fault.kind, value: fault.step.value ?? 0)
+        if fault.kind == .laggingLink {
+            let length: Int64 = (fault.step.milliseconds ?? 0) * Nanoseconds.millisecond
+            rule.lag = LinkLag(
+                peakMilliseconds: fault.step.value ?? 0,
+                during: run.now...run.now.advanced(by: length))
+        } else {
+            Self.shape(rule, as: fault.kind, value: fault.step.value ?? 0)
+        }
         if hasSteadyDelay(fault) {
             // The round trip is the same if only one direction is slow.
             let share: Int64 = links.allSatisfy { links.contains($0.reversed) } ? 1 : 2
@@ -102,7 +109,8 @@ final class LinkFaults: RunPart {
             fault.nodes = others.prefix(fault.random.within(1...max(1, others.count / 2))).sorted()
             fault.step.on = .nodes(fault.nodes)
         }
-        if fault.kind == .partialPartition, fault.step.to == nil, let other = others.first {
+        let isOneLink: Bool = fault.kind == .partialPartition || fault.kind == .laggingLink
+        if isOneLink, fault.step.to == nil, let other = others.first {
             fault.others = [other]
             fault.step.to = .nodes(fault.others)
         }
@@ -120,7 +128,7 @@ final class LinkFaults: RunPart {
             far.filter { $0 != from && !spared.contains($0) }.map { Link(from: from, to: $0) }
         }
         let incoming = outgoing.map(\.reversed)
-        if hasSteadyDelay(fault), fault.nodes.count == 1 {
+        if hasSteadyDelay(fault) && fault.nodes.count == 1 || fault.kind == .laggingLink {
             return Set(fault.random.choice(of: [outgoing, incoming, outgoing + incoming]))
         }
         guard fault.kind == .oneWay else { return Set(outgoing + incoming) }

@@ -34,6 +34,7 @@ final class LinkRule {
     /// For each connection and direction.
     var bytesPerSecond: Int64?
     var damage: Damage?
+    var lag: LinkLag?
     /// Whether bytes that wait count as acknowledged, so that no kernel ends their connection.
     var isAcknowledging = false
     /// How often it has held up or changed something.
@@ -59,8 +60,9 @@ final class LinkRule {
     }
 
     /// In nanoseconds. TCP turns lost and overtaken packets into delays.
-    func drawDelay() -> Int64 {
+    func drawDelay(at now: WorldTime) -> Int64 {
         var delay = condition.delayMinimum + random.delay(around: condition.delayMean)
+        delay += lag?.delay(at: now) ?? 0
         if random.chance(condition.reordering) {
             delay += random.delay(around: Self.reorderingDelay)
         }

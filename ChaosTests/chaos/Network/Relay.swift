@@ -99,7 +99,7 @@ final class Relay {
     }
 
     private func enqueue(_ bytes: Bytes, from index: Int, at now: WorldTime) {
-        let delay = rules(of: index).reduce(0) { $0 + $1.drawDelay() }
+        let delay = rules(of: index).reduce(0) { $0 + $1.drawDelay(at: now) }
         sides[index].pieces.append(Piece(bytes: bytes, due: now.advanced(by: delay)))
         sides[index].bytesCount += bytes.count
     }

@@ -35,6 +35,9 @@ extension FaultPlan {
         if hasBucket { found.append(problem(with: "bucket", "chaos does not have \"bucket\"")) }
         if hasCheck { found.append(problem(with: "check", "chaos does not have \"check\"")) }
         if hasThefts { found.append(problem(with: "thefts", "chaos does not have \"thefts\"")) }
+        if hasRevocations {
+            found.append(problem(with: "revocations", "chaos does not have \"revocations\""))
+        }
         if hasPhones { found.append(problem(with: "phones", "chaos does not have \"phones\"")) }
         if hasReaders { found.append(problem(with: "readers", "chaos does not have \"readers\"")) }
         if hasIdleLocks {

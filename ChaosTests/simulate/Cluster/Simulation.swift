@@ -100,6 +100,7 @@ public struct Simulation: Sendable {
         if plan.hasDeletions { perform(Deletions(self)) }
         if plan.hasCheck { perform(CheckedSenders(self)) }
         if plan.hasThefts { perform(Thefts(self)) }
+        if plan.hasRevocations { perform(Revokers(self)) }
         if plan.hasReaders { perform(Readers(self)) }
         if plan.hasPhones { perform(Phones(self)) }
         let coldFiles = plan.hasBucket ? perform(ColdFiles(self)) : nil

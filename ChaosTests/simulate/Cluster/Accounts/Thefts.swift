@@ -255,7 +255,7 @@ struct Thefts: Caller {
 extension Thefts.LogIn {
     /// Nil for an answer without tokens. Only the tokens name their log-in; `TokenSigner` describes
     /// their bytes.
-    fileprivate init?(answer: JSONValue) {
+    init?(answer: JSONValue) {
         guard let token = answer["token"]?.bytes, let refresh = answer["refresh"]?.string,
             let bytes = Base64URL.decode(refresh)?.array
         else { return nil }

@@ -122,7 +122,7 @@ struct Acquaintances: Caller {
     private mutating func logOut() throws(Violation) {
         let old = people[0]
         if try call(Request(.logOut), as: old).status == 204 {
-            cluster.revoked.add(old.session)
+            cluster.revoked.add(old.session.token, of: old.user)
             cluster.offerRevokedTokens(to: chooseNode())
         }
         people[0] = try logIn(old.name)

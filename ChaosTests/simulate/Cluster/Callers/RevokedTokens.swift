@@ -4,7 +4,7 @@ import ClusterNode
 import FaultTesting
 import HTTPWire
 
-/// The tokens of acquaintances who have logged out.
+/// The tokens of acquaintances who have logged out, and those that `Revokers` have revoked.
 ///
 /// A node reads the revocations of each membership group by itself, and serves when it has the
 /// first list. So it gets these tokens in the very turn in which it begins to serve.
@@ -17,15 +17,15 @@ struct RevokedTokens: Sendable {
     fileprivate var probes: [(connection: ConnectionID, node: Int, user: UserID)] = []
 
     /// Call it when the log-out is answered.
-    mutating func add(_ session: SessionAnswer) {
-        tokens = tokens.suffix(Self.tokensMaximum - 1) + [(session.user, session.token)]
+    mutating func add(_ token: Bytes, of user: UserID) {
+        tokens = tokens.suffix(Self.tokensMaximum - 1) + [(user, token)]
     }
 }
 
 extension SimulatedCluster {
     /// Call it after each turn.
     mutating func tryRevokedTokens(on node: Int) {
-        guard plan.acquaintances > 0 else { return }
+        guard plan.acquaintances > 0 || plan.hasRevocations else { return }
         let serves = nodes[node].process.readFirst { $0.acceptsClients } == true
         let process = serves ? nodes[node].processNumber : nil
         guard revoked.serving[node] != process else { return }

@@ -14,6 +14,7 @@ extension Nemesis {
     ]
     private static let lastingOnNodes: [NemesisKind] = [
         .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .slowLinks,
+        .laggingLink,
         .clockDrift, .wallJump, .diskStall, .logStall, .slowDisk, .diskFull, .rollBack,
         .loseDomain, .smallDisk, .refusingPartition,
     ]

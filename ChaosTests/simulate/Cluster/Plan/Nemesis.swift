@@ -103,7 +103,7 @@ struct Nemesis: Sendable {
         case .transferLeader: requestChange(.transfer, &cluster)
         case .partition: partition(&cluster)
         case .isolate: isolate(node, &cluster)
-        case .laggingLink: unreachable("not built")
+        case .laggingLink: lagLink(node, &cluster)
         case .isolateLeader: isolate(someLeader(cluster) ?? node, &cluster)
         case .isolateNextLeader: cluster.triggeredFaults.append(.newLeader)
         case .refusingPartition: refuseConnections(of: someLeader(cluster) ?? node, &cluster)

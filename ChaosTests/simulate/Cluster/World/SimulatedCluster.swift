@@ -48,6 +48,7 @@ public struct SimulatedCluster: Sendable {
     /// Those whose responses somebody waits for.
     var directCalls = SortedMap<ConnectionID, DirectCall>()
     var revoked = RevokedTokens()
+    var lag: LagLedger = LagLedger()
     var thefts = TheftLedger()
     var app: SimulatedApp
     var senderSocket: SenderSocket?
