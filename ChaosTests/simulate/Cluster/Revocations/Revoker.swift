@@ -32,8 +32,8 @@ struct Revoker: Sendable {
 
     var isProbing: Bool { stage == .probeBefore || stage == .probeAfter }
 
-    /// The request of this stage. That of a probe needs no group, so a node answers from what it
-    /// knows.
+    /// The request of this stage. A node answers a probe with a token from what it knows, but looks
+    /// up a key in the membership group.
     var request: Request {
         switch stage {
         case .register: return Request(.register, name: name)
