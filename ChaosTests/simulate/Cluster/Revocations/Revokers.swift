@@ -35,7 +35,8 @@ struct Revokers: Caller {
     /// Longer than a node waits before it answers `timeout`.
     private static let longTimeout: Int64 = 12 * Nanoseconds.second
     private static let retryDelay: Int64 = 200 * Nanoseconds.millisecond
-    /// The mean time between two scripts of a client.
+    /// The mean time for which a client holds a token before it revokes it. So most clients have
+    /// one when a fault begins, and revoke it before a node that is cut off has fenced itself.
     private static let meanPause: Int64 = 1_500 * Nanoseconds.millisecond
 
     var world: Simulation
@@ -72,9 +73,7 @@ struct Revokers: Caller {
 
     private mutating func newClient(_ way: RevocationRecord.Way) -> Client {
         scriptsCount += 1
-        return Client(
-            script: Revoker(way, name: "revoker-\(scriptsCount)"),
-            sendsAt: world.now.advanced(by: random.delay(around: Self.meanPause)))
+        return Client(script: Revoker(way, name: "revoker-\(scriptsCount)"), sendsAt: world.now)
     }
 
     /// Reports the first violation of each rule for each way.
@@ -165,6 +164,9 @@ struct Revokers: Caller {
         }
         guard client.script.stage != stage else { return }
         (client.stageBegan, client.slowNodes) = (nil, [])
+        if client.script.stage == .revoke {
+            client.sendsAt = world.now.advanced(by: random.delay(around: Self.meanPause))
+        }
         if client.script.stage == .probeAfter { noteRevocation(by: client.script) }
     }
 
