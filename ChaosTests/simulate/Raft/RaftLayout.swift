@@ -71,9 +71,10 @@ public struct RaftLayout: Sendable {
         settings.commitNoticeDelay = .milliseconds(random.choice(of: [0, 10, 10, 40]))
     }
 
-    /// A random half of all faults. A few seeds get all of them, or none.
+    /// A random half of all faults. A few seeds get all of them, or none. `RaftRun` adds
+    /// `refusingLeader`.
     private static func swarm(_ random: inout SeededRandom) -> [RaftFaultKind] {
-        let all = RaftFaultKind.allCases
+        let all = RaftFaultKind.allCases.filter { $0 != .refusingLeader }
         switch random.below(20) {
         case 0: return []
         case 1: return all

@@ -21,6 +21,8 @@ public enum RaftFaultKind: String, CaseIterable, Sendable {
     case partition
     case isolate
     case isolateLeader
+    /// The leader lives on, but its connections are reset and refused, as if it had died.
+    case refusingLeader
     /// One host can send but not receive, or the reverse.
     case oneWay
     /// Two halves communicate only through one host between them.

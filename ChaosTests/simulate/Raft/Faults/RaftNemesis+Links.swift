@@ -19,6 +19,15 @@ extension RaftNemesis {
         }
     }
 
+    mutating func refuseConnections(of host: Int, _ world: inout RaftWorld) {
+        for peer in world.hosts.indices where peer != host {
+            world.noticeEnd(of: host, peer, isRefused: true)
+            world.noticeEnd(of: peer, host, isRefused: true)
+        }
+        isolate(host, &world)
+        world.links.refusingHost = host
+    }
+
     mutating func cutOneWay(_ host: Int, _ world: inout RaftWorld) {
         let isDeaf = random.chance(0.5)
         change(&world) { from, to, link in

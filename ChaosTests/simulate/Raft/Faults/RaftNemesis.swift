@@ -72,6 +72,7 @@ struct RaftNemesis: Sendable {
         case .partition: partition(&world)
         case .isolate: isolate(host, &world)
         case .isolateLeader: isolate(leader, &world)
+        case .refusingLeader: refuseConnections(of: leader, &world)
         case .oneWay: cutOneWay(host, &world)
         case .bridge: bridge(&world)
         case .chain: chain(&world)

@@ -24,6 +24,7 @@ struct RaftClients: Sendable {
     private(set) var acknowledged = LogIndex.zero
     private(set) var writesCount = 0
     private(set) var readsCount = 0
+    var deposedReadsCount: Int = 0
     /// Clients begin no new operations.
     var isStopped = false
 

@@ -66,6 +66,11 @@ extension RaftWorld {
         case .done(let index):
             transcript.mix(UInt64(bitPattern: now.nanoseconds), index.rawValue)
             clients.end(client, at: index, into: &violations)
+            if let deposed = deposedLeader, clients.all[client].kind != .read {
+                clients.all[client].target = deposed
+                clients.deposedReadsCount += 1
+                return begin(client, .read)
+            }
             if !clients.isStopped { scheduleClient(client) }
         case .refused(let leader):
             let isKnown = leader != nil && leader != clients.all[client].target
@@ -75,6 +80,25 @@ extension RaftWorld {
             clients.all[client].givesUpAt = now.nanoseconds + pause
             events.schedule(
                 .client(client, operation: answer.operation), at: now.advanced(by: pause))
+        }
+    }
+
+    /// The host that refuses connections, while it still leads although a later term has a leader.
+    ///
+    /// That lasts a fraction of a second, so random operations would seldom show a stale read.
+    /// Clients write at the successor as soon as it leads, and then read at this host.
+    private var deposedLeader: Int? {
+        guard let host = links.refusingHost, hosts[host].isUp, hosts[host].raft.role == .leader,
+            leader != host
+        else { return nil }
+        return host
+    }
+
+    mutating func writeAtSuccessor(_ host: Int) {
+        guard deposedLeader != nil else { return }
+        for client in clients.all.indices where !clients.all[client].isWaiting {
+            clients.all[client].target = host
+            begin(client, .write(count: 1))
         }
     }
 

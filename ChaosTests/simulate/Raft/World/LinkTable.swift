@@ -20,6 +20,8 @@ struct LinkTable: Sendable {
     let hosts: Int
     private let delayMean: Int64
     private var links: [RaftLink]
+    /// Connections to and from this host are refused, although processes listen.
+    var refusingHost: Int?
 
     /// The minimum delay of a message in nanoseconds.
     static let delayMinimum = 50 * Nanoseconds.microsecond
@@ -37,6 +39,7 @@ struct LinkTable: Sendable {
 
     /// Restores all links. Messages in flight keep their order.
     mutating func clear() {
+        refusingHost = nil
         for index in links.indices {
             let lastArrival = links[index].lastArrival
             links[index] = RaftLink(delayMean: delayMean)

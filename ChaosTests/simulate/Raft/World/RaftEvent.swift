@@ -9,7 +9,7 @@ enum RaftEvent: Sendable {
     case wake(host: Int, incarnation: UInt32)
     /// The running sync of a host has ended.
     case synced(host: Int, incarnation: UInt32)
-    /// The connection of `host` to `peer` broke. `refused` means that the peer's process is gone.
+    /// The connection of `host` to `peer` broke. `refused` means that a new one was refused.
     case connectionLost(host: Int, peer: Int, refused: Bool)
     case start(host: Int)
     case request(ClientRequest, host: Int)

@@ -45,7 +45,8 @@ extension RaftWorld {
     }
 
     mutating func loseConnection(_ host: Int, _ peer: Int, refused: Bool) {
-        guard hosts[host].isUp, !(refused && hosts[peer].isUp) else { return }
+        let accepts: Bool = hosts[peer].isUp && ![host, peer].contains(links.refusingHost)
+        guard hosts[host].isUp, !(refused && accepts) else { return }
         if hosts[host].status == .paused {
             hosts[host].backlog.append(
                 .connectionLost(host: host, peer: peer, refused: refused))

@@ -64,7 +64,8 @@ extension RaftWorld {
                 * processRandom.within(1...100 as ClosedRange<Int64>))
     }
 
-    private mutating func noticeEnd(of host: Int, _ observer: Int, isRefused: Bool) {
+    /// The observer loses its connection to `host`, dials again and is refused.
+    mutating func noticeEnd(of host: Int, _ observer: Int, isRefused: Bool) {
         guard isRefused, !links[host, observer].isBlocked, !links[observer, host].isBlocked else {
             return
         }

@@ -221,7 +221,8 @@ struct RaftWorld: Sendable {
             hosts[host].wasRemoved = true
             replaceReplica(host)
         case .configurationCommitted: changesCount += 1
-        case .becamePreCandidate, .becameCandidate, .becameLeader, .truncated,
+        case .becameLeader: writeAtSuccessor(host)
+        case .becamePreCandidate, .becameCandidate, .truncated,
             .configurationChanged, .transferBegan, .transferEnded, .founded:
             break
         }

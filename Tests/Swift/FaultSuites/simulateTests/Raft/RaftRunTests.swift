@@ -46,6 +46,17 @@ struct RaftRunTests {
         #expect(result.changesCount > layout.initialVoters)
     }
 
+    @Test("a living leader that refuses connections is replaced, and answers no stale read")
+    func refusingLeader() {
+        var layout = RaftLayout()
+        layout.faultSeconds = 20
+        layout.faults = [.refusingLeader]
+        var run = RaftRun(seed: 1, layout: layout)
+        let result = run.run()
+        #expect(result.violations.isEmpty)
+        #expect(result.deposedReadsCount > 0)
+    }
+
     // MARK: Clocks of very different rates
 
     /// The runs above let clock rates differ by only a tenth.
