@@ -11,7 +11,7 @@ public enum OperatorIsTold {
     /// Faults that stop a node or a link. Others, such as a slow link, may be too mild to tell.
     private static let severe: Set<NemesisKind> = [
         .killOne, .killLeader, .killSeveral, .killAll, .stayAway, .gracefulRestart, .pause,
-        .powerOffOne, .powerOffAll, .partition, .isolate, .isolateLeader, .oneWay,
+        .powerOffOne, .powerOffAll, .partition, .isolate, .isolateLeader, .oneWay, .suspend,
         .partialPartition, .refusingPartition, .diskStall, .logStall, .logHangs, .diskFull,
         .loseDomain,
     ]

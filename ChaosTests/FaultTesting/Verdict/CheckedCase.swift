@@ -45,6 +45,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case revocationsAccepted, revocationsFoundDone, revocationsWhileLagging
     /// What succeeded while a cluster was slow.
     case slowFailovers, slowTransfers, slowReplacements
+    /// Raft messages of an earlier term that a held link delivered after its leader's re-election.
+    case oldMessagesToLeaders, oldMessagesToFollowers
     /// Reads that were sent to a leader after its successor had acknowledged a write.
     case pagesAtDeposedLeaders, znodesAtDeposedLeaders
 

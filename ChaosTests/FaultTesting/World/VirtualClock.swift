@@ -65,6 +65,11 @@ public struct VirtualClock: Sendable {
         driftPartsPerMillion = partsPerMillion
     }
 
+    /// Lets the monotonic clock go on from `instant`, as if it had stood still since it showed that.
+    public mutating func resume(from instant: Instant, at time: WorldTime) {
+        (anchorMonotonic, anchorWorld) = (instant.nanoseconds, time.nanoseconds)
+    }
+
     /// Sets how far the wall clock is ahead of the correct time.
     public mutating func setWall(offsetMilliseconds: Int64) {
         wallOffsetMilliseconds = offsetMilliseconds

@@ -196,6 +196,7 @@ public struct Simulation: Sendable {
         coordination.takeDeliveries(&cluster)
         if phase != .restored { leaderReaders?.advance(&workload, &coordination, &cluster) }
         nemesis.isolateNewLeader(&cluster)
+        if cluster.heldLink != nil { cluster.reelectLeaderOfHeldLink() }
         eventsCount += 1
         return true
     }

@@ -15,6 +15,7 @@ extension Nemesis {
     private static let lastingOnNodes: [NemesisKind] = [
         .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .slowLinks,
         .laggingLink,
+        .suspend, .holdLink,
         .clockDrift, .wallJump, .diskStall, .logStall, .slowDisk, .diskFull, .rollBack,
         .loseDomain, .smallDisk, .refusingPartition,
     ]
@@ -33,6 +34,7 @@ extension Nemesis {
         if plan.steadyClients > 0 {
             found.append(plan.problem(with: "steadyClients", "the simulator has no steady clients"))
         }
+        found += plan.problemsOfHeldLinks
         found += plan.problemsOfCorrespondents
         for key in ["pauseSecondsMaximum", "accounts.passwordHashCost"] where plan.lines[key] != nil
         {
@@ -45,7 +47,7 @@ extension Nemesis {
                 "to": step.to != nil && step.kind != .partialPartition,
                 "seconds": step.milliseconds != nil && !lasts,
                 "files": step.files != nil && (step.kind, step.files) != (.diskStall, "wal-"),
-                "value": step.value != nil, "run": step.run != nil,
+                "value": step.value != nil && step.kind != .holdLink, "run": step.run != nil,
             ]
             found += refused.filter(\.value).keys.sorted().map {
                 .init(line: step.line, "the simulator's \"\(step.kind)\" cannot honour \"\($0)\"")

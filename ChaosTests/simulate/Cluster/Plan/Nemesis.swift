@@ -9,6 +9,7 @@ struct Nemesis: Sendable {
     /// A fault that lasts for a time.
     enum ActiveFault: Sendable {
         case paused(node: Int)
+        case heldLink
         case links
         case slowDisk(node: Int)
         case fullDisk(node: Int)
@@ -94,7 +95,7 @@ struct Nemesis: Sendable {
         case .stayAway: stayAway([node], &cluster)
         case .loseQuorum, .logInWithoutQuorum: loseQuorum(&cluster)
         case .pause: pause(node, &cluster)
-        case .suspend: unreachable("not built")
+        case .suspend: suspend(someLeader(cluster) ?? node, &cluster)
         case .damage: damage(node, &cluster)
         case .harmRun: cluster.harmRun(on: node, random: &random)
         case .wipe: if cluster.canLoseDisk(node) { cluster.wipe(node) }
@@ -108,7 +109,7 @@ struct Nemesis: Sendable {
         case .isolateNextLeader: cluster.triggeredFaults.append(.newLeader)
         case .refusingPartition: refuseConnections(of: someLeader(cluster) ?? node, &cluster)
         case .oneWay: cutOneWay(node, &cluster)
-        case .holdLink: unreachable("not built")
+        case .holdLink: holdLink(&cluster)
         case .partialPartition: cut(node, random.below(cluster.nodes.count), &cluster)
         case .noise: makeNoise(&cluster)
         case .slowLinks: slowLinks(node, &cluster)
@@ -161,6 +162,7 @@ struct Nemesis: Sendable {
     mutating func endFault(_ index: Int, _ cluster: inout SimulatedCluster) {
         switch activeFaults[index] {
         case .paused(let node): cluster.resume(node)
+        case .heldLink: cluster.note("the held link delivers")
         case .links: clearLinks(&cluster)
         case .secondProcess: cluster.endSecondProcess()
         case .move(let group, let node):
@@ -211,14 +213,17 @@ struct Nemesis: Sendable {
         weekOffset + (node == 0 ? cluster.plan.wrongClockMinutes * 60_000 : 0)
     }
 
+    /// Returns when the fault ends.
+    @discardableResult
     mutating func endLater(
         _ fault: ActiveFault, milliseconds: ClosedRange<Int64>, _ cluster: inout SimulatedCluster
-    ) {
+    ) -> WorldTime {
         activeFaults.append(fault)
         let usual = random.within(milliseconds) * Nanoseconds.millisecond
         let span = stepLength ?? usual / 100 * cluster.plan.faultLengthPercent
         cluster.events.schedule(
             .faultEnds(activeFaults.count - 1), at: cluster.now.advanced(by: span))
+        return cluster.now.advanced(by: span)
     }
 
     // MARK: Processes

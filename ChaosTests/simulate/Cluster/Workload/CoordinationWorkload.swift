@@ -100,6 +100,9 @@ struct CoordinationWorkload: Sendable {
         guard !clients[client].isFinishing, clients[client].nextOperation <= now else { return }
         let pause = 1 + clients[client].random.delay(around: meanInterval)
         clients[client].nextOperation = now.advanced(by: pause)
+        // The client stays idle for `LeaderReaders`, whose read would wait behind other requests.
+        let endpoint: Endpoint = clients[client].endpoint(of: .session, clients[client].connection)
+        if cluster.isSuspended(behind: endpoint) { return }
         if cluster.plan.hasIdleLocks { return pollLock(client, &cluster) }
         beginOperation(client, &cluster)
     }

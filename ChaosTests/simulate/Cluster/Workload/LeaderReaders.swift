@@ -34,7 +34,8 @@ struct LeaderReaders: Sendable {
 
     /// Nil unless the plan has a fault that lets a leader overlap with its successor.
     init?(plan: FaultPlan) {
-        guard plan.has(.refusingPartition) || plan.has(.otherTimeouts) else { return nil }
+        let kinds: [NemesisKind] = [.refusingPartition, .otherTimeouts, .suspend, .holdLink]
+        guard kinds.contains(where: plan.has) else { return nil }
     }
 
     /// Call it after each event.
@@ -58,15 +59,14 @@ struct LeaderReaders: Sendable {
         lastEventAt = cluster.now
     }
 
+    /// The leader of a held link counts for as long as the link holds, also after its re-election.
     private static func deposedLeaders(
         of group: ReplicaGroupID, _ cluster: inout SimulatedCluster
     ) -> [Int] {
-        var leaders: [(node: Int, term: Term)] = []
-        for node in cluster.nodes.indices {
-            cluster.nodes[node].forEachReplica {
-                if $0.group == group, $0.role == .leader { leaders.append((node, $0.term)) }
-            }
+        if let held = cluster.heldLink, held.group == group, cluster.now < held.endsAt {
+            return [held.leader]
         }
+        let leaders: [(node: Int, term: Term)] = cluster.leaders(of: group)
         return leaders.filter { own in leaders.contains { $0.term > own.term } }.map(\.node)
     }
 

@@ -146,12 +146,14 @@ extension SimulatedCluster {
         guard nodes[node].status == .running else { return }
         transcript.note(now, "n\(node + 1) is paused")
         (nodes[node].status, nodes[node].stoppedAt) = (.paused, now)
+        nodes[node].stoppedClock = nil
         nodes[node].turnAt = nil
     }
 
     mutating func resume(_ node: Int) {
         guard nodes[node].status == .paused else { return }
         transcript.note(now, "n\(node + 1) resumes")
+        if let shown = nodes[node].stoppedClock { nodes[node].clock.resume(from: shown, at: now) }
         (nodes[node].status, nodes[node].runsSince) = (.running, now)
         coordination.expiries.resumed(node: node, at: now)
         scheduleTurn(node, at: now)

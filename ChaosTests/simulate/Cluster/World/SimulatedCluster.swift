@@ -57,6 +57,8 @@ public struct SimulatedCluster: Sendable {
     /// No fault begins before then.
     var quietUntil = WorldTime.start
     var badDay: BadDay?
+    /// That of the last `holdLink`.
+    var heldLink: HeldLink?
     /// The new leader that the nemesis must isolate.
     var leaderToIsolate: Int?
     /// Common offset of all wall clocks.
@@ -196,6 +198,7 @@ public struct SimulatedCluster: Sendable {
             case .node(let node):
                 guard isCurrentProcess(node, delivery.endpoint.processNumber) else { continue }
                 inspect(delivery, on: node)
+                if heldLink != nil { countHeldMessages(in: delivery, on: node) }
                 if let event = event(of: delivery, port: delivery.port) { notify(node, event) }
             }
         }

@@ -21,6 +21,8 @@ struct SimulatedNode: Sendable {
 
     let index: Int
     var clock: VirtualClock
+    /// What the monotonic clock showed at the last pause, if that pause stopped it.
+    var stoppedClock: Instant?
     var disk = VirtualDisk()
     var lanes = [DiskLane(), DiskLane()]
     /// Average duration of a sync in nanoseconds.

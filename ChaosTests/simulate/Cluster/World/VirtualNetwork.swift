@@ -190,6 +190,18 @@ public struct VirtualNetwork: Sendable {
         connections[number].acceptor.stalledUntil = time
     }
 
+    /// What one node sends over its open connections to another arrives in order, but not before
+    /// `time`. As behind a proxy, the sender's packets are acknowledged meanwhile.
+    public mutating func hold(from sender: Int, to receiver: Int, until time: WorldTime) {
+        for number in peerConnections(of: receiver) {
+            for side in [Side.dialler, .acceptor]
+            where connections[number][side].endpoint.place == .node(sender) {
+                connections[number][side].lastDue = max(connections[number][side].lastDue, time)
+            }
+        }
+        delayedUntil = max(delayedUntil, time)
+    }
+
     /// A stall runs its course, also after the other faults have ended.
     func hasStall(at now: WorldTime) -> Bool {
         delayedUntil > now

@@ -31,6 +31,16 @@ struct VirtualClockTests {
         #expect(clock.monotonic(at: time) == before)
     }
 
+    @Test("a monotonic clock that has stood still loses that time, and the wall clock does not")
+    func standingStill() {
+        var clock = VirtualClock(monotonicOffset: 1_000)
+        let shown = clock.monotonic(at: WorldTime(nanoseconds: 2_000_000_000))
+        clock.resume(from: shown, at: WorldTime(nanoseconds: 5_000_000_000))
+        let later = WorldTime(nanoseconds: 6_000_000_000)
+        #expect(clock.monotonic(at: later) == shown + .seconds(1))
+        #expect(clock.moment(at: later).wall == VirtualClock.wall(at: later))
+    }
+
     @Test("setting the wall clock does not change the monotonic one")
     func wall() {
         var clock = VirtualClock(monotonicOffset: 1_000)

@@ -76,6 +76,23 @@ struct SimulationTests {
         #expect(expiries > 0)
     }
 
+    @Test(
+        "a suspended leader is read at, and a held link delivers in the next term", .needsOptimizer,
+        arguments: [
+            (NemesisKind.suspend, nil, CheckedCase.pagesAtDeposedLeaders),
+            (.holdLink, 0, .oldMessagesToFollowers), (.holdLink, 1, .oldMessagesToLeaders),
+        ] as [(NemesisKind, Int64?, CheckedCase)])
+    func earlierTerms(kind: NemesisKind, value: Int64?, effect: CheckedCase) {
+        let result = Self.run(1) { plan in
+            var step = PlanStep(kind, atMilliseconds: 4_000)
+            (step.on, step.milliseconds) = (.leader(of: ReplicaGroupID(100)), 3_000)
+            step.value = value
+            (plan.shards, plan.faultSeconds, plan.steps) = (1, 8, [step])
+        }
+        #expect(result.violations.isEmpty)
+        #expect(result.checked[effect] != nil)
+    }
+
     @Test("clients read at a leader behind a refusing partition", .needsOptimizer)
     func deposedLeaders() {
         let result: SimulationResult = Self.run(1) { plan in

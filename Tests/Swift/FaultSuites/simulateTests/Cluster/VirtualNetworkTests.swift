@@ -112,6 +112,24 @@ struct VirtualNetworkTests {
         #expect(silent.deliveries.isEmpty)
     }
 
+    @Test(
+        "a held direction delivers late and in order, and the other one is not held",
+        arguments: [PeerChannel.bulk, .consensus])
+    func held(channel: PeerChannel) {
+        var wire = Wire()
+        wire.dial(channel)
+        let end = wire.now.advanced(by: 4 * Nanoseconds.second)
+        wire.network.hold(from: 1, to: 0, until: end)
+        wire.send("a")
+        wire.run(milliseconds: 100)
+        wire.network.hold(from: 0, to: 1, until: end)
+        for text in ["b", "c", "d"] { wire.send(text) }
+        wire.run(milliseconds: 3_800)
+        #expect(wire.received == "a")
+        wire.run(milliseconds: 200)
+        #expect(wire.received == "abcd")
+    }
+
     @Test("a refusing link refuses connections to a living node, unless it is also blocked")
     func refusing() {
         var condition: LinkCondition = LinkCondition()
