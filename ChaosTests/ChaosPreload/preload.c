@@ -40,7 +40,7 @@
 
 // `DiskRule` has the same numbers, and says what they mean.
 enum action {
-    NONE, COUNT, DELAY, HOLD, FAIL, FAIL_ONCE, DIE, LIE, FILL, QUOTA, SHIFT, JOURNAL, DRIFT
+    NONE, COUNT, DELAY, HOLD, FAIL, FAIL_ONCE, DIE, LIE, FILL, QUOTA, SHIFT, JOURNAL, DRIFT, STAND
 };
 enum call { READ = 1, WRITE = 2, SYNC = 4, NAME = 8, START = 16, BLOCKED_LOG = 32 };
 enum { RULES_COUNT = 64, NAME_BYTES = 256, BLOCK_BYTES = 4096 };
@@ -391,11 +391,34 @@ static void add_drift(struct timespec *time) {
     time->tv_nsec = nanoseconds % 1000000000;
 }
 
+// Reads the monotonic clock, less the pauses in which it stood still. The lock orders the readings,
+// so that no thread subtracts a pause from a time before it.
+static int read_without_pauses(int (*next)(clockid_t, struct timespec *), struct timespec *time) {
+    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    // The latest reading and the sum of the pauses, in nanoseconds.
+    static int64_t latest, lost;
+    pthread_mutex_lock(&lock);
+    int result = next(CLOCK_BOOTTIME, time);
+    if (result == 0) {
+        int64_t now = time->tv_sec * 1000000000 + time->tv_nsec, gap = latest ? now - latest : 0;
+        EACH_RULE(rule) {
+            if (rule->action != STAND || rule->count > 0 || gap <= rule->value * 1000000) continue;
+            rule->count++;
+            lost += gap;
+            break;
+        }
+        latest = now;
+        *time = (struct timespec){(now - lost) / 1000000000, (now - lost) % 1000000000};
+    }
+    pthread_mutex_unlock(&lock);
+    return result;
+}
+
 int clock_gettime(clockid_t clock, struct timespec *time) {
     // The C library's function reads the clock without a system call.
     static int (*_Atomic next)(clockid_t, struct timespec *);
     if (!next) next = (int (*)(clockid_t, struct timespec *))dlsym(RTLD_NEXT, "clock_gettime");
-    int result = next(clock, time);
+    int result = clock == CLOCK_BOOTTIME ? read_without_pauses(next, time) : next(clock, time);
     if (result == 0 && clock == CLOCK_BOOTTIME) add_drift(time);
     if (result != 0 || clock != CLOCK_REALTIME) return result;
     EACH_RULE(rule) {

@@ -27,6 +27,9 @@ public struct DiskRule: Sendable {
         case journal
         /// The monotonic clock runs fast by `value` parts per million, and keeps what it gains.
         case drift
+        /// The monotonic clock stands still during the next gap of more than `value` milliseconds
+        /// between two of its readings.
+        case stand
     }
 
     public struct Calls: OptionSet, Sendable {

@@ -46,6 +46,7 @@ final class LeaderReaders: RunPart, SocketOwner {
         self.run = run
         let deposing: [NemesisKind] = [
             .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .flap,
+            .suspend, .holdLink,
             .stallConnections, .linksStick, .largeFramesLost, .refusingPartition,
         ]
         kinds = deposing.filter((run.schedule.kinds + run.plan.steps.map(\.kind)).contains)

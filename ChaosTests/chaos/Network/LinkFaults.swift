@@ -6,7 +6,7 @@ import SystemIO
 /// processor time.
 final class LinkFaults: RunPart {
     private unowned let run: PlanRun
-    private let relays: Relays?
+    let relays: Relays?
     private var active: [(fault: Fault, rule: LinkRule)] = []
     /// The rule of the key `brokenLink`.
     private var brokenLink: LinkRule?
@@ -16,6 +16,7 @@ final class LinkFaults: RunPart {
         let kinds = run.schedule.kinds + run.plan.steps.map(\.kind)
         let isNeeded =
             run.plan.hasBrokenLink || run.plan.hasRegions || kinds.contains(.isolateNextLeader)
+            || kinds.contains(.suspend) || kinds.contains(.holdLink)
             || Self.nemeses.contains { kinds.contains($0.kind) }
         relays = isNeeded ? try Relays(run) : nil
         if run.plan.hasRegions { separateRegions() }

@@ -5,7 +5,9 @@ enum RunParts {
         return faults + clients + observers + places + files
     }
 
-    private static var signals: [any RunPart.Type] { [SignalFaults.self, ElectionFaults.self] }
+    private static var signals: [any RunPart.Type] {
+        [SignalFaults.self, Suspensions.self, ElectionFaults.self]
+    }
 
     static var nemeses: [Nemesis] { all.flatMap { $0.nemeses } }
 }

@@ -64,6 +64,15 @@ private final class Bench {
         #expect(unlink(disk.data.path(of: name)) == 0)
     }
 
+    /// The node's monotonic clock in nanoseconds.
+    func readClock() -> Int64 {
+        let read: @convention(c) (clockid_t, UnsafeMutablePointer<timespec>) -> Int32 =
+            function("clock_gettime")
+        var time = timespec()
+        #expect(read(CLOCK_BOOTTIME, &time) == 0)
+        return Int64(time.tv_sec * 1_000_000_000 + time.tv_nsec)
+    }
+
     /// Returns all files that are left.
     func cutPower(lostPercent: Int64 = 100, seed: UInt64 = 1) throws -> [String: [UInt8]] {
         var cut = PowerCut(lostPercent: lostPercent, random: SeededRandom(seed: seed))
@@ -77,6 +86,17 @@ private final class Bench {
 @Suite(.serialized) struct PowerCutTests {
     private func sectors(_ values: UInt8...) -> [UInt8] {
         values.flatMap { [UInt8](repeating: $0, count: 512) }
+    }
+
+    @Test("the monotonic clock stands still for one gap, and only if that is long enough")
+    func stoppedClock() throws {
+        let bench = try Bench()
+        _ = try bench.disk.place(DiskRule(.stand, value: 3_600_000))
+        let first = bench.readClock()
+        let slot = try bench.disk.place(DiskRule(.stand, value: 0))
+        #expect(bench.readClock() == first)
+        #expect(try bench.disk.withdraw(slot) == 1)
+        #expect(bench.readClock() > first)
     }
 
     @Test("a cut undoes writes, growth and truncation since the last sync", arguments: [0, 100])
