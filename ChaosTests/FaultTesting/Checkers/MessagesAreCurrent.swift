@@ -124,6 +124,10 @@ enum MessagesAreCurrent {
         if let seq = request.answeredAt, seq != position {
             let model = chat.model(of: amendment.target, through: seq)
             if !model.has(amendment.action, of: request.user) { return "\(name) is lost" }
+            // Only an attempt that changes nothing stores no id. A late attempt may store it later.
+            if let position, position < seq {
+                return "\(name) is stored at \(position), but its repeat was answered with \(seq)"
+            }
         }
         guard let position else { return nil }
         let before = chat.model(

@@ -1,17 +1,30 @@
 import Base
 import ChatWire
 
-/// A message is stored once, however often it was sent.
+/// A message is stored once, however often it was sent. It is not stored at all if it was refused
+/// and no earlier attempt had an unknown outcome.
 enum NoDuplicate {
     static func check(
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
     ) {
         // Only for lookups.
         lazy var sends = Dictionary(grouping: history.sends, by: \.id)
+        // A router of an earlier release passes on the refusal of its own repeat. Only for lookups.
+        var refused: [ClientMessageID: History.Send] = [:]
+        for send in history.sends where !history.hasEarlierNodes {
+            if case .refused = send.outcome { refused[send.id] = send }
+        }
         for log in logs.values {
             // Only for lookups.
             var seen: [ClientMessageID: SequenceNumber] = [:]
             for (seq, entry) in log.entries {
+                if let send = entry.clientID.flatMap({ refused[$0] }) {
+                    let sighting: Evidence? = log.sightings[seq]?.evidence(of: seq, in: history)
+                    violations.append(
+                        Violation(
+                            "NoDuplicate", "\(log.chat) has the refused \(send.id) at \(seq)",
+                            showing: [Evidence(send), sighting]))
+                }
                 guard let id = entry.clientID, let first = seen.updateValue(seq, forKey: id) else {
                     continue
                 }

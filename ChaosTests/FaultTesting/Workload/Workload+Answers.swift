@@ -210,8 +210,18 @@ extension Workload {
     private mutating func reposted(
         _ send: Int, _ status: Int, _ body: Bytes
     ) throws(FrameFailure) {
-        guard (200..<300).contains(status), let first = history.sends[send].acceptedAt else {
-            return
+        guard let first = history.sends[send].acceptedAt else { return }
+        guard (200..<300).contains(status) else {
+            // A removed sender gets `not_found`, and `Linearizable` checks the removal. A report
+            // with a time says that the id is too old or too new.
+            let report: ErrorReport = try ErrorReport(decoding: body)
+            guard report.code != .notFound, report.time == nil else { return }
+            // The repeat of a message with a file has only its text, so it is another message.
+            if report.code == .clientIDConflict, fileOfSend[send] != nil { return }
+            let text: String =
+                "\(history.sends[send].id) was accepted at \(first) of"
+                + " \(history.sends[send].chat), and its repeat gets \(report.code.rawValue)"
+            return violations.append(Violation("RepeatsGetFirstAnswer", text))
         }
         let receipt = try SendReceipt(decoding: body)
         if receipt.seq != first {

@@ -135,6 +135,15 @@ struct HistoryCheckerTests {
         #expect(sample.violatedRules == ["NoDuplicate", "Linearizable"])
     }
 
+    @Test("a stored message whose only attempt was refused")
+    func refused() {
+        var sample = Sample()
+        sample.history.sends[0].outcome = .unknown
+        #expect(sample.violatedRules.isEmpty)
+        sample.history.sends[0].outcome = .refused(.notFound)
+        #expect(sample.violatedRules == ["NoDuplicate"])
+    }
+
     @Test("a gap, and a wrong count of messages")
     func gaps() {
         var gap = Sample()

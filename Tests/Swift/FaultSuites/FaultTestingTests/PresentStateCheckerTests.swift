@@ -14,6 +14,8 @@ private struct Sample {
     var recentMessagesCount = 128
     var isBlocked = false
     var hasEarlierNodes = false
+    /// The position in the answer to the deletion, which is stored at 6.
+    var deletionAnsweredAt = 6
 
     var checkers: [String] {
         get throws {
@@ -32,13 +34,17 @@ private struct Sample {
             shown(1, "join", #""kind":"join","users":["1","2"]"#), shown(2, "m0", mention),
             shown(3, "m1", mention), shown(4, "edit", edit(4, firstEditOnDevice)),
             shown(5, "edit", edit(5, "two")),
-            shown(6, "delete", #""kind":"delete","target":3"#),
+            shown(6, "delete", #""kind":"delete","target":3,\#(id(6))"#),
+            shown(7, "title", #""kind":"title","title":"new""#),
         ]
         let end = [
             entry(4, edit(4, firstEditInPage)),
             info("page", #"{"head":6,"entries":[[4,"u1","edit"]]},"user":"u2""#),
             count(unread.0, mentions.0, at: 5), count(unread.1, mentions.1, at: 6),
             amendment(4, "one"), amendment(5, "two"),
+            info(
+                "amendment",
+                #"{"op":"delete","seq":3,\#(id(6))},"user":"u1","seq":\#(deletionAnsweredAt)"#),
             #""type":"info","op":"end","value":{"read_to_end":false,"push_delay_ns":7,"probes":0,"#
                 + #""earlier_nodes":\#(hasEarlierNodes),"#
                 + #""recent_messages":\#(recentMessagesCount)}"#,
@@ -106,6 +112,10 @@ private struct Sample {
     @Test func aDeviceShowsAnEditWithItsOwnTextOrALaterOne() throws {
         #expect(try Sample(firstEditOnDevice: "two").checkers == [])
         #expect(try Sample(firstEditOnDevice: "a").checkers == ["MessagesAreCurrent"])
+    }
+
+    @Test func theRepeatOfAStoredAmendmentGetsItsFirstAnswer() throws {
+        #expect(try Sample(deletionAnsweredAt: 7).checkers == ["MessagesAreCurrent"])
     }
 
     @Test func aMentionCountsUntilItsMessageIsDeleted() throws {
