@@ -31,6 +31,10 @@ public struct FaultPlan: Sendable {
     public var acquaintances = 0
     /// Whether three further users try expiry, threads and a sealed chat.
     public var hasCorrespondents = false
+    /// Whether a further user undoes commands whose replies are lost.
+    public var hasOpposites = false
+    /// Whether a further user's device applies only `sync`, and compares its rows with fresh lists.
+    public var hasCursors = false
     /// Whether three further users and a server key fill chats and delete them.
     public var hasDeletions = false
     /// Whether attachments move into a faulty bucket, and three further users check theirs.

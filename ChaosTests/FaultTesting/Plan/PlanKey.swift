@@ -43,6 +43,8 @@ public struct PlanKey: Sendable {
         PlanKey(
             "correspondents", .flag(\.hasCorrespondents),
             "further users, who try expiry, threads and a sealed chat"),
+        PlanKey("opposites", .flag(\.hasOpposites), "a further user undoes unanswered commands"),
+        PlanKey("cursors", .flag(\.hasCursors), "a further device applies only sync"),
         PlanKey("deletions", .flag(\.hasDeletions), "further users, who delete their chats"),
         PlanKey("bucket", .flag(\.hasBucket), "attachments move into a faulty bucket"),
         PlanKey("check", .flag(\.hasCheck), "an app checks messages before they are published"),

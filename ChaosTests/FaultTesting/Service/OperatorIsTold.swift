@@ -13,7 +13,7 @@ public enum OperatorIsTold {
         .killOne, .killLeader, .killSeveral, .killAll, .stayAway, .gracefulRestart, .pause,
         .powerOffOne, .powerOffAll, .partition, .isolate, .isolateLeader, .oneWay, .suspend,
         .partialPartition, .refusingPartition, .diskStall, .logStall, .logHangs, .diskFull,
-        .loseDomain,
+        .loseDomain, .loseReplies,
     ]
 
     /// Problems that outlast their cause by 30 s or more, or come from the machine or the plan.

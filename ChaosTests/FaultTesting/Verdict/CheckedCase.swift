@@ -23,6 +23,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// At rest, three voters of the coordination group on five nodes or more.
     case threeCoordinators
     case movesEnded, movesTakenBack, repairsBesideMoves
+    /// Commands that were undone while their replies were lost, and lists that `sync` has matched.
+    case undoneCommands, convergedLists
     case replicasOfDeadNode
     /// What the median node and the coordination group's leader send in an idle second.
     case idleFrames, idleSections, idleBytes, leaderFrames, leaderSections, leaderBytes

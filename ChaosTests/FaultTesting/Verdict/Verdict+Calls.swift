@@ -1,6 +1,9 @@
 extension Verdict {
-    /// The checkers of roles, invites, bans and keys.
+    /// The checkers of roles, invites, bans and keys, of repeated commands, and of cursors.
     public static func ofCalls(_ history: History) -> [Finding] {
-        RevokedStaysOut.finding(in: history).map { [$0] } ?? []
+        [
+            RevokedStaysOut.finding(in: history), CommandsApplyOnce.finding(in: history),
+            CursorsConverge.finding(in: history),
+        ].compactMap(\.self)
     }
 }

@@ -3,7 +3,7 @@ extension RunParts {
     static var clients: [any RunPart.Type] {
         [
             CoordinationClients.self, HookServer.self, Overload.self, BadClients.self,
-            SteadyClients.self, CorrespondingClients.self,
+            SteadyClients.self, CorrespondingClients.self, RecordingClients.self,
         ]
     }
 }

@@ -28,13 +28,7 @@ extension Witness: CallerWorld {
     func attempt(_ requests: [(request: Request, node: Int)], within timeout: Int64)
         -> [HTTPResponse?]
     {
-        let aimed = requests.map { request, index in
-            let node = run.files.nodes[index]
-            let token = request.isAdmin ? Bytes(run.files.adminToken) : request.token
-            return NodeRequest(
-                HTTPCall(request.route, body: request.body, token: token),
-                to: request.isAdmin ? node.admins : node.clients)
-        }
+        let aimed = requests.map { aim($0.request, at: $0.node) }
         let responses = unlessStopped { () throws(ChaosFailure) in
             try run.turns.askOnce(aimed, within: max(.nanoseconds(timeout), Self.timeoutMinimum))
         }
@@ -50,16 +44,42 @@ extension Witness: CallerWorld {
     /// A real run keeps no transcript.
     func note(_ text: @autoclosure () -> String) {}
 
+    private func aim(_ request: Request, at index: Int) -> NodeRequest {
+        let node = run.files.nodes[index]
+        let token = request.isAdmin ? Bytes(run.files.adminToken) : request.token
+        return NodeRequest(
+            HTTPCall(request.route, body: request.body, token: token),
+            to: request.isAdmin ? node.admins : node.clients)
+    }
+
     /// A caller throws only violations, so a failure of the run becomes a doubt here.
     private func unlessStopped<Value>(_ body: () throws(ChaosFailure) -> Value) -> Value? {
         do throws(ChaosFailure) {
             return try body()
         } catch {
-            let doubt = "the correspondents did not finish: \(error)"
+            let doubt = "the scripted users did not finish: \(error)"
             if !run.log.doubts.contains(doubt) { run.log.doubts.append(doubt) }
             return nil
         }
     }
+}
+
+extension Witness: RecordingWorld {
+    var nodesLosingReplies: [Int] {
+        run.schedule.active.filter { $0.kind == .loseReplies }.flatMap(\.nodes)
+            .map { run.files[$0].index }
+    }
+
+    func open(_ request: Request, at node: Int, within timeout: Int64) -> Exchange {
+        Exchange(aim(request, at: node), within: .nanoseconds(timeout), run.turns.sockets)
+    }
+
+    func response(to exchange: Exchange) -> HTTPResponse? {
+        while !exchange.isOver, proceed() {}
+        return exchange.response
+    }
+
+    func record(_ call: Call) { _ = run.history.begin(call) }
 }
 
 extension Witness: CorrespondentsWorld {

@@ -40,6 +40,9 @@ extension LinkFaults {
             .stallConnections, .lasting(200...2_000), keys: all,
             "`value` % of a node's connections pass nothing, and stay open"),
         Nemesis(
+            .loseReplies, .lasting(1_500...3_000),
+            "a node sends but receives nothing; then its connections are reset"),
+        Nemesis(
             .linksStick, .lasting(8_000...12_000), keys: [.on, .to],
             "a node's open connections never pass anything again; new ones work"),
     ]

@@ -67,7 +67,8 @@ final class LinkFaults: RunPart {
             rule.condition.delayMinimum = share * (fault.step.value ?? 0) * Nanoseconds.millisecond
             rule.condition.delayMean = 0
         }
-        if rule.isAcknowledging || rule.damage != nil {
+        // A rule of a single connection would hold both of its directions.
+        if rule.isAcknowledging && fault.kind != .loseReplies || rule.damage != nil {
             let open = relays.all.filter { $0.isEstablished && links.contains($0.link) }
             guard !open.isEmpty else { return fault.refuse("the node has no connections") }
             let count = (open.count * Int(fault.step.value ?? 100) + 99) / 100
@@ -91,6 +92,12 @@ final class LinkFaults: RunPart {
         fault.tookEffect = rule.hitsCount > 0
         if !fault.tookEffect { fault.detail = "the nodes sent nothing that it would have harmed" }
         relays.rules.removeAll { $0 === rule }
+        if fault.kind == .loseReplies {
+            for relay in relays.all
+            where rule.links.contains(relay.link) || rule.links.contains(relay.link.reversed) {
+                relay.close()
+            }
+        }
         // A tunnel that has lost a connection does not find it again: the nodes must replace it.
         if fault.kind != .linksStick {
             for relay in relays.all { relay.ownRules.removeAll { $0 === rule } }
@@ -129,7 +136,8 @@ final class LinkFaults: RunPart {
             far.filter { $0 != from && !spared.contains($0) }.map { Link(from: from, to: $0) }
         }
         let incoming = outgoing.map(\.reversed)
-        if hasSteadyDelay(fault) && fault.nodes.count == 1 || fault.kind == .laggingLink {
+        if hasSteadyDelay(fault) && fault.kind == .loseReplies { return Set(incoming) }
+        if hasSteadyDelay(fault), fault.nodes.count == 1 || fault.kind == .laggingLink {
             return Set(fault.random.choice(of: [outgoing, incoming, outgoing + incoming]))
         }
         guard fault.kind == .oneWay else { return Set(outgoing + incoming) }
@@ -149,6 +157,8 @@ final class LinkFaults: RunPart {
             rule.condition.frameBytesMaximum = Int(value)
         } else if kind == .refusingPartition {
             rule.condition.isRefusing = true
+        } else if kind == .loseReplies {
+            (rule.condition.isBlocked, rule.isAcknowledging) = (true, true)
         } else if kind == .breakConnections || kind == .flippedByte {
             rule.damage = kind == .flippedByte ? .flipsBit : .breaks
         } else {

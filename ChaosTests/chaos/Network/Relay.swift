@@ -158,7 +158,7 @@ final class Relay {
         if isFull { loop.suspendReading(key) } else { loop.resumeReading(key) }
     }
 
-    private func close() {
+    func close() {
         (isOver, nextDue) = (true, nil)
         for key in keys { relays.sockets.close(key) }
     }

@@ -97,6 +97,7 @@ public struct Simulation: Sendable {
             (people, gone) = (circle.people, circle.gone)
         }
         if plan.hasCorrespondents { correspond() }
+        if plan.hasOpposites || plan.hasCursors { recordCalls() }
         if plan.hasDeletions { perform(Deletions(self)) }
         if plan.hasCheck { perform(CheckedSenders(self)) }
         if plan.hasThefts { perform(Thefts(self)) }
@@ -150,6 +151,18 @@ public struct Simulation: Sendable {
         isHeld = true
         awaitUsers()
         checked = perform(Correspondents(self, plan: plan, chance: Chance(seed: seed))).checked
+        isHeld = false
+    }
+
+    private mutating func recordCalls() {
+        isHeld = true
+        awaitUsers()
+        let chance: Chance = Chance(seed: seed)
+        if plan.hasOpposites {
+            checked = [.undoneCommands: perform(Opposites(self, chance: chance)).undoneCount]
+        } else {
+            checked = [.convergedLists: perform(SyncingDevice(self, chance: chance)).convergedCount]
+        }
         isHeld = false
     }
 

@@ -36,21 +36,13 @@ extension Simulation: CallerWorld {
     mutating func attempt(
         _ requests: [(request: Request, node: Int)], within timeout: Int64, spacing: Int64
     ) -> [HTTPResponse?] {
-        var calls: [(connection: ConnectionID?, node: Int, process: UInt32)] = []
+        var calls: [OpenRequest] = []
         for (request, node) in requests {
-            let connection = cluster.beginDirectCall(request, to: node)
-            calls.append((connection, node, cluster.nodes[node].processNumber))
+            calls.append(open(request, at: node, within: timeout))
             pass(nanoseconds: spacing)
         }
-        let end = now.advanced(by: timeout)
-        for case (let connection?, let node, let process) in calls {
-            while cluster.directCalls[connection]?.response == nil, now < end,
-                cluster.isCurrentProcess(node, process), proceed()
-            {}
-        }
-        return calls.map { call in
-            call.connection.flatMap { cluster.directCalls.removeValue(forKey: $0)?.response }
-        }
+        for index in calls.indices { calls[index].deadline = now.advanced(by: timeout) }
+        return calls.map { response(to: $0) }
     }
 
     /// Returns false if the run is stuck or has failed. After a loss of data its checkers are void.

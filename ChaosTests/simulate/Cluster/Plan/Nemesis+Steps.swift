@@ -16,6 +16,7 @@ extension Nemesis {
         .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .slowLinks,
         .laggingLink,
         .suspend, .holdLink,
+        .loseReplies,
         .clockDrift, .wallJump, .diskStall, .logStall, .slowDisk, .diskFull, .rollBack,
         .loseDomain, .smallDisk, .refusingPartition,
     ]
@@ -36,6 +37,7 @@ extension Nemesis {
         }
         found += plan.problemsOfHeldLinks
         found += plan.problemsOfCorrespondents
+        found += plan.problemsOfRecordingCallers
         for key in ["pauseSecondsMaximum", "accounts.passwordHashCost"] where plan.lines[key] != nil
         {
             found.append(plan.problem(with: key, "only chaos has \"\(key)\""))

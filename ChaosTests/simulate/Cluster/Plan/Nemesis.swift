@@ -13,6 +13,7 @@ struct Nemesis: Sendable {
         case links
         case slowDisk(node: Int)
         case fullDisk(node: Int)
+        case lostReplies(node: Int)
         case image(node: Int)
         case drift(node: Int)
         case wall(node: Int)
@@ -34,6 +35,7 @@ struct Nemesis: Sendable {
     private var activeFaults: [ActiveFault] = []
     /// The offset that all wall clocks share.
     var weekOffset: Int64 = 0
+    var nodesLosingReplies: [Int] = []
     /// The node whose clock `oneClockAhead` moves.
     var wrongClockNode: Int?
     /// What all nodes had before the first `otherTimeouts`.
@@ -115,7 +117,7 @@ struct Nemesis: Sendable {
         case .slowLinks: slowLinks(node, &cluster)
         case .breakConnections: disturbStreams(&cluster, breaks: true)
         case .stallConnections: disturbStreams(&cluster, breaks: false)
-        case .loseReplies: unreachable("not built")
+        case .loseReplies: loseReplies(to: node, &cluster)
         case .clockDrift: drift(node, &cluster)
         case .wallJump: jump(node, &cluster)
         case .weekPasses: passWeek(&cluster)
@@ -165,6 +167,7 @@ struct Nemesis: Sendable {
         case .heldLink: cluster.note("the held link delivers")
         case .links: clearLinks(&cluster)
         case .secondProcess: cluster.endSecondProcess()
+        case .lostReplies(let node): resetConnections(of: node, &cluster)
         case .move(let group, let node):
             cluster.transcript.note(cluster.now, "n\(node + 1): operator cancels \(group)")
             cluster.sendAdminRequest(AdminRoutes.cancelMove(group), to: node)
@@ -190,6 +193,7 @@ struct Nemesis: Sendable {
         clearLinks(&cluster)
         cluster.badDay = nil
         cluster.triggeredFaults = []
+        for node in nodesLosingReplies { resetConnections(of: node, &cluster) }
         cluster.receivers.isReliable = true
         for node in cluster.nodes.indices {
             cluster.nodes[node].awayUntil = cluster.now

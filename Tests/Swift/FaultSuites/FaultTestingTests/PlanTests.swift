@@ -21,6 +21,17 @@ struct PlanTests {
           nemeses: ["killOne", "oneWay"], swarm: false }
         """
 
+    @Test(arguments: [
+        (#"opposites: true, nemeses: ["loseReplies"]"#, 0), ("opposites: true, nemeses: []", 1),
+        (#"cursors: true, nemeses: ["slowLinks"]"#, 0),
+        (#"cursors: true, correspondents: true, nemeses: ["wallJump"]"#, 2),
+    ])
+    func `opposites and cursors exclude other callers and wrong clocks`(keys: String, count: Int)
+        throws
+    {
+        #expect(try Self.read("{ \(keys) }").problemsOfRecordingCallers.count == count)
+    }
+
     @Test func `a file without an end is refused for its size`() {
         let failure = #expect(throws: PlanFailure.self) {
             try FaultPlan(name: "test", at: "/dev/zero", file: "zero")

@@ -93,6 +93,18 @@ struct SimulationTests {
         #expect(result.checked[effect] != nil)
     }
 
+    @Test("a user undoes commands whose replies are lost", .needsOptimizer)
+    func lostReplies() {
+        let result = Self.run(1) { plan in
+            (plan.shards, plan.hasOpposites) = (1, true)
+            var step = PlanStep(.loseReplies, atMilliseconds: 4_000)
+            (step.on, step.milliseconds) = (.follower(of: ReplicaGroupID(100)), 2_500)
+            (plan.steps, plan.nemeses) = ([step], [])
+        }
+        #expect(result.violations.isEmpty)
+        #expect(result.checked[.undoneCommands] == 6)
+    }
+
     @Test("clients read at a leader behind a refusing partition", .needsOptimizer)
     func deposedLeaders() {
         let result: SimulationResult = Self.run(1) { plan in

@@ -1,0 +1,23 @@
+import FaultTesting
+
+/// The nemesis `loseReplies`.
+extension Nemesis {
+    /// Unlike behind a cut, the senders' bytes count as delivered, so no connection ends by itself.
+    mutating func loseReplies(to node: Int, _ cluster: inout SimulatedCluster) {
+        cluster.network.changeLinks { _, to, link in
+            if to == node { link.frameBytesMaximum = 0 }
+        }
+        nodesLosingReplies.append(node)
+        endLater(.lostReplies(node: node), milliseconds: 1_500...3_000, &cluster)
+    }
+
+    /// The node's router then decides which of its unanswered requests it sends again.
+    mutating func resetConnections(of node: Int, _ cluster: inout SimulatedCluster) {
+        guard nodesLosingReplies.contains(node) else { return }
+        nodesLosingReplies.removeAll { $0 == node }
+        cluster.network.changeLinks { _, to, link in
+            if to == node { link.frameBytesMaximum = .max }
+        }
+        for number in cluster.network.peerConnections(of: node) { cluster.breakConnection(number) }
+    }
+}
