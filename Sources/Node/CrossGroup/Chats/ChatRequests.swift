@@ -307,8 +307,8 @@ extension ChatRequests.PendingList {
             // An earlier list may have brought the row of a later membership, which this removes.
             case .left(let chat):
                 partitions?.group(of: chat) == group && (hasRejoined[group] ?? true)
-            case .settings(let chat, let settings):
-                settings.hiddenThrough > .zero && partitions?.group(of: chat) == group
+            // The update does not say whether the chat was cleared before it.
+            case .settings(let chat, _): partitions?.group(of: chat) == group
             case .muted, .data: false
             }
         }
