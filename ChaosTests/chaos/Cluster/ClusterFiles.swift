@@ -26,6 +26,8 @@ struct ClusterFiles {
         var peerPorts = SortedMap<NodeID, UInt16>()
         /// Further keys of the top level, such as `hooks: [...]`.
         var sections: [String] = []
+        /// Sections that replace the draft's settings.
+        var settings: String?
         /// Another number of message groups than the cluster has.
         var shardsCount: Int?
         /// The nodes through which the reader joins.
@@ -160,6 +162,7 @@ struct ClusterFiles {
         }
         let shards = "shards: \(configuration.shardsCount ?? draft.shardsCount)"
         let sections = configuration.sections + [seeds.isEmpty ? shards : "seeds: \(seeds)"]
+        let settings: String = configuration.settings ?? draft.settings
         return """
             // Written by chaos.
             {
@@ -169,7 +172,7 @@ struct ClusterFiles {
               replicas: \(draft.replicas),
               nodes: [
             \(members.map { text(of: $0, in: configuration) }.joined())  ],
-            \(draft.settings)\(sections.map { "  \($0),\n" }.joined())}
+            \(settings)\(sections.map { "  \($0),\n" }.joined())}
 
             """
     }

@@ -4,7 +4,7 @@ extension RunParts {
         [
             GroupSteps.self, LimitSteps.self, OtherShards.self, RosterSteps.self, UpgradeSteps.self,
             GrowthSteps.self, PlacementSteps.self, SecretRotation.self, PlanCommands.self,
-            ReplicaComparison.self,
+            SettingSteps.self, ReplicaComparison.self,
         ]
     }
 }
