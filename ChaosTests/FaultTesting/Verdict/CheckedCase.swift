@@ -45,6 +45,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// Revoking calls that ended with a success, with a refusal because an earlier attempt had done
     /// the work, and with either while a link lagged.
     case revocationsAccepted, revocationsFoundDone, revocationsWhileLagging
+    /// Times that a ZooKeeper client took many large answers slowly, and kept its session.
+    case slowReads
     /// What succeeded while a cluster was slow.
     case slowFailovers, slowTransfers, slowReplacements
     /// Raft messages of an earlier term that a held link delivered after its leader's re-election.

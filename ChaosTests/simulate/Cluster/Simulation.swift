@@ -262,6 +262,7 @@ public struct Simulation: Sendable {
             BadDayChecks.sweep(&cluster, workload)
         }
         cluster.checkRevokedTokens()
+        coordination.checkDeadlines(&cluster)
         if plan.hasBucket { cluster.watchBucket() }
         cluster.checkStatusIfDue()
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))

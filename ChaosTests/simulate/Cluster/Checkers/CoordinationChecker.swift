@@ -14,6 +14,7 @@ struct CoordinationChecker: Sendable {
     private(set) var model = CoordinationModel()
     private var streams = StreamsAreWhole()
     var expiries: SessionsEndInTime
+    var harms: HarmLedger
     var wrongPasswords = WrongPasswordsAreRejected()
     /// The highest zxid reported to any client. No later read may show an older state.
     var highestReported = Zxid.zero
@@ -22,6 +23,7 @@ struct CoordinationChecker: Sendable {
 
     init(nodes: Int, isEnabled: Bool, settings: NodeSettings) {
         self.isEnabled = isEnabled
+        harms = HarmLedger(nodes: nodes)
         expiries = SessionsEndInTime(nodes: nodes, tick: settings.coordination.tick)
     }
 

@@ -34,13 +34,16 @@ struct SessionsEndInTime: Sendable {
     private var elected: [(term: Term, at: WorldTime)] = []
     private var attachedAt: [CoordinationSessionID: WorldTime] = [:]
     private var connections: [Endpoint: CoordinationSessionID] = [:]
-    private let tickNanoseconds: Int64
+    /// The longest tick that any node has had.
+    private var tickNanoseconds: Int64
 
     init(nodes: Int, tick: Duration) {
         leaderTerms = Array(repeating: nil, count: nodes)
         resumedAt = Array(repeating: .start, count: nodes)
         tickNanoseconds = tick.nanoseconds
     }
+
+    mutating func allow(tick: Duration) { tickNanoseconds = max(tickNanoseconds, tick.nanoseconds) }
 
     mutating func processStarted(node: Int) { leaderTerms[node] = nil }
 

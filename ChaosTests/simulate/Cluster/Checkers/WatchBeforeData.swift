@@ -56,14 +56,25 @@ public struct WatchBeforeData: Sendable {
         asOf zxid: Zxid, from client: Int, _ model: CoordinationModel,
         into violations: inout [Violation]
     ) {
+        for (path, seen, now) in changed(asOf: zxid, model) {
+            reportViolation(client, path, seen, now, zxid, into: &violations)
+        }
+    }
+
+    /// The watches whose znodes differ at `zxid` from what the client has seen.
+    func changed(asOf zxid: Zxid, _ model: CoordinationModel)
+        -> [(path: ZnodePath, seen: Zxid, now: Zxid)]
+    {
+        var found: [(path: ZnodePath, seen: Zxid, now: Zxid)] = []
         for (path, seen) in data {
             let now = model.node(at: path, asOf: zxid)?.setBy ?? .zero
-            if now != seen { reportViolation(client, path, seen, now, zxid, into: &violations) }
+            if now != seen { found.append((path, seen, now)) }
         }
         for (path, seen) in children {
             let now = model.node(at: path, asOf: zxid)?.childrenChangedBy ?? .zero
-            if now != seen { reportViolation(client, path, seen, now, zxid, into: &violations) }
+            if now != seen { found.append((path, seen, now)) }
         }
+        return found
     }
 
     private func reportViolation(

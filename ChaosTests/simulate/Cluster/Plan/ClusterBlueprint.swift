@@ -97,7 +97,7 @@ struct ClusterBlueprint: Sendable {
 
     /// The plan's values replace the drawn ones. If it sets the log's, the drawn ones may not fit
     /// them, so the log begins with its defaults.
-    private static func apply(_ values: [FaultPlan.Setting], to settings: inout NodeSettings) {
+    static func apply(_ values: [FaultPlan.Setting], to settings: inout NodeSettings) {
         var all = ClusterSettings()
         all.node = settings
         if values.contains(where: { $0.key.section == "log" }) { all.node.log = NodeSettings().log }

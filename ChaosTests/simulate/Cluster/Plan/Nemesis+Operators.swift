@@ -29,20 +29,15 @@ extension Nemesis {
         cluster.notify(node, .shutdownRequested)
     }
 
-    /// The longer timeouts let an isolated leader outlast the election of its successor by seconds.
-    /// A node that is down gets them at its next start.
-    mutating func restartWithOtherTimeouts(_ node: Int, _ cluster: inout SimulatedCluster) {
-        let current: RaftSettings = cluster.plans[node].settings.replica.raft
-        var other: RaftSettings = usualRaftSettings ?? current
-        usualRaftSettings = other
-        if other == current {
-            let factor: Int = 8
-            other.electionTimeoutMinimum *= factor
-            other.electionTimeoutMaximum *= factor
-            other.quorumTimeout *= factor
-        }
-        cluster.plans[node].settings.replica.raft = other
-        cluster.note("n\(node + 1) gets an election timeout of \(other.electionTimeoutMinimum)")
+    /// A node that is down gets the settings at its next start.
+    mutating func restartWithOwnSettings(
+        _ node: Int, by kind: NemesisKind, _ cluster: inout SimulatedCluster
+    ) {
+        let id: NodeID = cluster.plans[node].node
+        let values: String = ownSettings.change(id, by: kind, &random)
+        ClusterBlueprint.apply(ownSettings[id], to: &cluster.plans[node].settings)
+        cluster.coordination.expiries.allow(tick: cluster.plans[node].settings.coordination.tick)
+        cluster.note("n\(node + 1) gets \(values)")
         cluster.notify(node, .shutdownRequested)
     }
 

@@ -22,7 +22,7 @@ extension Nemesis {
     ]
     private static let instantOnNodes: [NemesisKind] = [
         .killMidWrite, .killInRecovery, .failSync, .wipe, .damage, .harmRun, .otherLimits,
-        .otherShards, .addresses, .otherTimeouts,
+        .otherShards, .addresses, .otherTimeouts, .otherSettings,
     ]
 
     /// In nanoseconds; nil unless a step with `seconds` is being taken.
@@ -36,6 +36,10 @@ extension Nemesis {
             found.append(plan.problem(with: "steadyClients", "the simulator has no steady clients"))
         }
         found += plan.problemsOfHeldLinks
+        if plan.has(.slowReader), plan.coordinationClients == 0 {
+            found.append(
+                plan.problem(with: "slowReader", "\"slowReader\" needs \"coordinationClients\""))
+        }
         found += plan.problemsOfCorrespondents
         found += plan.problemsOfRecordingCallers
         for key in ["pauseSecondsMaximum", "accounts.passwordHashCost"] where plan.lines[key] != nil

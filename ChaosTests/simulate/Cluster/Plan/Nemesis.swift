@@ -38,14 +38,14 @@ struct Nemesis: Sendable {
     var nodesLosingReplies: [Int] = []
     /// The node whose clock `oneClockAhead` moves.
     var wrongClockNode: Int?
-    /// What all nodes had before the first `otherTimeouts`.
-    var usualRaftSettings: RaftSettings?
+    var ownSettings: OwnSettings
     var count = 0
     /// The step of the plan that is being taken.
     var step: PlanStep?
 
     init(plan: FaultPlan, random: SeededRandom) {
         self.random = random
+        ownSettings = OwnSettings(plan: plan)
         meanInterval = plan.faultIntervalMilliseconds * Nanoseconds.millisecond
         endsAt = WorldTime.start.advanced(by: plan.faultSeconds * Nanoseconds.second)
         var kinds = plan.nemeses ?? (plan.steps.isEmpty ? NemesisKind.ordinary : [])
@@ -78,6 +78,7 @@ struct Nemesis: Sendable {
     mutating func inject(
         _ kind: NemesisKind, on node: Int, _ cluster: inout SimulatedCluster
     ) {
+        if kind != .slowReader { cluster.coordination.harms.noteNemesis(at: cluster.now) }
         switch kind {
         case .killOne: cluster.end(node, by: .kill)
         case .killLeader: cluster.end(someLeader(cluster) ?? node, by: .kill)
@@ -125,15 +126,15 @@ struct Nemesis: Sendable {
         case .oneClockAhead: moveOneClockAhead(&cluster)
         case .setLimit: setLimit(node, &cluster)
         case .otherLimits: restartWithOtherLimits(node, &cluster)
-        case .otherTimeouts: restartWithOtherTimeouts(node, &cluster)
+        case .otherTimeouts: restartWithOwnSettings(node, by: kind, &cluster)
         case .otherShards: cluster.startWithOtherShards(node)
-        case .otherSettings: unreachable("not built")
+        case .otherSettings: restartWithOwnSettings(node, by: kind, &cluster)
         case .diskStall: stallDisk(node, &cluster)
         case .logStall: stallLog(node, &cluster)
         case .slowDisk: slowDisk(node, &cluster)
         case .failSync: cluster.nodes[node].failsNextSync = true
         case .diskFull: fillDisk(node, &cluster)
-        case .slowReader: unreachable("not built")
+        case .slowReader: cluster.slowReaders.insert(random.below(cluster.plan.coordinationClients))
         case .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
             .fallBehind:
             beginBadDay(kind, on: someLeader(cluster) ?? node, &cluster)

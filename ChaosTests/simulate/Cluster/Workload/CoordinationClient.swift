@@ -33,6 +33,7 @@ struct CoordinationClient: Sendable {
     var numbered: [ZnodePath] = []
     /// Whether its session has its lock, as far as the client knows.
     var ownsLock = false
+    var slowRead: SlowRead?
     /// Requests to send in order as soon as there is a session.
     var queuedRequests: [ZooKeeperRequest] = []
     var lastReceivedAt = WorldTime.start

@@ -139,6 +139,9 @@ extension CoordinationWorkload {
                     Violation("SessionsEndInTime", "\(session) was reported expired but is active"))
             }
         }
+        busySessions.expired(
+            client, soundSince: cluster.coordination.harms.allSoundSince, into: &cluster.violations)
+        endSlowRead(client)
         clients[client].forgetSession()
         disconnect(client, &cluster)
         if clients[client].isLeaving { clients[client].stage = .gone }

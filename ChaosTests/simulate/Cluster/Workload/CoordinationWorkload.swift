@@ -8,6 +8,8 @@ struct CoordinationWorkload: Sendable {
     var clients: [CoordinationClient]
     var counts = CoordinationCounters()
     var locks: LocksHaveOneHolder
+    var deadlines: AnswersArriveInTime
+    var busySessions: BusySessionsLive
     private let meanInterval: Int64
 
     static let dialTimeout = 1_500 * Nanoseconds.millisecond
@@ -16,6 +18,8 @@ struct CoordinationWorkload: Sendable {
     init(plan: FaultPlan, chance: Chance) {
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
         locks = LocksHaveOneHolder(clients: plan.coordinationClients)
+        deadlines = AnswersArriveInTime(clients: plan.coordinationClients)
+        busySessions = BusySessionsLive(clients: plan.coordinationClients)
         clients = (0..<plan.coordinationClients).map { index in
             CoordinationClient(
                 index: index, place: plan.clients + index,
@@ -103,6 +107,7 @@ struct CoordinationWorkload: Sendable {
         // The client stays idle for `LeaderReaders`, whose read would wait behind other requests.
         let endpoint: Endpoint = clients[client].endpoint(of: .session, clients[client].connection)
         if cluster.isSuspended(behind: endpoint) { return }
+        if readSlowly(client, &cluster) { return }
         if cluster.plan.hasIdleLocks { return pollLock(client, &cluster) }
         beginOperation(client, &cluster)
     }
@@ -115,6 +120,7 @@ struct CoordinationWorkload: Sendable {
         for request in queuedRequests { send(request, client, &cluster) }
         if clients[client].isLeaving, clients[client].sent.isEmpty {
             releaseLock(client)
+            endSlowRead(client)
             send(.closeSession, client, &cluster)
         }
     }

@@ -35,7 +35,8 @@ struct LeaderReaders: Sendable {
     /// Nil unless the plan has a fault that lets a leader overlap with its successor.
     init?(plan: FaultPlan) {
         let kinds: [NemesisKind] = [.refusingPartition, .otherTimeouts, .suspend, .holdLink]
-        guard kinds.contains(where: plan.has) else { return nil }
+        guard kinds.contains(where: plan.has) else        guard plan.has(.refusingPartition) || plan.has(.otherTimeouts) || plan.has(.otherSettings)
+        else { return nil }
     }
 
     /// Call it after each event.

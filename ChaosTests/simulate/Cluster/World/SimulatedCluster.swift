@@ -31,6 +31,8 @@ public struct SimulatedCluster: Sendable {
     var coordinationDeliveries: [Delivery] = []
     let plan: FaultPlan
     var coordination: CoordinationChecker
+    /// The ZooKeeper clients that `slowReader` has chosen, until they begin; only for lookups.
+    var slowReaders: Set<Int> = []
     var ring: RingChecker
     var raft: RaftChecker
     var replies = RepliesAreUnambiguous()

@@ -34,6 +34,8 @@ struct VirtualConnection: Sendable {
         var isStuck = false
         /// Whether the other end has stopped reading.
         var isUnread = false
+        /// How fast the other end reads; nil if it reads all at once.
+        var readBytesPerSecond: Int?
         /// When the first packet did not pass of those that were sent since the last one passed.
         var silentSince: WorldTime?
         /// How often it was sent again.

@@ -11,6 +11,8 @@ public struct VirtualNetwork: Sendable {
     static let buffersBytes = 128 << 10
     /// Interval at which a stream looks whether the receiver reads again.
     static let unreadRetry = 20 * Nanoseconds.millisecond
+    /// What a slow reader takes at once.
+    static let slowReadBytes: Int = 4 << 10
     /// As with TCP, a sender whose packets are not acknowledged tries again after this time, then
     /// after twice as long each time. A link that passes packets again stays silent for a while.
     static let firstRetry = 200 * Nanoseconds.millisecond
@@ -128,7 +130,7 @@ public struct VirtualNetwork: Sendable {
         if connections[number].isLossy {
             sendFrame(bytes, number, side, at: now, into: &events, deliveries: &deliveries)
         } else {
-            enqueue(.bytes(bytes), number, side, at: now, into: &events)
+            enqueuePieces(of: bytes, number, side, at: now, into: &events)
             reportBacklog(number, side, into: &deliveries)
         }
     }
@@ -341,6 +343,22 @@ public struct VirtualNetwork: Sendable {
         }
     }
 
+    /// A slow reader gets the bytes piece by piece, each when it has read the one before.
+    private mutating func enqueuePieces(
+        of bytes: Bytes, _ number: Int, _ side: Side, at now: WorldTime,
+        into events: inout EventQueue<WorldEvent>
+    ) {
+        guard let rate = connections[number][side].readBytesPerSecond else {
+            return enqueue(.bytes(bytes), number, side, at: now, into: &events)
+        }
+        for start in stride(from: 0, to: bytes.count, by: Self.slowReadBytes) {
+            let piece: Bytes = bytes.slice(start..<min(start + Self.slowReadBytes, bytes.count))
+            connections[number][side].lastDue = max(now, connections[number][side].lastDue)
+                .advanced(by: Int64(piece.count) * Nanoseconds.second / Int64(rate))
+            enqueue(.bytes(piece), number, side, at: now, into: &events)
+        }
+    }
+
     private mutating func enqueue(
         _ item: VirtualConnection.Item, _ number: Int, _ side: Side, at now: WorldTime,
         into events: inout EventQueue<WorldEvent>
@@ -374,6 +392,9 @@ public struct VirtualNetwork: Sendable {
         }
         while let due = connections[number][side].outgoing.first {
             guard due.time <= now else {
+                if connections[number][side].readBytesPerSecond != nil {
+                    reportBacklog(number, side, into: &deliveries)
+                }
                 return schedule(number, .pump(from: side), at: due.time, &events)
             }
             _ = connections[number][side].outgoing.popFirst()
@@ -453,6 +474,12 @@ public struct VirtualNetwork: Sendable {
     public mutating func setReading(_ endpoint: Endpoint, _ isReading: Bool) {
         guard let (number, side) = find(endpoint) else { return }
         connections[number][side.other].isUnread = !isReading
+    }
+
+    /// Lets an endpoint read only so fast what is sent from now on; nil ends the limit.
+    public mutating func limitReading(_ endpoint: Endpoint, bytesPerSecond: Int?) {
+        guard let (number, side) = find(endpoint) else { return }
+        connections[number][side.other].readBytesPerSecond = bytesPerSecond
     }
 
     /// The other end of a connection; nil if there is none.

@@ -179,6 +179,24 @@ struct VirtualNetworkTests {
         #expect(wire.received == "late")
     }
 
+    @Test(
+        "a slow reader gets all bytes at its own rate, and the sender's backlog shrinks meanwhile")
+    func slowReader() throws {
+        var wire = Wire()
+        wire.dial(.bulk)
+        let accepted = try #require(wire.deliveries.first { $0.endpoint != wire.dialler })
+        wire.network.limitReading(accepted.endpoint, bytesPerSecond: 100_000)
+        wire.send(String(repeating: "x", count: 200_000))
+        wire.run(milliseconds: 500)
+        #expect((45_000...50_000).contains(wire.received.utf8.count))
+        let backlogs = wire.deliveries.compactMap {
+            if case .backlog(let bytes) = $0.what { bytes } else { nil }
+        }
+        #expect(backlogs.count > 10 && backlogs == backlogs.sorted(by: >))
+        wire.run(milliseconds: 1_600)
+        #expect(wire.received.utf8.count == 200_000)
+    }
+
     @Test("nodes notice within 3 s that nothing arrives", arguments: PeerChannel.allCases)
     func silence(_ channel: PeerChannel) {
         var wire = Wire()

@@ -1,0 +1,75 @@
+import Base
+import FaultTesting
+import Placement
+import Raft
+
+/// Until when faults have harmed the nodes. It follows what was done to machines and links, and
+/// never asks a node how it is.
+public struct HarmLedger: Sendable {
+    /// After a fault, a node needs this long to connect again and to catch up.
+    private static let recovery: Int64 = 2 * Nanoseconds.second
+
+    private var harmedUntil: [WorldTime]
+    /// The same for the last nemesis. Some leave no trace, such as a broken connection.
+    private var disturbedUntil: WorldTime = .start
+
+    public init(nodes: Int) { harmedUntil = Array(repeating: .start, count: nodes) }
+
+    public mutating func noteHarm(to node: Int, at time: WorldTime) {
+        harmedUntil[node] = max(harmedUntil[node], time.advanced(by: Self.recovery))
+    }
+
+    public mutating func noteNemesis(at now: WorldTime) {
+        disturbedUntil = now.advanced(by: Self.recovery)
+    }
+
+    /// Since when there has been no fault at all. It may lie in the future.
+    public var allSoundSince: WorldTime { harmedUntil.reduce(disturbedUntil, max) }
+
+    /// Since when the same majority of `voters` has been sound. It may lie in the future.
+    public func majoritySoundSince(of voters: [Int]) -> WorldTime {
+        voters.isEmpty ? FaultLog.never : voters.map { harmedUntil[$0] }.sorted()[voters.count / 2]
+    }
+}
+
+extension SimulatedCluster {
+    /// The voters of the coordination group, as last committed.
+    var coordinators: [Int] {
+        configurations[GroupNumbers.coordination]?.configuration.voters.map {
+            Int($0.node.rawValue) - 1
+        } ?? []
+    }
+
+    /// Call it at short intervals.
+    mutating func noteHarms() {
+        let voters: [Int] = coordinators
+        // A slow or lossy link delays all that passes it, also if a majority does not need it.
+        var isSlow: Bool = network.hasStall(at: now)
+        var reached: [Int] = nodes.indices.map { voters.contains($0) ? 1 : 0 }
+        for from in nodes.indices {
+            for to in nodes.indices where to != from {
+                let link: LinkCondition = network[from: .node(from), to: .node(to)]
+                let back: LinkCondition = network[from: .node(to), to: .node(from)]
+                if link.isBlocked || link.isRefusing || back.isBlocked || back.isRefusing {
+                    continue
+                }
+                if link != LinkCondition() { isSlow = true }
+                if voters.contains(to) { reached[from] += 1 }
+            }
+        }
+        for node in nodes.indices where nodes[node].status != .outside {
+            let isHarmed: Bool = isSlow || reached[node] * 2 <= voters.count || hasFault(node)
+            let stalls: [WorldTime] = nodes[node].lanes.map(\.stalledUntil)
+            let last: WorldTime =
+                isHarmed ? now : min(now, stalls.reduce(nodes[node].runsSince, max))
+            coordination.harms.noteHarm(to: node, at: last)
+        }
+    }
+
+    private func hasFault(_ node: Int) -> Bool {
+        nodes[node].status != .running || nodes[node].hasLostData || badDay?.node == node
+            || nodes[node].capacityBytes != nil || nodes[node].capacityFiles != nil
+            || nodes[node].syncMean != syncMean || nodes[node].slowSync > 0
+            || nodes[node].turnGap > 0
+    }
+}
