@@ -136,8 +136,8 @@ final class LinkFaults: RunPart {
             far.filter { $0 != from && !spared.contains($0) }.map { Link(from: from, to: $0) }
         }
         let incoming = outgoing.map(\.reversed)
-        if hasSteadyDelay(fault) && fault.kind == .loseReplies { return Set(incoming) }
-        if hasSteadyDelay(fault), fault.nodes.count == 1 || fault.kind == .laggingLink {
+        if fault.kind == .loseReplies { return Set(incoming) }
+        if hasSteadyDelay(fault) && fault.nodes.count == 1 || fault.kind == .laggingLink {
             return Set(fault.random.choice(of: [outgoing, incoming, outgoing + incoming]))
         }
         guard fault.kind == .oneWay else { return Set(outgoing + incoming) }

@@ -14,11 +14,9 @@ extension Nemesis {
     ]
     private static let lastingOnNodes: [NemesisKind] = [
         .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .slowLinks,
-        .laggingLink,
-        .suspend, .holdLink,
-        .loseReplies,
         .clockDrift, .wallJump, .diskStall, .logStall, .slowDisk, .diskFull, .rollBack,
-        .loseDomain, .smallDisk, .refusingPartition,
+        .loseDomain, .smallDisk, .refusingPartition, .laggingLink, .suspend, .holdLink,
+        .loseReplies,
     ]
     private static let instantOnNodes: [NemesisKind] = [
         .killMidWrite, .killInRecovery, .failSync, .wipe, .damage, .harmRun, .otherLimits,

@@ -34,9 +34,10 @@ struct LeaderReaders: Sendable {
 
     /// Nil unless the plan has a fault that lets a leader overlap with its successor.
     init?(plan: FaultPlan) {
-        let kinds: [NemesisKind] = [.refusingPartition, .otherTimeouts, .suspend, .holdLink]
-        guard kinds.contains(where: plan.has) else        guard plan.has(.refusingPartition) || plan.has(.otherTimeouts) || plan.has(.otherSettings)
-        else { return nil }
+        let kinds: [NemesisKind] = [
+            .refusingPartition, .otherTimeouts, .otherSettings, .suspend, .holdLink,
+        ]
+        guard kinds.contains(where: plan.has) else { return nil }
     }
 
     /// Call it after each event.
