@@ -12,6 +12,9 @@ public struct MachineRules: Hashable, Sendable {
     /// The rules of format 5: a message can end the archiving of a chat, and members who are
     /// mentioned in a thread's first message follow the thread.
     public static let fourthVersion: UInt32 = 4
+    /// The rules of format 6: an account's updates record all that can outdate a row of its chat
+    /// list.
+    public static let fifthVersion: UInt32 = 5
 
     public var version: UInt32
     /// The revision of the cluster's settings that the limits are of. 0 for those of a
@@ -43,7 +46,8 @@ public struct MachineRules: Hashable, Sendable {
         case ..<ClusterFormat.third: firstVersion
         case .third: secondVersion
         case .fourth: thirdVersion
-        default: fourthVersion
+        case .fifth: fourthVersion
+        default: fifthVersion
         }
     }
 
@@ -53,7 +57,8 @@ public struct MachineRules: Hashable, Sendable {
         case ..<Self.secondVersion: .rules
         case Self.secondVersion: .third
         case Self.thirdVersion: .fourth
-        default: .fifth
+        case Self.fourthVersion: .fifth
+        default: .sixth
         }
     }
 
@@ -82,7 +87,7 @@ extension MachineRules: ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         version = try reader.read()
         try reader.expect(
-            (Self.firstVersion...Self.fourthVersion).contains(version),
+            (Self.firstVersion...Self.fifthVersion).contains(version),
             "rules of version \(version)")
         revision = try reader.read()
         shardsCount = try reader.read()
