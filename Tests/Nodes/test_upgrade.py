@@ -56,9 +56,7 @@ class Upgrade(unittest.TestCase):
         self.assert_chat_works()
         self.assertEqual(cluster.order("status", "--wait", 60)["cluster_id"], cluster_id)
 
-        # A backup has the format of the groups' rules, and the newest rules are those of format 5.
-        if earlier < 5:
-            self.assert_refused(OLD, "backup", cluster.folder / "after", reason="format 5")
+        self.assert_refused(OLD, "backup", cluster.folder / "after", reason=newest)
         newcomer = cluster.add({})
         cluster.stop(0)
         cluster.programs |= {0: OLD, newcomer: OLD}

@@ -17,6 +17,8 @@ public struct MembershipMachine: ReplicatedMachine {
     /// By the rules in the log, also before the next command.
     var isFourthFormat = false
     var isFifthFormat = false
+    /// Whether `keepForSync` does anything.
+    var keepsUpdatesForSync: Bool = false
     /// Ascending by id, see `index(of:)`.
     var users = ChunkedArray<UserState>()
     /// Ascending by id.
@@ -118,6 +120,7 @@ public struct MembershipMachine: ReplicatedMachine {
         isThirdFormat = position.rules.format >= .third
         isFourthFormat = position.rules.format >= .fourth
         isFifthFormat = position.rules.format >= .fifth
+        keepsUpdatesForSync = position.rules.format >= .updatesForSync
         upgradeIfDue(into: &effects)
         let decoded: MembershipCommand
         do throws(DecodeFailure) {

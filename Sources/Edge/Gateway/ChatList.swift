@@ -80,7 +80,7 @@ struct ChatList: Sendable {
         var page = ConversationPage(
             chats: [], cursor: next.encoded(), isDone: next.unfinished == nil)
         // Later pages are of the same moment as the first one.
-        if !isContinued { page.changes = found.updates.map(UserChange.init) }
+        if !isContinued { page.changes = found.updates.compactMap(UserChange.init) }
         (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
         if found.accountVersion > 0 { page.accountVersion = found.accountVersion }
         return (Page(rows: rows.take(), rest: page), people.sortedKeys())

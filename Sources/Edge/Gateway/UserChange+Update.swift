@@ -3,7 +3,8 @@ import ChatWire
 import MembershipWire
 
 extension UserChange {
-    init(_ update: UserUpdate) {
+    /// Nil for an update of which devices are not told.
+    init?(_ update: UserUpdate) {
         switch update {
         case .left(let chat): self = .chat(ConversationChange(chat: chat, change: .removed))
         case .friend(let user, let change): self = .friend(user, FriendEvent(change))
@@ -16,6 +17,7 @@ extension UserChange {
                 ConversationChange(
                     chat: chat, change: .settings, settings: ConversationSettings(settings)))
         case .data(let key, let version): self = .data(key: key, version: version)
+        case .uncleared: return nil
         }
     }
 }

@@ -63,7 +63,7 @@ extension Caller where World == Simulation {
             cluster.nodes.contains { node in
                 guard let rules = node.process.first?.rules(of: group) else { return false }
                 // A group that has split takes no more rules, and no more commands.
-                return rules.version == MachineRules.newestVersion(in: .newest) || rules.end != nil
+                return rules.format == .newest || rules.end != nil
             }
         }
     }

@@ -93,6 +93,9 @@ extension MembershipMachine {
         var muted = before
         muted.mutedUntil = settings.mutedUntil
         if settings != muted { tell(index, .settings(chat, settings), into: &effects) }
+        if before.hiddenThrough > .zero, settings.hiddenThrough == .zero {
+            keepForSync(.uncleared(chat), of: index)
+        }
         if !settings.counts(like: before, at: applied.time) {
             recount(.chat(chat), for: index, into: &effects)
         }

@@ -29,8 +29,11 @@ extension MembershipMachine {
             if peer != nil { request.isSilent = false }
             users[index].settings[chat, default: ChatSettings()].request = request
             // Devices fetch the row of a new chat. They may have done so before this note came.
-            if isElsewhere, let settings = users[index].settings[chat] {
-                tell(index, .settings(chat, settings), into: &effects)
+            let update = UserUpdate.settings(chat, users[index].settings[chat] ?? ChatSettings())
+            if isElsewhere {
+                tell(index, update, into: &effects)
+            } else {
+                keepForSync(update, of: index)
             }
         } else if let sender, peer == nil, isFourthFormat,
             users[index].friends.relations[sender] == .friend
@@ -59,8 +62,21 @@ extension MembershipMachine {
         if let peer = peer(of: index, in: chat) {
             effects.append(.audienceChanged(of: user, [peer]))
         }
+        if let settings = users[index].settings[chat] {
+            // A user who is added again at once is never told of the removal.
+            keepForSync(.settings(chat, ChatSettings()), of: index)
+            if settings.hiddenThrough > .zero { keepForSync(.uncleared(chat), of: index) }
+        }
         users[index].removeChat(chat)
         effects.append(.listChanged(user: user, chat: chat, isAdded: false))
+    }
+
+    /// Stores an update for the next chat list, and pushes it to no device.
+    ///
+    /// A list reads the account first and the message groups afterwards. So it can show the row of
+    /// a new membership with the settings from before it, and the row does not come again.
+    mutating func keepForSync(_ update: UserUpdate, of index: Int) {
+        if keepsUpdatesForSync { users[index].updates.add(update, at: applied.index) }
     }
 
     /// The direct chat of a user of this group with another one.
@@ -117,4 +133,8 @@ extension MembershipMachine {
         }
         if chats[index].kind == .group { chats[index].setMarks(marks, at: member) }
     }
+}
+
+extension ClusterFormat {
+    static let updatesForSync: ClusterFormat = .sixth
 }

@@ -10,6 +10,9 @@ public enum UserUpdate: Hashable, Sendable {
     case settings(ChatID, ChatSettings)
     /// A value of the user's own data. The version is 0 if it was removed.
     case data(key: String, version: UInt64)
+    /// The chat is no longer cleared, so its row has other counts and another preview. Only chat
+    /// lists use this; devices are not told. Since format 6.
+    case uncleared(ChatID)
 
     /// What the update is about. A later one of the same subject replaces it.
     public enum Subject: Hashable, Sendable {
@@ -18,6 +21,7 @@ public enum UserUpdate: Hashable, Sendable {
         case muted(ChatID)
         case settings(ChatID)
         case data(String)
+        case clearing(ChatID)
     }
 
     public var subject: Subject {
@@ -27,6 +31,7 @@ public enum UserUpdate: Hashable, Sendable {
         case .muted(let chat, _): .muted(chat)
         case .settings(let chat, _): .settings(chat)
         case .data(let key, _): .data(key)
+        case .uncleared(let chat): .clearing(chat)
         }
     }
 }
@@ -52,6 +57,7 @@ extension UserUpdate: ByteCodable {
         case .settings(let chat, let settings): writer.write(tag: 2, chat, settings)
         case .data(let key, let version): writer.write(tag: 3, key, version)
         case .muted(let chat, let until): writer.write(tag: 4, chat, until)
+        case .uncleared(let chat): writer.write(tag: 5, chat)
         }
     }
 
@@ -62,6 +68,7 @@ extension UserUpdate: ByteCodable {
         case 2: self = try reader.readCase(Self.settings)
         case 3: self = try reader.readCase(Self.data)
         case 4: self = try reader.readCase(Self.muted)
+        case 5: self = .uncleared(try reader.read())
         case let tag: throw reader.unknown("user update", tag: tag)
         }
     }

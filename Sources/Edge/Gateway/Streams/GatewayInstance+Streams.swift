@@ -83,7 +83,10 @@ extension GatewayInstance {
             presence.checkWatches(of: other, for: user, in: sessions)
         }
         // The message group tells of the end of a membership, in its place among the entries.
-        if case .left = update {} else { push(.change(UserChange(update)), to: user) }
+        if case .left = update {
+        } else if let change = UserChange(update) {
+            push(.change(change), to: user)
+        }
         end(&directives)
     }
 

@@ -257,7 +257,7 @@ struct StreamGaps: Sendable {
                 return .closeSockets
             }
             let unknown = missed.answered(user, of: group, list.updates)
-            return .push(unknown.map { .change(UserChange($0)) })
+            return .push(unknown.compactMap(UserChange.init).map { .change($0) })
         case .page(.refused) where !isOwn, .found where isOwn: missed.finish(user, of: group)
         case .failed(.groupEnded) where !isOwn && groups.messageGroups?.contains(group) == false:
             // It has never streamed here, so any group may be its successor.

@@ -12,7 +12,7 @@ import ZooKeeperWire
 /// group that should split, and which of the groups that it leads share runs. Each fact is a znode
 /// that exists while the fact holds. From format 4 on it also tells its space, and the moves that
 /// it has seen stall. From format 5 on it tells whether it has history, and
-/// whether some is lost. It also repeats an upgrade that its log follows and the tree has lost.
+/// whether some is lost.
 struct BalanceMarks {
     /// What the tree lacks, or still has.
     private(set) var changes: [GroupDirective] = []
@@ -37,7 +37,6 @@ struct BalanceMarks {
         }
         changes += SizeMarks(of: node, tree: tree, at: now).changes
         guard node.tables.format >= .fourth else { return }
-        repeatLostUpgrade(of: node, in: tree)
         markSpace(of: node, in: tree)
         if node.tables.format >= .fifth { markHistory(of: node, in: tree) }
         let timeout = node.plan.settings.controller.moveStallTimeout
@@ -47,19 +46,6 @@ struct BalanceMarks {
             else { continue }
             changes.append(.mark(tree.writing(mark.encoded(), to: path), for: group))
         }
-    }
-
-    /// A tree that was recovered from an old replica may lack an upgrade. The controller sees that
-    /// only by the rules of its node's groups, and not every format has rules of its own.
-    private mutating func repeatLostUpgrade(
-        of node: borrowing NodeInstance, in tree: CoordinationMachine
-    ) {
-        guard var table = tree.table(at: RookeryPaths.format, FormatTable.init(decoding:))?.value,
-            table.format < node.storage.format, table.clusterID != nil
-        else { return }
-        table.format = node.storage.format
-        let write = tree.writing(table.encoded(), to: RookeryPaths.format)
-        changes.append(.mark(write, for: GroupNumbers.coordination))
     }
 
     private mutating func markHistory(of node: borrowing NodeInstance, in tree: CoordinationMachine)

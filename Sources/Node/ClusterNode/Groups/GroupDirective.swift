@@ -18,7 +18,7 @@ enum GroupDirective: Sendable {
     case route(ReplicaGroupID, to: NodeID)
     /// Begin a change for which no operator waits. The next check repeats a refused one.
     case change(ReplicaGroupID, ConfigurationChange)
-    /// Change a znode with what only this node knows, see `BalanceMarks`.
+    /// Create or delete a znode that tells the controller where no replica should move.
     case mark(MultiOperation, for: ReplicaGroupID)
     /// Add a replica for which no operator waits.
     case addLearner(ReplicaGroupID, RaftMember)

@@ -307,12 +307,27 @@ extension ChatRequests.PendingList {
             // An earlier list may have brought the row of a later membership, which this removes.
             case .left(let chat):
                 partitions?.group(of: chat) == group && (hasRejoined[group] ?? true)
-            // The update does not say whether the chat was cleared before it.
-            case .settings(let chat, _): partitions?.group(of: chat) == group
+            case .settings(let chat, let settings):
+                settings.hiddenThrough > .zero && partitions?.group(of: chat) == group
+            case .uncleared(let chat): partitions?.group(of: chat) == group && !hasLeft(chat)
             case .muted, .data: false
             }
         }
         return needsAllRows || !list.isComplete ? .zero : wanted.since(group)
+    }
+
+    private func hasLeft(_ chat: ChatID) -> Bool {
+        account?.updates.updates.contains(.left(chat)) == true
+    }
+
+    /// Whether the page says the same without this update: the settings of a new request are in
+    /// its row, and the end of a membership removes all settings.
+    private func isImplied(_ update: UserUpdate, by page: ListedChats) -> Bool {
+        guard case .settings(let chat, var settings) = update else { return false }
+        if settings == ChatSettings() { return hasLeft(chat) }
+        guard settings.request?.isDeclined == false else { return false }
+        settings.request = nil
+        return settings == ChatSettings() && page.heads.contains { $0.chat == chat }
     }
 
     private func query(
@@ -420,7 +435,8 @@ extension ChatRequests.PendingList {
                     group: accountsGroup, index: account.updates.through,
                     timeline: account.timeline))
             if unanswered.isEmpty { page.totals = totals }
-            (page.updates, page.keyPackages) = (account.updates.updates, account.keyPackages)
+            page.updates = account.updates.updates.filter { [page] in !isImplied($0, by: page) }
+            page.keyPackages = account.keyPackages
             page.accountVersion = account.accountVersion
             page.isOutdated =
                 !account.updates.isComplete || followsLoss(page, accountsGroup)

@@ -102,12 +102,13 @@ struct RelistingTests {
     }
 
     @Test(arguments: [0, 5] as [UInt64])
-    func `settings may begin or end a clearing, so they repeat the group's rows`(cleared: UInt64) {
+    func `the settings of a cleared chat repeat its group's rows`(cleared: UInt64) {
         var settings = ChatSettings()
         (settings.isPinned, settings.hiddenThrough) = (true, SequenceNumber(cleared))
         var scene = Scene([.settings(Self.chat, settings), .data(key: "theme", version: 1)])
         scene.run()
-        #expect(scene.since == [Self.own: .zero, Self.other: Self.known])
+        #expect(
+            scene.since == [Self.own: cleared > 0 ? .zero : Self.known, Self.other: Self.known])
     }
 
     @Test func `a page for which updates are forgotten has all rows`() {

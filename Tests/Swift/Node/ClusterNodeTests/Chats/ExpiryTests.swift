@@ -166,7 +166,7 @@ struct ExpiryTests {
         cluster.waitForFormat(.newest)
         cluster.pass(.seconds(2))
         let rules = cluster.nodes[0].instance?.rules(of: GroupNumbers.messages(of: ShardID(0)))
-        #expect(rules?.version == MachineRules.newestVersion(in: .newest))
+        #expect(rules?.format == .newest)
         #expect(rules?.limits.retentionSeconds == (format == .third ? 30 : 0))
     }
 
