@@ -105,20 +105,10 @@ struct Nemesis: Sendable {
         case .rollBack: rollBackLater(node, &cluster)
         case .changeMembers: requestChange(random.choice(of: Self.memberChanges), &cluster)
         case .transferLeader: requestChange(.transfer, &cluster)
-        case .partition: partition(&cluster)
-        case .isolate: isolate(node, &cluster)
-        case .laggingLink: lagLink(node, &cluster)
-        case .isolateLeader: isolate(someLeader(cluster) ?? node, &cluster)
-        case .isolateNextLeader: cluster.triggeredFaults.append(.newLeader)
-        case .refusingPartition: refuseConnections(of: someLeader(cluster) ?? node, &cluster)
-        case .oneWay: cutOneWay(node, &cluster)
-        case .holdLink: holdLink(&cluster)
-        case .partialPartition: cut(node, random.below(cluster.nodes.count), &cluster)
-        case .noise: makeNoise(&cluster)
-        case .slowLinks: slowLinks(node, &cluster)
-        case .breakConnections: disturbStreams(&cluster, breaks: true)
-        case .stallConnections: disturbStreams(&cluster, breaks: false)
-        case .loseReplies: loseReplies(to: node, &cluster)
+        case .partition, .isolate, .laggingLink, .isolateLeader, .isolateNextLeader,
+            .refusingPartition, .oneWay, .holdLink, .partialPartition, .noise, .slowLinks,
+            .breakConnections, .stallConnections, .loseReplies:
+            harmLinks(by: kind, around: node, &cluster)
         case .clockDrift: drift(node, &cluster)
         case .wallJump: jump(node, &cluster)
         case .weekPasses: passWeek(&cluster)
@@ -150,6 +140,28 @@ struct Nemesis: Sendable {
             .backup, .restore, .recover, .erase, .rotateSecrets, .renewCertificate, .command,
             .joinNodes, .splitGroups, .splitAccounts, .dismissNodes:
             unreachable("the simulator refuses plans with \(kind)")
+        }
+    }
+
+    private mutating func harmLinks(
+        by kind: NemesisKind, around node: Int, _ cluster: inout SimulatedCluster
+    ) {
+        switch kind {
+        case .partition: partition(&cluster)
+        case .isolate: isolate(node, &cluster)
+        case .laggingLink: lagLink(node, &cluster)
+        case .isolateLeader: isolate(someLeader(cluster) ?? node, &cluster)
+        case .isolateNextLeader: cluster.triggeredFaults.append(.newLeader)
+        case .refusingPartition: refuseConnections(of: someLeader(cluster) ?? node, &cluster)
+        case .oneWay: cutOneWay(node, &cluster)
+        case .holdLink: holdLink(&cluster)
+        case .partialPartition: cut(node, random.below(cluster.nodes.count), &cluster)
+        case .noise: makeNoise(&cluster)
+        case .slowLinks: slowLinks(node, &cluster)
+        case .breakConnections: disturbStreams(&cluster, breaks: true)
+        case .stallConnections: disturbStreams(&cluster, breaks: false)
+        case .loseReplies: loseReplies(to: node, &cluster)
+        default: unreachable("\(kind) harms no link")
         }
     }
 
