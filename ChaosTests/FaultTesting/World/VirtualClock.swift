@@ -65,7 +65,7 @@ public struct VirtualClock: Sendable {
         driftPartsPerMillion = partsPerMillion
     }
 
-    /// Lets the monotonic clock go on from `instant`, as if it had stood still since it showed that.
+    /// Lets the monotonic clock go on from `instant`, as if it had stood still there.
     public mutating func resume(from instant: Instant, at time: WorldTime) {
         (anchorMonotonic, anchorWorld) = (instant.nanoseconds, time.nanoseconds)
     }

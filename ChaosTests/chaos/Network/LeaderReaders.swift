@@ -46,8 +46,8 @@ final class LeaderReaders: RunPart, SocketOwner {
         self.run = run
         let deposing: [NemesisKind] = [
             .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .flap,
-            .suspend, .holdLink,
-            .stallConnections, .linksStick, .largeFramesLost, .refusingPartition,
+            .suspend, .holdLink, .stallConnections, .linksStick, .largeFramesLost,
+            .refusingPartition,
         ]
         kinds = deposing.filter((run.schedule.kinds + run.plan.steps.map(\.kind)).contains)
     }

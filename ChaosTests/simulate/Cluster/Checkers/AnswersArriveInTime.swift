@@ -59,8 +59,9 @@ public struct AnswersArriveInTime: Sendable {
             violations.append(
                 Violation(
                     "AnswersArriveInTime",
-                    "zkclient\(client.index + 1) has waited for \(wait.awaited) since \(wait.since),"
-                        + " but its timeout is \(Nanoseconds.inSeconds(client.timeout))"))
+                    "zkclient\(client.index + 1) has waited for \(wait.awaited)"
+                        + " since \(wait.since), but its timeout is"
+                        + " \(Nanoseconds.inSeconds(client.timeout))"))
         }
     }
 }
