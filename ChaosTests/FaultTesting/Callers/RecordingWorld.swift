@@ -20,8 +20,8 @@ public protocol RecordingWorld: CallerWorld {
 }
 
 extension FaultPlan {
-    /// Only one `Caller` can act during the faults. These two do not renew their tokens, so no wall
-    /// clock may jump.
+    /// Why `opposites` or `cursors` is not possible. Only one `Caller` can act during the faults.
+    /// The callers of these keys do not renew their tokens, so no wall clock may jump.
     public var problemsOfRecordingCallers: [PlanFailure.Problem] {
         guard hasOpposites || hasCursors else { return [] }
         let key: String = hasOpposites ? "opposites" : "cursors"
@@ -32,7 +32,7 @@ extension FaultPlan {
             ("cursors", hasOpposites && hasCursors), ("acquaintances", acquaintances > 0),
             ("correspondents", hasCorrespondents), ("deletions", hasDeletions), ("check", hasCheck),
             ("thefts", hasThefts), ("readers", hasReaders), ("phones", hasPhones),
-            ("bucket", hasBucket),
+            ("bucket", hasBucket), ("revocations", hasRevocations),
         ]
         let others: [String] =
             callers.filter(\.isSet).map(\.key) + clocks.filter(kinds.contains).map(\.rawValue)

@@ -24,6 +24,7 @@ struct PlanTests {
     @Test(arguments: [
         (#"opposites: true, nemeses: ["loseReplies"]"#, 0), ("opposites: true, nemeses: []", 1),
         (#"cursors: true, nemeses: ["slowLinks"]"#, 0),
+        ("cursors: true, revocations: true, nemeses: []", 1),
         (#"cursors: true, correspondents: true, nemeses: ["wallJump"]"#, 2),
     ])
     func `opposites and cursors exclude other callers and wrong clocks`(keys: String, count: Int)
