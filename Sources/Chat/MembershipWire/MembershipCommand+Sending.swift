@@ -85,8 +85,8 @@ extension MembershipCommand {
         }
     }
 
-    /// Whether the router may send the command again when its outcome is unknown. The sequence
-    /// command, opposite, repeat must end like the first two alone.
+    /// Whether the router may send the command again when its outcome is unknown. A late repeat
+    /// must not undo a command that came in between.
     public var isRepeatable: Bool {
         switch self {
         case .app(let command): command.isRepeatable

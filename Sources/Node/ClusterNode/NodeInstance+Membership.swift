@@ -2,6 +2,7 @@ import Base
 import ChatTypes
 import ClusterRequests
 import CrossGroup
+import Hooks
 import MembershipWire
 import MessageWire
 import NodeReplicas
@@ -77,5 +78,7 @@ extension NodeInstance {
     mutating func stopSending(for group: ReplicaGroupID) {
         outboxes.leadershipEnded(of: group, in: replicas)
         notes.stop(group)
+        // A recovery may replace the group's state before this node leads it again.
+        hooks.preparedGroups[group] = nil
     }
 }

@@ -28,7 +28,7 @@ public enum AccessCommand: Hashable, Sendable {
         }
     }
 
-    /// Whether a second execution would change nothing.
+    /// See `MembershipCommand.isRepeatable`.
     var isRepeatable: Bool {
         switch self {
         // Once the next token is used, a repeat looks like theft and ends the log-in.

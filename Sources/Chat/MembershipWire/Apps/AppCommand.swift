@@ -28,7 +28,7 @@ public enum AppCommand: Hashable, Sendable {
     /// The reply is `reported`, and `isNew` says whether the report was open.
     case closeReport(ReportID)
 
-    /// Whether a late second execution would change nothing.
+    /// See `MembershipCommand.isRepeatable`.
     public var isRepeatable: Bool {
         switch self {
         case .moveHook, .audit, .closeReport: true
