@@ -29,12 +29,6 @@ struct KeyGuardTests {
         .found(.app(.keys([key([.users], id: 6), key(rights)])))
     }
 
-    /// A call that revokes tokens is refused only when all nodes know of earlier revocations.
-    private func confirmRevocations(in rig: inout Rig) {
-        guard case .lookUp(.awaitRevocations)? = rig.asked.first?.question else { return }
-        rig.answer(.found(.revokedAt(.zero)))
-    }
-
     @Test("needs the right users to change the bot's other keys", arguments: calls.indices)
     func overHTTP(index: Int) throws {
         var rig = Rig()
@@ -43,7 +37,6 @@ struct KeyGuardTests {
         rig.answer(.found(.app(.key(Self.key([.read]), .active))))
         var allowed = rig
         rig.answer(Self.keys([.read, .write, .members, .import]))
-        confirmRevocations(in: &rig)
         #expect(try rig.response(on: client)?.status == 403)
         #expect(rig.asked.isEmpty)
         allowed.answer(Self.keys([.users]))
@@ -62,7 +55,6 @@ struct KeyGuardTests {
         rig.text(#"{"op":"call","id":2,"method":"DELETE","path":"\#(path)"}"#, on: client)
         #expect(rig.asked.map(\.question) == [.lookUp(.app(.keys))])
         rig.answer(Self.keys([.read]))
-        confirmRevocations(in: &rig)
         #expect(rig.asked.isEmpty)
         guard case .error(_, let report)? = try rig.frames(on: client).last else {
             Issue.record("the call was not refused")
