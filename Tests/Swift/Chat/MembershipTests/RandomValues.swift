@@ -221,7 +221,8 @@ struct RandomValues: RandomBytes {
             .devices(of: user()), .friends(of: user()), .blocked(by: user()),
             .profiles(list { $0.user() }), .data(of: user(), key: optional { $0.text() }),
             .updates(of: user(), since: index()), .settings(of: user(), chat()),
-        ][random.below(15)]
+            .awaitRevocations(flag() ? RevocationScope(user()) : .allPartitions),
+        ][random.below(16)]
     }
 
     mutating func change() -> MembershipChange {
@@ -245,8 +246,9 @@ struct RandomValues: RandomBytes {
     }
 
     mutating func answer() -> MembershipAnswer {
-        switch random.below(15) {
+        switch random.below(16) {
         case 13: .settings(settings())
+        case 14: .revokedAt(index())
         case 0: .account(account())
         case 1:
             .chats(

@@ -23,6 +23,8 @@ struct Rig {
     var present: [UserID] = []
     var audited: [AuditEntry] = []
     var observations: [GatewayObservation] = []
+    /// Whether `awaitRevocations` appears in `asked`. Otherwise it is answered at once.
+    var showsWaits = false
     /// Nodes that acknowledge at once what they are told.
     private var attentive: Set<NodeID> = []
     private var sent: [ConnectionID: [Bytes]] = [:]
@@ -132,6 +134,16 @@ struct Rig {
             case .observe(let observation): observations.append(observation)
             }
         }
+        if !showsWaits { endWait() }
+    }
+
+    private mutating func endWait() {
+        let index = asked.firstIndex {
+            if case .lookUp(.awaitRevocations) = $0.question { true } else { false }
+        }
+        guard let index else { return }
+        let request = asked.remove(at: index).request
+        act { $0.answered(request, .found(.revokedAt(.zero)), at: $1, into: &$2) }
     }
 
     mutating func connect(from host: String = "127.0.0.1") -> ConnectionID {

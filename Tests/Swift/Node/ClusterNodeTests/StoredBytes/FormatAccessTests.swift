@@ -61,7 +61,7 @@ struct FormatAccessTests {
         try recording.add(cases: "command", [MembershipCommand.access(commands[2])])
         recording.tags = 121...255
         let queries: [MembershipQuery] = [.logIns(of: Self.anna), .ownAccount(Self.anna)]
-        try recording.add(cases: "query", except: [235], queries)
+        try recording.add(cases: "query", except: [235, 250], queries)
         try recording.compare(with: "access-commands.txt", of: .fourth)
     }
 
@@ -110,7 +110,7 @@ struct FormatAccessTests {
             .chatList(list), .logIns([row]), .account(account),
             .ownAccount(account, FormatValues.with(PrivacyChoices()) { $0.isInDirectory = false }),
         ]
-        try recording.add(cases: "answer", except: [120, 140, 235, 242], answers)
+        try recording.add(cases: "answer", except: [120, 140, 235, 242, 250], answers)
         try recording.compare(with: "access-answers.txt", of: .fourth)
     }
 

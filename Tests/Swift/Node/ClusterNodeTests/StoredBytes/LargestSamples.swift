@@ -182,6 +182,7 @@ enum LargestSamples {
         .chat(chat), .image(of: chat), .outbox(after: chat, limit: .max), .counts,
         .invites(InviteQuery(chat: chat, user: user, secret: invite.secret, time: entry.time)),
         .chatList(user: user, since: LogIndex(.max)), .revocations(after: LogIndex(.max)),
+        .awaitRevocations(RevocationScope(user)),
         .devices(of: user), .friends(of: user), .blocked(by: user),
         .profiles([UserID](repeating: user, count: 100)), .data(of: user, key: text(64)),
         .updates(of: user, since: LogIndex(.max)), .settings(of: user, chat),
@@ -235,7 +236,7 @@ enum LargestSamples {
                 repeating: FormatValues.with(requested) { $0.partitions.removeFirst() },
                 count: PushRecipient.usersMaximum)),
         .lastRevocations(through: LogIndex(.max), TokenEpoch(.max), []),
-        .app(.audit(audited)),
+        .app(.audit(audited)), .revokedAt(LogIndex(.max)),
         .account(account), .ownAccount(account, PrivacyChoices()),
         .chats(
             position: .max,
