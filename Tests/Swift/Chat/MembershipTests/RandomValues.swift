@@ -155,7 +155,8 @@ struct RandomValues: RandomBytes {
     }
 
     mutating func update() -> UserUpdate {
-        switch random.below(5) {
+        switch random.below(6) {
+        case 5: .uncleared(chat())
         case 4: .muted(chat(), until: time())
         case 0: .left(chat())
         case 1:

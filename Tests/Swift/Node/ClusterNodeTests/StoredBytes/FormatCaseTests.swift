@@ -28,7 +28,7 @@ struct FormatCaseTests {
         try recording.add(cases: "refusal", FormatValues.membershipRefusals)
         try recording.add(cases: "appReply", FormatValues.appReplies)
         try recording.add(cases: "event", FormatValues.membershipEvents)
-        try recording.add(cases: "userUpdate", FormatValues.userUpdates)
+        try recording.add(cases: "userUpdate", except: [5], FormatValues.userUpdates)
         try recording.add(cases: "query", FormatValues.membershipQueries)
         try recording.add(cases: "appQuery", FormatValues.appQueries)
         try recording.add(cases: "answer", FormatValues.membershipAnswers)

@@ -220,9 +220,7 @@ struct UpgradeTests {
             cluster.nodes[0].observations.contains(.audit(AuditedChange(.upgrade(next), .done))))
     }
 
-    @Test(
-        "a recovery of the coordination group does not undo an upgrade that changed no rules",
-        .needsOptimizer)
+    @Test("a recovery of the coordination group does not undo an upgrade", .needsOptimizer)
     func lostUpgrade() throws {
         var plans = Cluster.plans(3, shards: 1)
         for node in plans.indices { plans[node].formats = .first ... .fifth }
