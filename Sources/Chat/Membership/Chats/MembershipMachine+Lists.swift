@@ -71,7 +71,7 @@ extension MembershipMachine {
         effects.append(.listChanged(user: user, chat: chat, isAdded: false))
     }
 
-    /// Stores an update for the next chat list, and pushes it to no device.
+    /// Stores an update for the next chat list. Unlike `tell`, it has no effect that is streamed.
     ///
     /// A list reads the account first and the message groups afterwards. So it can show the row of
     /// a new membership with the settings from before it, and the row does not come again.

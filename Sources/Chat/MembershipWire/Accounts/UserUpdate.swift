@@ -1,6 +1,6 @@
 public import Base
 
-/// Something that changed for one user, with its present value. All devices of the user are told.
+/// Something that changed for one user, with its present value.
 public enum UserUpdate: Hashable, Sendable {
     /// The user is no longer in the chat.
     case left(ChatID)
