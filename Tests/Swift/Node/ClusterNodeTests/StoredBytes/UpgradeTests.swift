@@ -6,6 +6,7 @@ import Controller
 import HTTPWire
 import LogStorage
 import Placement
+import Raft
 import Settings
 import TestSupport
 import Testing
