@@ -60,7 +60,8 @@ class Upgrade(unittest.TestCase):
         newcomer = cluster.add({})
         cluster.stop(0)
         cluster.programs |= {0: OLD, newcomer: OLD}
-        self.assertIn(f"has {newest}, this program reads formats 1 to {earlier}", cluster.refusal(0))
+        reason = f"has {newest}, this program reads formats 1 to {earlier}"
+        self.assertIn(reason, cluster.refusal(0))
         self.assertIn(newest, cluster.refusal(newcomer))
         cluster.kill_all()
 
