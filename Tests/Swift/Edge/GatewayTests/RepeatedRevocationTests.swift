@@ -116,7 +116,7 @@ struct RepeatedRevocationTests {
         rig.asked = []
         rig.text(#"{"op":"call","id":2,"method":"DELETE","path":"/v1/devices/6"}"#, on: socket)
         rig.answer(Self.notFound)
-        #expect(try rig.frames(on: socket).isEmpty)
+        try #require(try rig.frames(on: socket).isEmpty)
         rig.answer(Self.known)
         guard case .error(_, let report)? = try rig.frames(on: socket).last else {
             Issue.record("the call was not refused")
