@@ -12,6 +12,6 @@ struct FormatRevocationTests {
         recording.tags = 250...250
         try recording.add(cases: "query", [MembershipQuery.awaitRevocations(scopes[0])])
         try recording.add(cases: "answer", [MembershipAnswer.revokedAt(FormatValues.index)])
-        try recording.compare(with: "revocation-cases.txt", of: .fifth)
+        try recording.compare(with: "revocation-cases.txt", of: .sixth)
     }
 }
