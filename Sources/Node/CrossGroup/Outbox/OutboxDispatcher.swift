@@ -77,8 +77,9 @@ public struct OutboxDispatcher: Sendable {
     package static let backlogChangesMaximum = 256
 
     private var phase = Phase.following
-    /// Decisions that this node proposed and whose replies may have to wait.
-    private var decisions: Set<Requester> = []
+    /// How often this node has proposed each decision whose reply may have to wait. A request and
+    /// its repeat can arrive together, and the caller takes whichever reply comes first.
+    private var decisions: [Requester: Int] = [:]
     /// The changes that have had their turn, one for each chat. The others wait in the lanes.
     private var changes: [ChatID: PendingChange] = [:]
     private var lanes: [OutboxLane.ID: OutboxLane] = [:]
@@ -95,16 +96,18 @@ public struct OutboxDispatcher: Sendable {
     // MARK: Decisions
 
     /// This node proposes a decision. Its reply goes to `decided`.
-    package mutating func proposed(by requester: Requester) { decisions.insert(requester) }
+    package mutating func proposed(by requester: Requester) {
+        decisions[requester, default: 0] += 1
+    }
 
     /// Whether it owes nobody a reply to a decision that is under way, and has no directives.
     var isIdle: Bool { decisions.isEmpty && !hasDirectives }
 
-    package func awaitsDecision(for requester: Requester) -> Bool { decisions.contains(requester) }
+    package func awaitsDecision(for requester: Requester) -> Bool { decisions[requester] != nil }
 
     /// The membership group has decided, or refused to.
     package mutating func decided(_ result: RequestResult, for requester: Requester) {
-        decisions.remove(requester)
+        decisions[requester] = decisions[requester].flatMap { $0 > 1 ? $0 - 1 : nil }
         guard case .done(let bytes) = result else {
             return directives.append(.reply(result, to: requester))
         }

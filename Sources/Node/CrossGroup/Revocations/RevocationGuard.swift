@@ -183,7 +183,11 @@ public struct RevocationGuard: Sendable {
     /// The coordination tree as of `index` says who must know of the call; nil if nobody could
     /// tell.
     public mutating func mustApply(_ index: LogIndex?, for requester: Requester) {
-        guard let place = calls.firstIndex(where: { $0.requester == requester }) else { return }
+        // A request and its repeat may both wait.
+        guard
+            let place = calls.firstIndex(where: { $0.requester == requester && $0.treeIndex == nil }
+            )
+        else { return }
         if let index {
             calls[place].treeIndex = index
         } else {

@@ -51,6 +51,16 @@ struct OutboxDispatcherTests {
         return outbox
     }
 
+    @Test func `holds back the replies to a request and to its repeat`() {
+        var outbox = Self.leading(outbox: [])
+        for _ in 0..<2 { outbox.proposed(by: Self.caller) }
+        for _ in 0..<2 {
+            #expect(outbox.awaitsDecision(for: Self.caller))
+            outbox.decided(Self.decision(3), for: Self.caller)
+        }
+        #expect(!outbox.awaitsDecision(for: Self.caller))
+    }
+
     @Test("a settled reply still says what else its caller must wait for")
     func keepsWrapping() {
         var outbox = Self.leading(outbox: [])
