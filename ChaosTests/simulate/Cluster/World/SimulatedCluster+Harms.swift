@@ -33,6 +33,9 @@ public struct HarmLedger: Sendable {
 }
 
 extension SimulatedCluster {
+    /// After a refused write, a node takes its disk for full this long, whatever the disk reports.
+    private static let fullDiskMemory: Int64 = 10 * Nanoseconds.second
+
     /// The voters of the coordination group, as last committed.
     var coordinators: [Int] {
         configurations[GroupNumbers.coordination]?.configuration.voters.map {
@@ -63,12 +66,14 @@ extension SimulatedCluster {
             let last: WorldTime =
                 isHarmed ? now : min(now, stalls.reduce(nodes[node].runsSince, max))
             coordination.harms.noteHarm(to: node, at: last)
+            if nodes[node].capacityBytes != nil || nodes[node].capacityFiles != nil {
+                coordination.harms.noteHarm(to: node, at: now.advanced(by: Self.fullDiskMemory))
+            }
         }
     }
 
     private func hasFault(_ node: Int) -> Bool {
         nodes[node].status != .running || nodes[node].hasLostData || badDay?.node == node
-            || nodes[node].capacityBytes != nil || nodes[node].capacityFiles != nil
             || nodes[node].syncMean != syncMean || nodes[node].slowSync > 0
             || nodes[node].turnGap > 0
     }
