@@ -20,6 +20,7 @@ extension CoordinationServiceInstance {
     ) {
         advanceClock(to: moment, into: &directives)
         appliedThrough = max(appliedThrough, index)
+        zxid = machine.zxid
         let effects =
             isPlanted(.watchAfterReply)
             ? effects.filter { !$0.isChange } + effects.filter(\.isChange) : effects
@@ -38,7 +39,7 @@ extension CoordinationServiceInstance {
     ) {
         advanceClock(to: moment, into: &directives)
         // A new replica begins below the one that it replaces, and after a recovery stays there.
-        appliedThrough = index
+        (appliedThrough, zxid) = (index, machine.zxid)
         for slot in table.indices where table[slot].isLive {
             switch table[slot].stage {
             case .opening, .open: drop(slot, into: &directives)

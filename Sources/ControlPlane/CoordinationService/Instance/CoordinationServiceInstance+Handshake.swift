@@ -23,7 +23,7 @@ extension CoordinationServiceInstance {
             // Leave the session alone: knowing its id is not enough to disturb it.
             return refuse(request, slot, into: &directives)
         }
-        let barrier = request.lastZxidSeen <= zxid ? CoordinationBarrier.none : barriers.join()
+        let barrier = hasApplied(request.lastZxidSeen) ? CoordinationBarrier.none : barriers.join()
         table[slot].stage = .waiting(request, since: now.monotonic, barrier: barrier)
         if !tryToOpen(slot, into: &directives) {
             awaitingState.append(table[slot].id)
@@ -54,7 +54,7 @@ extension CoordinationServiceInstance {
             return true
         }
         // Do not show a client an older state than it has already seen.
-        guard request.lastZxidSeen <= zxid else {
+        guard hasApplied(request.lastZxidSeen) else {
             if barrier != .none, barrier <= barriers.passed {
                 // A restore or a recovery has lost that state. Clients forget their zxid only when
                 // their session expires, and would otherwise try for ever.
@@ -160,7 +160,7 @@ extension CoordinationServiceInstance {
         _ request: ConnectRequest, _ slot: Int,
         into directives: inout [CoordinationServiceDirective]
     ) {
-        guard request.acceptsReadOnly == true, request.lastZxidSeen <= zxid else {
+        guard request.acceptsReadOnly == true, hasApplied(request.lastZxidSeen) else {
             return drop(slot, into: &directives)
         }
         table[slot].isReadOnly = true

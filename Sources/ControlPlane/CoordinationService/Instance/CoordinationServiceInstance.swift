@@ -35,6 +35,9 @@ public struct CoordinationServiceInstance: Sendable {
     var isReadOnlyMode = false
     /// The last entry whose effects were handled.
     var appliedThrough = LogIndex.zero
+    /// The zxid in replies to reads: that of the last command. A barrier reaches no further, so a
+    /// later entry, such as a new leader's first one, may be missing on a node that has passed it.
+    var zxid: Zxid = .zero
     /// The moment of the latest event.
     var now: Moment
     var nextTick: Instant
@@ -92,8 +95,10 @@ public struct CoordinationServiceInstance: Sendable {
         return min(nextTick, retryAt)
     }
 
-    /// The zxid in replies to reads.
-    var zxid: Zxid { Zxid(Int64(bitPattern: appliedThrough.rawValue)) }
+    /// Nodes of release 0.7 also report entries that are no commands.
+    func hasApplied(_ seen: Zxid) -> Bool {
+        seen <= Zxid(Int64(bitPattern: appliedThrough.rawValue))
+    }
 
     var hasLeader: Bool {
         switch leadership {

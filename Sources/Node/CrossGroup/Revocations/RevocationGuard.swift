@@ -184,10 +184,8 @@ public struct RevocationGuard: Sendable {
     /// tell.
     public mutating func mustApply(_ index: LogIndex?, for requester: Requester) {
         // A request and its repeat may both wait.
-        guard
-            let place = calls.firstIndex(where: { $0.requester == requester && $0.treeIndex == nil }
-            )
-        else { return }
+        let place = calls.firstIndex { $0.requester == requester && $0.treeIndex == nil }
+        guard let place else { return }
         if let index {
             calls[place].treeIndex = index
         } else {

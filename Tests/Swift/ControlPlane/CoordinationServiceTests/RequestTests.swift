@@ -91,6 +91,22 @@ struct RequestTests {
         #expect(answers.map(\.header.zxid) == [Zxid(Int64(ensemble.log.count))])
     }
 
+    @Test("a read reports the zxid of the last command, which every barrier reaches")
+    func entryWithoutCommand() throws {
+        var ensemble = Ensemble(nodes: 2)
+        let reader = ensemble.connect(to: 0)
+        let (moment, last) = (ensemble.moment, ensemble.log.count)
+        ensemble.on(0) { node, directives in
+            node.service.applied(
+                [], through: LogIndex(UInt64(last + 1)), machine: node.machine, at: moment,
+                into: &directives)
+        }
+        ensemble.send(.exists(ReadRequest(path: "/")), from: reader)
+        ensemble.settle()
+        let answers = try ensemble.clients[reader].take().compactMap(\.answer)
+        #expect(answers.map(\.header.zxid) == [Zxid(Int64(last))])
+    }
+
     @Test("a client may ask for local reads without a barrier")
     func localReads() throws {
         var ensemble = Ensemble(nodes: 2)
