@@ -320,16 +320,6 @@ extension ChatRequests.PendingList {
         account?.updates.updates.contains(.left(chat)) == true
     }
 
-    /// Whether the page says the same without this update: the settings of a new request are in
-    /// its row, and the end of a membership removes all settings.
-    private func isImplied(_ update: UserUpdate, by page: ListedChats) -> Bool {
-        guard case .settings(let chat, var settings) = update else { return false }
-        if settings == ChatSettings() { return hasLeft(chat) }
-        guard settings.request?.isDeclined == false else { return false }
-        settings.request = nil
-        return settings == ChatSettings() && page.heads.contains { $0.chat == chat }
-    }
-
     private func query(
         to group: ReplicaGroupID, _ shown: ShownChats, before: ListPlace?, limit: Int
     ) -> MessageQuery {
@@ -435,8 +425,7 @@ extension ChatRequests.PendingList {
                     group: accountsGroup, index: account.updates.through,
                     timeline: account.timeline))
             if unanswered.isEmpty { page.totals = totals }
-            page.updates = account.updates.updates.filter { [page] in !isImplied($0, by: page) }
-            page.keyPackages = account.keyPackages
+            (page.updates, page.keyPackages) = (account.updates.updates, account.keyPackages)
             page.accountVersion = account.accountVersion
             page.isOutdated =
                 !account.updates.isComplete || followsLoss(page, accountsGroup)

@@ -16,9 +16,6 @@ struct RelistingTests {
     private static let other = ReplicaGroupID(own == ReplicaGroupID(100) ? 101 : 100)
     private static let accounts = ReplicaGroupID(1)
     private static let known = LogIndex(30)
-    private static let row = ChatHead(
-        chat: chat, kind: .group, title: "", head: SequenceNumber(1), ord: 0, read: .zero,
-        unread: 0, last: nil, membersVersion: 1)
 
     /// A list whose cursor has `known` for all groups.
     private struct Scene {
@@ -28,8 +25,6 @@ struct RelistingTests {
         /// The index from which each group was asked for rows.
         private(set) var since: [ReplicaGroupID: LogIndex] = [:]
         private(set) var page: ListedChats?
-        /// The changed rows of the group of `chat`.
-        var rows: [ChatHead] = []
 
         /// - Parameter groups: those in which the account lists chats.
         init(
@@ -67,10 +62,13 @@ struct RelistingTests {
         ) -> ClusterResponse {
             if case .shownList(_, let index, _, _) = query {
                 since[group] = index
-                return .page(.list(index: LogIndex(40), group == own ? rows : [], isDone: true))
+                return .page(.list(index: LogIndex(40), [], isDone: true))
             }
             #expect(query == .heads(user: UserID(1), chats: [chat], since: .zero) && group == own)
-            return .page(.heads(index: LogIndex(39), isMember ? [row] : []))
+            let head = ChatHead(
+                chat: chat, kind: .group, title: "", head: SequenceNumber(1), ord: 0, read: .zero,
+                unread: 0, last: nil, membersVersion: 1)
+            return .page(.heads(index: LogIndex(39), isMember ? [head] : []))
         }
     }
 
@@ -120,41 +118,6 @@ struct RelistingTests {
         var scene = Scene(updates)
         scene.run(isMember: !hasLeft)
         #expect(scene.since == [Self.own: hasLeft ? Self.known : .zero, Self.other: Self.known])
-    }
-
-    @Test(arguments: [false, true])
-    func `empty settings are left out beside a removal`(hasLeft: Bool) {
-        let (empty, left) = (
-            UserUpdate.settings(Self.chat, ChatSettings()), UserUpdate.left(Self.chat)
-        )
-        var scene = Scene(hasLeft ? [empty, left] : [empty])
-        scene.run(isMember: !hasLeft)
-        let expected = hasLeft ? left : empty
-        #expect(scene.page?.updates == [expected])
-    }
-
-    @Test(arguments: [false, true])
-    func `the settings of a new request are left out beside its row`(hasRow: Bool) {
-        var settings = ChatSettings()
-        settings.request = ChatRequest(from: UserID(8))
-        let update = UserUpdate.settings(Self.chat, settings)
-        var scene = Scene([update])
-        if hasRow { scene.rows = [Self.row] }
-        scene.run()
-        let expected: [UserUpdate] = hasRow ? [] : [update]
-        #expect(scene.page?.updates == expected)
-    }
-
-    @Test(arguments: [false, true])
-    func `the settings of a declined or pinned request stay beside its row`(isDeclined: Bool) {
-        var settings = ChatSettings()
-        settings.request = ChatRequest(from: UserID(8), isDeclined: isDeclined)
-        settings.isPinned = !isDeclined
-        let update = UserUpdate.settings(Self.chat, settings)
-        var scene = Scene([update])
-        scene.rows = [Self.row]
-        scene.run()
-        #expect(scene.page?.heads == [Self.row] && scene.page?.updates == [update])
     }
 
     @Test func `a page for which updates are forgotten has all rows`() {
