@@ -27,7 +27,17 @@ struct Revoker: Sendable {
         self.name = name
         record = RevocationRecord(way)
         stage = way == .revokeKey ? .createKey : .register
-        if way == .revokeKey { token = Bytes("rk_" + Base64URL.encode(SHA256.hash(Bytes(name)))) }
+        if way == .revokeKey { token = Self.key(from: Bytes(name)) }
+    }
+
+    private static func key(from seed: Bytes) -> Bytes {
+        Bytes("rk_" + Base64URL.encode(SHA256.hash(seed)))
+    }
+
+    /// An attempt to create a key may arrive after that key's revocation, and would create it anew.
+    /// So each attempt has a key of its own.
+    mutating func abandonAttempt() {
+        if stage == .createKey { token = Self.key(from: token) }
     }
 
     var isProbing: Bool { stage == .probeBefore || stage == .probeAfter }

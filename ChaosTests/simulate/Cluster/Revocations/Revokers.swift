@@ -173,6 +173,7 @@ struct Revokers: Caller {
     private mutating func prepareRepeat(of call: Call, by client: inout Client) throws(Violation) {
         // A new chat may need the lagging link, and the script can do without one.
         if client.script.stage == .createChat { return client.script.enterNextStage() }
+        client.script.abandonAttempt()
         let began: WorldTime = client.stageBegan ?? call.began
         if world.now > RevocationsHold.deadline(after: began, calmFrom: calmFrom) {
             if client.script.stage == .revoke { return client.script.enterNextStage() }
