@@ -130,7 +130,7 @@ extension NodeInstance {
         // An end is committed, so each replica that has applied it may answer.
         if let end = replicas.end(of: request.group), !isPlanted(.endedGroupAnswersRead) {
             let result = RequestResult.ended(successors: end.successors)
-            return reply(result, to: requester, of: request.group, at: moment)
+            return refuse(requester, with: result, in: request.group, at: moment)
         }
         // A node that stops still reads the tree: its session ends only after its earlier reads.
         let isOwnTreeRead: Bool =
@@ -147,16 +147,15 @@ extension NodeInstance {
         guard router.accept(request, from: node, isLeader: isLeader && refusal != .overloaded)
         else {
             if refusal == .overloaded {
-                return reply(.overloaded, to: requester, of: request.group, at: moment)
+                return refuse(requester, with: .overloaded, in: request.group, at: moment)
             }
             // Only what this node's own replica knows: passing on hearsay could send a request in
             // circles without a delay.
             let leader = replicas.leader(of: request.group)
             let hint = leader == plan.node ? nil : leader
-            return router.reply(
-                .notLeader(leader: hint), to: requester, in: request.group, at: moment.monotonic)
+            return refuse(requester, with: .notLeader(leader: hint), in: request.group, at: moment)
         }
-        if let refusal { return reply(refusal, to: requester, of: request.group, at: moment) }
+        if let refusal { return refuse(requester, with: refusal, in: request.group, at: moment) }
         switch request.kind {
         case .query: replicas.ask(request.payload, for: requester, in: request.group)
         case .decision:
@@ -166,6 +165,16 @@ extension NodeInstance {
             if !hooks.isEmpty { proposeNewHooks(in: request.group) }
             replicas.propose(request.payload, for: requester, in: request.group)
         }
+    }
+
+    /// Answers a request that no replica has got. `reply` would take the refusal of a repeat for
+    /// the result of its original, whose own result would then pass the outbox without waiting.
+    private mutating func refuse(
+        _ requester: Requester, with result: RequestResult, in group: ReplicaGroupID,
+        at moment: Moment
+    ) {
+        if case .overloaded = result { replicas.isOverloaded = true }
+        router.reply(result, to: requester, in: group, at: moment.monotonic)
     }
 
     /// Before the tables exist, the rules of the first commands are not known. The coordination

@@ -3,7 +3,9 @@ import Base
 import ChatWire
 import ClusterNode
 import HTTPWire
+import Peering
 import Placement
+import Replication
 import Testing
 
 @Suite("The repeat of a revocation whose answer was lost")
@@ -62,6 +64,42 @@ struct RepeatedRevocationTests {
         try revokeUnheard()
         #expect(try cluster.ask(rows[index].request, at: leader).status == rows[index].status)
         #expect(try statusAtOther() == 503)
+    }
+
+    @Test("does not let the original's answer leave early, if the leader has no room for it")
+    mutating func refusedBesideOriginal() throws {
+        let (group, gateway) = (GroupNumbers.membership, 3 - leader - other)
+        cluster.watched = [.request, .reply]
+        _ = try cluster.begin(Self.logOut, by: anna, at: gateway)
+        // The leader has not read the decision when this loop ends.
+        var decision: PeerSection?
+        for _ in 0..<10 where decision == nil {
+            cluster.turn(leader)
+            cluster.turn(gateway)
+            decision = try cluster.seen.first {
+                try $0.kind == .request && $0.group == group
+                    && RoutedRequest(group: group, decoding: $0.body).kind == .decision
+            }
+        }
+        let original = try #require(decision)
+        let request = try RoutedRequest(group: group, decoding: original.body).request
+        let noSpace = PeerSection(kind: .noSpace, group: group, body: Bytes())
+        for follower in [gateway, other] { cluster.forge(noSpace, from: follower, to: leader) }
+        cluster.forge(original, from: gateway, to: leader)
+        cluster.cutOff(other)
+        cluster.settle()
+        #expect(try results(of: request) == [.diskFull])
+        #expect(try statusAtOther() == 200)
+
+        cluster.pass(.seconds(10))
+        #expect(try results(of: request).count == 2)
+        #expect(try statusAtOther() == 503)
+    }
+
+    private func results(of request: RequestID) throws -> [RequestResult] {
+        try cluster.seen.filter { $0.kind == .reply && $0.group == GroupNumbers.membership }
+            .map { try RequestResult.decode($0.body) }.filter { $0.request == request }
+            .map(\.result)
     }
 
     @Test("is refused promptly by a new leader, if all nodes know of the revocation")
