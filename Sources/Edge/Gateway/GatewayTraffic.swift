@@ -15,6 +15,8 @@ public struct GatewayTraffic: Sendable {
     /// Messages that were refused, and typing that was dropped, because of overload.
     public internal(set) var messagesShed: UInt64 = 0
     public internal(set) var typingShed: UInt64 = 0
+    /// Other requests that were refused because the leader of their group had no room.
+    public internal(set) var requestsShed: UInt64 = 0
     public internal(set) var gaps: UInt64 = 0
     public internal(set) var reconnects: UInt64 = 0
     /// Open sessions whose home node is another one.
@@ -35,7 +37,9 @@ public struct GatewayTraffic: Sendable {
         }
     }
 
-    public var shed: [(String, UInt64)] { [("typing", typingShed), ("message", messagesShed)] }
+    public var shed: [(String, UInt64)] {
+        [("typing", typingShed), ("message", messagesShed), ("request", requestsShed)]
+    }
 
     /// All codes. A failure is caused by a limit or by the cluster, not by the request.
     public var refusals: [(code: String, isFailure: Bool, count: UInt64)] {

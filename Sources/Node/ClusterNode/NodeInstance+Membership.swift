@@ -23,8 +23,10 @@ extension NodeInstance {
     ) {
         switch directive {
         case .send(let one, let step):
-            let isDeferrable = accountRequests.purpose(of: step)?.isDeferrable == true
-            let handling = RequestHandling(one.repetition, isDeferrable: isDeferrable)
+            let purpose: RequestPurpose = accountRequests.purpose(of: step) ?? .unawaited
+            var handling = handling(one.repetition, for: purpose)
+            // A refusal would leave the change half done, and its repeat would add to the load.
+            if one.continuesChange { handling.origin = .node }
             router.submit(
                 one.payload, to: one.place, as: one.kind, handling, for: .step(step),
                 at: moment.monotonic)

@@ -106,6 +106,7 @@ extension NodeInstance {
             replicas.setDelays(delays, in: group)
         }
         reconciler.leaders.delays = table
+        router.followDelays(table.quorumDelay)
         // A read takes a round trip to the leader, and one from there to its quorum.
         let allowance = table.quorumDelay(of: peers.nodes).answerAllowance * 2
         chatRequests.linkAllowance =

@@ -2,6 +2,7 @@ import Base
 import ClusterRequests
 import CoordinationService
 import CrossGroup
+import Gateway
 import Hooks
 import MembershipWire
 import MessageWire
@@ -22,8 +23,7 @@ extension NodeInstance {
             _ payload: Bytes, to group: ReplicaGroupID, _ partition: PartitionID? = nil,
             as kind: RoutedRequest.Kind, _ repetition: Repetition = .harmless
         ) {
-            let handling = RequestHandling(repetition, isDeferrable: purpose.isDeferrable)
-            let place = (group, partition)
+            let (place, handling) = ((group, partition), handling(repetition, for: purpose))
             router.submit(payload, to: place, as: kind, handling, for: purpose, at: now)
         }
         func call(_ wanted: AccountCall.Request) {
@@ -59,9 +59,10 @@ extension NodeInstance {
         case .merged(let query, let partitions):
             let (whole, subrequests) = mergedQueries.begin(
                 query, in: partitions, tables.partitions, for: purpose)
+            let handling = RequestHandling(.harmless, from: origin(of: purpose))
             for (group, payload) in subrequests {
                 let part = RequestPurpose.subrequest(of: whole, group)
-                router.submit(payload, to: group, as: .query, .harmless, for: part, at: now)
+                router.submit(payload, to: (group, nil), as: .query, handling, for: part, at: now)
             }
         case .list(let wanted):
             guard case .gateway(let number) = purpose else { unreachable("a list for \(purpose)") }
@@ -82,11 +83,33 @@ extension NodeInstance {
         }
         let payload = buffers.commands.encode(command)
         let place = tables.partitions.place(of: chat)
-        let handling = RequestHandling(
-            command.isRepeatable ? .harmless : .harmful, isDeferrable: purpose.isDeferrable)
+        let repetition: Repetition = command.isRepeatable ? .harmless : .harmful
+        let handling = handling(repetition, for: purpose)
         router.submit(
             payload, to: (place.group, place.partition), as: .command, handling, for: purpose,
             at: moment.monotonic)
+    }
+
+    /// Mutating, like `origin`, so that the node is not copied.
+    mutating func handling(_ repetition: Repetition, for purpose: RequestPurpose) -> RequestHandling
+    {
+        var handling = RequestHandling(
+            repetition, from: origin(of: purpose), isDeferrable: purpose.isDeferrable)
+        if case .heads = purpose { handling.callerTimeout = chatRequests.groupTimeout }
+        return handling
+    }
+
+    /// Only what clients ask for directly is unbounded. Marks are merged into a few commands, and
+    /// the rest has a limit of its own or follows from commands that were carried out.
+    private mutating func origin(of purpose: RequestPurpose) -> RequestHandling.Origin {
+        switch purpose {
+        case .gateway, .deferrable, .post, .subrequest, .step: .user
+        case .list(let list), .heads(let list, _): admin.awaitsList(list) ? .node : .user
+        case .hook, .notes, .blocks, .marks, .applyChange, .removeRecord, .revocations, .audit,
+            .registrations, .admin, .treeRead, .backup, .barrier, .renewal, .sweep, .upkeep,
+            .reconciliation, .unawaited:
+            .node
+        }
     }
 
     func group(of chat: ChatID) -> ReplicaGroupID { tables.partitions.group(of: chat) }
@@ -142,6 +165,7 @@ extension NodeInstance {
         let refusal =
             isLeader && request.kind != .query
             ? refusalOfCommands(in: request.group) ?? refusalOfVoters(for: request, at: moment)
+                ?? storage.refusalOfLongCommand(bytes: request.payload.count, at: moment.monotonic)
             : nil
         // The sender repeats what is overloaded, so the rest of its stream must not pass.
         guard router.accept(request, from: node, isLeader: isLeader && refusal != .overloaded)
@@ -195,6 +219,7 @@ extension NodeInstance {
             buffers.recipients = posted.recipients
             return
         }
+        if case .overloaded = result { countShed(purpose) }
         var response = decode(result, from: submitted.group, as: submitted.kind)
         if case .post = purpose, let since = submitted.repeatedSince,
             !isPlanted(.ownRepeatCalledDuplicate)
@@ -203,6 +228,14 @@ extension NodeInstance {
             response.excuseRepeat(at: clock.time, after: moment.monotonic - since)
         }
         finish(purpose, with: response, at: moment)
+    }
+
+    private mutating func countShed(_ purpose: RequestPurpose) {
+        if case .post = purpose {
+            gateway.call { gateway, _ in gateway.countShedMessage() }
+        } else {
+            gateway.call { gateway, _ in gateway.countShedRequest() }
+        }
     }
 
     /// Logs an answer that does not decode.

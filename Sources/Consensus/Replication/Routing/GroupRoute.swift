@@ -1,4 +1,5 @@
 import Base
+import Raft
 import Settings
 
 /// What all routes of a node have in common.
@@ -6,14 +7,18 @@ struct RoutingEnvironment: Sendable {
     let own: NodeID
     var nodes: [NodeID]
     let settings: RouterSettings
+    /// The routes of this node in which requests wait.
+    var busyRoutesCount = 0
 }
 
-/// This node's requests to one replica group, in the order in which they were made.
+/// This node's requests to one replica group, in lanes that keep the order in which they were made.
 ///
 /// The node sends requests in streams. A stream ends with the first request that the receiver
 /// refuses: the receiver then refuses the rest of it too. Once every request of the stream has an
 /// answer, the refused ones go out again in their old order, as the next stream. So no request
-/// overtakes an earlier one to the same group, whatever leaders come and go.
+/// overtakes an earlier one of its lane, whatever leaders come and go.
+///
+/// Users' requests leave only as fast as their windows allow. Those that wait too long are refused.
 ///
 /// The last stream to a group that has ended is answered in the same way. Then the router hands
 /// the waiting requests over to the successors.
@@ -25,21 +30,23 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         var kind: RoutedRequest.Kind
         var payload: Bytes
         var repetition: Repetition
+        let lane: LaneKind
         let isDeferrable: Bool
         /// Nil for a request to the group as a whole, which no successor can answer.
         var partition: PartitionID?
         let submittedAt: Instant
+        /// When its caller stops waiting, at `deadline` or earlier.
+        let wantedUntil: Instant
         let deadline: Instant
         var state: State
         /// A leader may have put it into its log.
         var mayHaveHappened = false
 
-        /// Marks a queued request as sent and returns it; nil if it was sent before. It is not
-        /// inlined, so that the compiler does not copy the request.
+        /// Marks the request as sent and returns it. It is not inlined, so that the compiler does
+        /// not copy the request.
         @inline(never) mutating func send(
             as request: RequestID, to group: ReplicaGroupID, in stream: UInt64
-        ) -> RoutedRequest? {
-            guard case .queued = state else { return nil }
+        ) -> RoutedRequest {
             state = .sent(stream: stream)
             return RoutedRequest(
                 request: request, group: group, stream: stream, kind: kind, payload: payload,
@@ -57,19 +64,26 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     var voters: [NodeID]
     /// The leader as this node's own replica knows it.
     var followedLeader: NodeID?
+    /// What the router's table of deadlines has for this route.
+    var listedDeadline: Instant?
     /// Nil as long as the group serves, as far as this node knows.
     var successors: [GroupShare]?
     /// Whether the successors have got the requests, and get all new ones.
     private(set) var hasHandedOver = false
-    private var waiting = WaitingRequests<Purpose>()
+    /// By `LaneKind`.
+    private var lanes: InlineArray<3, RouteLane<Purpose>>
     /// Where requests go. It can differ from `followedLeader` while the connection is broken.
-    private var target: NodeID?
+    private var target: NodeID? {
+        didSet { if target != oldValue { leaderSince = nil } }
+    }
+    /// Since when queued requests wait only for a known leader to have room; nil if they do not.
+    private var leaderSince: Instant?
     private var stream: UInt64 = 1
     /// The receiver refused a request of this stream: nothing more is sent in it.
     private var isBroken = false
     /// The leader has no room for a request of this stream: the next one begins after a delay.
     private var isOverloaded = false
-    /// Requests of this stream without an answer.
+    /// Requests of this stream without an answer, except those that have timed out.
     private var unansweredCount = 0
     /// The node to which this stream goes.
     private var destination: NodeID?
@@ -78,44 +92,88 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     /// Chooses the next node to try while no leader is known.
     private var guesses = 0
 
-    init(_ group: ReplicaGroupID, voters: [NodeID]) {
+    init(_ group: ReplicaGroupID, voters: [NodeID], _ settings: RouterSettings) {
         self.group = group
         self.voters = voters
+        lanes = InlineArray { RouteLane(LaneKind.allCases[$0], timeout: settings.requestTimeout) }
     }
 
     @inline(__always) var leader: NodeID? { followedLeader ?? target }
-    var waitingCount: Int { waiting.count }
+    var waitingCount: Int { lanes.indices.reduce(0) { $0 + lanes[$1].waiting.count } }
+    private var hasQueued: Bool { lanes.indices.contains { lanes[$0].waiting.hasQueued } }
+    /// Requests to a group that has ended wait for the hand-over instead.
+    private var refusesSince: Instant? { successors == nil ? leaderSince : nil }
 
-    var nextDeadline: Instant? {
+    /// Mutating, so that no lane is copied.
+    mutating func nextDeadline() -> Instant? {
+        let never = Instant(nanoseconds: .max)
+        var earliest = never
+        for lane in lanes.indices where lanes[lane].waiting.count > 0 {
+            earliest = min(earliest, lanes[lane].nextDeadline(leaderSince: refusesSince) ?? never)
+        }
+        guard earliest != never else { return nil }
         // A broken stream goes on when its last request is answered, not at a given time.
-        let retry = waiting.isEmpty || isBroken || successors != nil ? nil : retryAt
-        guard let deadline = waiting.nextDeadline else { return retry }
-        return retry.map { min($0, deadline) } ?? deadline
+        guard let retryAt, !isBroken, successors == nil else { return earliest }
+        return min(earliest, retryAt)
+    }
+
+    /// - Parameter quorum: the measured delays of the group's fastest majority.
+    mutating func expect(_ quorum: RaftDelays.Delay) {
+        for lane in lanes.indices { lanes[lane].expect(quorum) }
     }
 
     // MARK: Requests
 
-    mutating func append(_ request: RequestID, _ waiting: Waiting) {
-        self.waiting.append(request, waiting)
+    /// The waiting requests that count against the limit of this lane. Users' lanes share theirs.
+    func waitingCount(beside lane: LaneKind) -> Int {
+        let ownCount = lanes[LaneKind.own.rawValue].waiting.count
+        return lane == .own ? ownCount : waitingCount - ownCount
     }
 
-    /// Sends the queued requests in order, if there is a node to send them to.
+    mutating func append(_ request: RequestID, _ waiting: Waiting) {
+        lanes[waiting.lane.rawValue].waiting.append(request, waiting)
+    }
+
+    /// Sends the queued requests in order, if there is a node to send them to, and as far as the
+    /// windows have room.
     mutating func sendQueued(
         _ environment: RoutingEnvironment, at now: Instant, into directives: inout [Directive]
     ) {
-        guard !isBroken, successors == nil, let next = nextDestination(environment, at: now) else {
+        guard !isBroken, successors == nil, let node = nextDestination(environment, at: now) else {
             return
         }
-        if destination != next {
+        if destination != node {
             guard unansweredCount == 0 else { return }
-            destination = next
+            destination = node
             stream += 1
+            for lane in lanes.indices { lanes[lane].window?.clear() }
         }
-        while let request = waiting.sendNextQueued(to: group, in: stream) {
-            directives.append(.send(request, to: next))
-            unansweredCount += 1
+        if leaderSince == nil, target != nil { leaderSince = now }
+        // A voter works for all nodes in one group, and for several groups.
+        let routesCount = max(environment.nodes.count, environment.busyRoutesCount * voters.count)
+        for lane in lanes.indices {
+            while lanes[lane].waiting.hasQueued {
+                if refuseOverdue(in: lane, at: now, into: &directives) { continue }
+                let next = lanes[lane].sendNext(to: group, in: stream, among: routesCount, at: now)
+                guard let request = next else { break }
+                directives.append(.send(request, to: node))
+                unansweredCount += 1
+            }
         }
         retryAt = nil
+    }
+
+    /// Ends the lane's first queued request and returns true, if that has waited too long.
+    @inline(__always) private mutating func refuseOverdue(
+        in lane: Int, at now: Instant, into directives: inout [Directive]
+    ) -> Bool {
+        guard let since = refusesSince,
+            let request = lanes[lane].overdue(leaderSince: since, at: now)
+        else { return false }
+        // An earlier attempt may have succeeded.
+        let isInDoubt = lanes[lane].waiting[request]?.mayHaveHappened == true
+        finish(request, isInDoubt ? .unknown : .overloaded, into: &directives)
+        return true
     }
 
     /// The known leader. Without one, the voters in turn, after a delay. If none of them knows the
@@ -138,35 +196,59 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         _ result: RequestResult, for request: RequestID, from node: NodeID,
         _ environment: RoutingEnvironment, at now: Instant, into directives: inout [Directive]
     ) {
-        if case .done = result {
-            finish(request, result, into: &directives)
-            return continueIfAnswered(environment, at: now, into: &directives)
+        if destination == node {
+            for lane in lanes.indices.reversed() {
+                if lanes[lane].window?.free(request, with: result, at: now) == true { break }
+            }
         }
-        guard let refused = waiting[request], case .sent(stream) = refused.state,
-            destination == node
+        if case .done = result {
+            // The node may have been a guess.
+            if leaderSince == nil, destination == node, !isBroken { leaderSince = now }
+            finish(request, result, into: &directives)
+        } else if destination == node {
+            refused(request, with: result, by: node, into: &directives)
+        }
+        goOn(environment, at: now, into: &directives)
+    }
+
+    private mutating func refused(
+        _ request: RequestID, with result: RequestResult, by node: NodeID,
+        into directives: inout [Directive]
+    ) {
+        guard let refused = lanes.indices.compactMap({ lanes[$0].waiting[request] }).first,
+            case .sent(stream) = refused.state
         else { return }
         if result == .diskFull {
             // Sending it again would only delay the answer. An earlier attempt may have succeeded.
-            finish(request, refused.mayHaveHappened ? .unknown : .diskFull, into: &directives)
-            return continueIfAnswered(environment, at: now, into: &directives)
+            let result: RequestResult = refused.mayHaveHappened ? .unknown : .diskFull
+            return finish(request, result, into: &directives)
         }
         isBroken = true
         if result == .overloaded { isOverloaded = true }
+        if !isOverloaded { leaderSince = nil }
         if case .ended(let shares) = result { successors = successors ?? shares }
         if result == .unknown, refused.repetition == .harmful {
-            finish(request, .unknown, into: &directives)
-        } else {
-            waiting.requeue(request, mayHaveHappened: result == .unknown)
-            unansweredCount -= 1
-            if case .notLeader(let leader) = result { target = leader == node ? nil : leader }
+            return finish(request, .unknown, into: &directives)
         }
-        continueIfAnswered(environment, at: now, into: &directives)
+        lanes[refused.lane.rawValue].waiting.requeue(request, mayHaveHappened: result == .unknown)
+        unansweredCount -= 1
+        // An overloaded leader refuses the rest of the stream without naming a leader.
+        if case .notLeader(let leader) = result, leader != nil || !isOverloaded {
+            target = leader == node ? nil : leader
+        }
+    }
+
+    @inline(__always) private mutating func remove(_ request: RequestID) -> Waiting? {
+        for lane in lanes.indices.reversed() where lanes[lane].waiting.count > 0 {
+            if let removed = lanes[lane].waiting.remove(request) { return removed }
+        }
+        return nil
     }
 
     private mutating func finish(
         _ request: RequestID, _ result: RequestResult, into directives: inout [Directive]
     ) {
-        guard let finished = waiting.remove(request) else { return }
+        guard let finished = remove(request) else { return }
         if case .sent(stream) = finished.state { unansweredCount -= 1 }
         var submitted = SubmittedRequest(
             group: group, kind: finished.kind, payload: finished.payload)
@@ -180,17 +262,23 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     /// Takes all requests, in their order.
     mutating func handOver() -> [Waiting] {
         hasHandedOver = true
-        return waiting.requests.compactMap { waiting.remove($0) }
+        return lanes.indices.flatMap { lanes[$0].waiting.requests }.sorted().compactMap {
+            remove($0)
+        }
     }
 
     // MARK: Streams
 
-    /// Begins the next stream once every request of a broken one is answered.
-    private mutating func continueIfAnswered(
+    /// Uses the room in the windows. Begins the next stream once every request of a broken one is
+    /// answered.
+    private mutating func goOn(
         _ environment: RoutingEnvironment, at now: Instant, into directives: inout [Directive]
     ) {
-        guard isBroken, unansweredCount == 0 else { return }
-        beginStream(environment, at: now, into: &directives)
+        if isBroken {
+            if unansweredCount == 0 { beginStream(environment, at: now, into: &directives) }
+        } else if hasQueued {
+            sendQueued(environment, at: now, into: &directives)
+        }
     }
 
     private mutating func beginStream(
@@ -199,6 +287,10 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         isBroken = false
         stream += 1
         destination = nil
+        if target == nil || !isOverloaded { leaderSince = nil }
+        for lane in lanes.indices where isOverloaded && lanes[lane].waiting.hasQueued {
+            lanes[lane].window?.halve()
+        }
         if target == nil {
             let delay = environment.settings.retryInterval * (1 << min(failures, 4))
             retryAt = now + min(delay, environment.settings.retryIntervalMaximum)
@@ -215,12 +307,16 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     private mutating func abandonStream(
         _ environment: RoutingEnvironment, at now: Instant, into directives: inout [Directive]
     ) {
-        for request in waiting.requests {
-            guard let sent = waiting[request], case .sent = sent.state else { continue }
-            if sent.repetition == .harmful, !isPlanted(.harmfulRequestSentAgain) {
-                finish(request, .unknown, into: &directives)
-            } else {
-                waiting.requeue(request, mayHaveHappened: true)
+        for lane in lanes.indices {
+            for request in lanes[lane].waiting.requests {
+                guard let sent = lanes[lane].waiting[request], case .sent = sent.state else {
+                    continue
+                }
+                if sent.repetition == .harmful, !isPlanted(.harmfulRequestSentAgain) {
+                    finish(request, .unknown, into: &directives)
+                } else {
+                    lanes[lane].waiting.requeue(request, mayHaveHappened: true)
+                }
             }
         }
         unansweredCount = 0
@@ -252,16 +348,20 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         abandonStream(environment, at: now, into: &directives)
     }
 
-    /// Ends requests that waited too long. They wait in the order of their deadlines.
+    /// Ends requests that waited too long. Each lane is in the order of their deadlines.
     mutating func timeDidAdvance(
         to now: Instant, _ environment: RoutingEnvironment, into directives: inout [Directive]
     ) {
-        guard let deadline = nextDeadline, deadline <= now else { return }
-        while let (request, expired) = waiting.first, expired.deadline <= now {
-            let isInDoubt = expired.mayHaveHappened || expired.state != .queued
-            finish(request, isInDoubt ? .unknown : .notLeader(leader: nil), into: &directives)
+        guard let deadline = nextDeadline(), deadline <= now else { return }
+        for lane in lanes.indices {
+            while refuseOverdue(in: lane, at: now, into: &directives) {}
+            while let (request, expired) = lanes[lane].waiting.first, expired.deadline <= now {
+                let isInDoubt = expired.mayHaveHappened || expired.state != .queued
+                finish(request, isInDoubt ? .unknown : .notLeader(leader: nil), into: &directives)
+            }
+            lanes[lane].window?.timeDidAdvance(to: now)
         }
-        continueIfAnswered(environment, at: now, into: &directives)
+        if isBroken { return goOn(environment, at: now, into: &directives) }
         sendQueued(environment, at: now, into: &directives)
     }
 }

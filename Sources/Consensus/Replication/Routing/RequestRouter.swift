@@ -1,4 +1,5 @@
 public import Base
+public import Raft
 import Settings
 
 /// Brings this node's requests to the leaders of their replica groups, and decides which requests
@@ -7,8 +8,10 @@ import Settings
 /// - Each submitted request gets exactly one `.finished`, within `requestTimeout`.
 /// - A request that a leader refused goes to the next one. A request whose result nobody knows is
 ///   repeated only if that is harmless.
-/// - Requests of a node to one group are never reordered, whatever leaders come and go. That also
-///   holds for the requests about one partition when its group ends.
+/// - Users' commands to one group are never reordered, whatever leaders come and go. That also
+///   holds for the commands about one partition when its group ends. It holds likewise among users'
+///   queries, and among the node's own requests.
+/// - A leader gets users' requests only as fast as it answers. The excess ends as `overloaded`.
 public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// What the router wants done, in array order.
     public enum Directive: Sendable {
@@ -23,13 +26,25 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         case handedOver(ReplicaGroupID, to: [GroupShare])
     }
 
+    /// The streams of one node and group that arrive here.
+    private struct Arrivals: Sendable {
+        var newest: UInt64 = 0
+        /// The newest one in which this node refused a request.
+        var refused: UInt64 = 0
+
+        mutating func accept(_ stream: UInt64, isLeader: Bool) -> Bool {
+            newest = max(newest, stream)
+            if !isLeader { refused = max(refused, stream) }
+            return stream > refused
+        }
+    }
+
     private var environment: RoutingEnvironment
     private var routes: SortedMap<ReplicaGroupID, GroupRoute<Purpose>> = SortedMap()
     /// Of the routes in which requests wait, so that idle groups cost a turn nothing.
     private var deadlines: SortedMap<ReplicaGroupID, Instant> = SortedMap()
     private var lastRequest: UInt64
-    /// The newest stream of each node and group in which this node refused a request.
-    private var refusedStreams: SortedMap<NodeID, SortedMap<ReplicaGroupID, UInt64>> = SortedMap()
+    private var arrivals: SortedMap<NodeID, SortedMap<ReplicaGroupID, Arrivals>> = SortedMap()
     private var directives: [Directive] = []
     private var buffers = DoubleBuffer<Directive>()
 
@@ -44,7 +59,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     ) {
         environment = RoutingEnvironment(own: own, nodes: nodes, settings: settings)
         lastRequest = first
-        for (group, voters) in groups { routes[group] = GroupRoute(group, voters: voters) }
+        for (group, voters) in groups { votersChanged(of: group, to: voters) }
     }
 
     // MARK: Directives
@@ -61,14 +76,21 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// The leader of `group` as this node's replica knows it. Without a replica, or while that
     /// knows none, it is the node that another one named last.
     public func leader(of group: ReplicaGroupID) -> NodeID? {
-        // The subscript would copy the whole route.
-        let index = routes.lowerBound(of: group)
-        guard index < routes.count, routes.keys[index] == group else { return nil }
+        guard let index = index(of: group) else { return nil }
         return routes.values.withUnsafeBufferPointer { $0[index].leader }
     }
 
     /// The nodes that vote in `group`, as far as this node knows.
-    public func voters(of group: ReplicaGroupID) -> [NodeID] { routes[group]?.voters ?? [] }
+    public func voters(of group: ReplicaGroupID) -> [NodeID] {
+        guard let index = index(of: group) else { return [] }
+        return routes.values.withUnsafeBufferPointer { $0[index].voters }
+    }
+
+    /// The subscript of `routes` would copy the whole route.
+    @inline(__always) private func index(of group: ReplicaGroupID) -> Int? {
+        let index = routes.lowerBound(of: group)
+        return index < routes.count && routes.keys[index] == group ? index : nil
+    }
 
     /// Requests of this node that have no result yet.
     public var waitingCount: Int { routes.values.reduce(0) { $0 + $1.waitingCount } }
@@ -76,12 +98,19 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// The router knows the group from now on.
     public mutating func votersChanged(of group: ReplicaGroupID, to voters: [NodeID]) {
         if routes.update(group, { $0.voters = voters }) == nil {
-            routes[group] = GroupRoute(group, voters: voters)
+            routes[group] = GroupRoute(group, voters: voters, environment.settings)
         }
     }
 
     /// - Parameter nodes: all nodes of the cluster, this one too.
     public mutating func nodesChanged(to nodes: [NodeID]) { environment.nodes = nodes }
+
+    /// Lets the windows allow for slow disks and links. Call it about once a second.
+    ///
+    /// - Parameter quorumDelay: the measured delays of the fastest majority of some voters.
+    public mutating func followDelays(_ quorumDelay: ([NodeID]) -> RaftDelays.Delay) {
+        for group in deadlines.keys { routes.update(group) { $0.expect(quorumDelay($0.voters)) } }
+    }
 
     /// `handedOver` follows when each request on its way to the group has its result.
     public mutating func groupEnded(
@@ -119,25 +148,20 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     /// Accepts a request. `purpose` comes back with its result.
     ///
-    /// If the group ends, the result is `ended`.
-    public mutating func submit(
-        _ payload: Bytes, to group: ReplicaGroupID, as kind: RoutedRequest.Kind,
-        _ repetition: Repetition, for purpose: Purpose, at now: Instant
-    ) {
-        let handling = RequestHandling(repetition)
-        submit(payload, to: (group, nil), as: kind, handling, for: purpose, at: now)
-    }
-
-    /// The same for a request about one partition. If the group ends, it goes on to a successor.
+    /// If the group ends, a request about one partition goes on to a successor. The result of any
+    /// other is `ended`.
     public mutating func submit(
         _ payload: Bytes, to place: (group: ReplicaGroupID, partition: PartitionID?),
         as kind: RoutedRequest.Kind, _ handling: RequestHandling, for purpose: Purpose,
         at now: Instant
     ) {
+        let deadline = now + environment.settings.requestTimeout
         let request = GroupRoute<Purpose>.Waiting(
             purpose: purpose, kind: kind, payload: payload, repetition: handling.repetition,
-            isDeferrable: handling.isDeferrable, partition: place.partition, submittedAt: now,
-            deadline: now + environment.settings.requestTimeout, state: .queued)
+            lane: LaneKind(kind, from: handling.origin), isDeferrable: handling.isDeferrable,
+            partition: place.partition, submittedAt: now,
+            wantedUntil: handling.callerTimeout.map { min(now + $0, deadline) } ?? deadline,
+            deadline: deadline, state: .queued)
         enqueue(request, for: place.group, at: now)
     }
 
@@ -152,9 +176,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
             {
                 return .ended(successors: successors)
             }
-            guard route.waitingCount < environment.settings.waitingRequestsMaximum else {
-                return .overloaded
-            }
+            let waitingCount = route.waitingCount(beside: waiting.lane)
+            if waitingCount >= environment.settings.waitingRequestsMaximum { return .overloaded }
             route.append(request, waiting)
             route.sendQueued(environment, at: now, into: &out)
             return nil
@@ -178,8 +201,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
             votersChanged(of: successor.group, to: voters(of: group))
         }
         directives.append(.handedOver(group, to: successors))
-        deadlines[group] = nil
-        for waiting in routes.update(group, { $0.handOver() }) ?? [] {
+        for waiting in withRoute(of: group, at: now, { route, _, _ in route.handOver() }) ?? [] {
             enqueue(waiting, for: group, at: now)
         }
     }
@@ -204,17 +226,19 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     public mutating func accept(
         _ request: RoutedRequest, from node: NodeID, isLeader: Bool
     ) -> Bool {
-        let group = request.group
-        let refused = refusedStreams.update(node) { $0[group] ?? 0 } ?? 0
-        if isLeader, request.stream > refused { return true }
-        refusedStreams[node, default: SortedMap()][group] = max(refused, request.stream)
-        return false
+        arrivals[node, default: SortedMap()][request.group, default: Arrivals()]
+            .accept(request.stream, isLeader: isLeader)
     }
 
     /// Sends a result to the node that made the request, which may be this one.
     public mutating func reply(
         _ result: RequestResult, to requester: Requester, in group: ReplicaGroupID, at now: Instant
     ) {
+        // The replica may refuse what `accept` has let pass. The sender repeats that request, so
+        // the rest of its stream must not pass either.
+        if case .overloaded = result {
+            arrivals.update(requester.node) { $0.update(group) { $0.refused = $0.newest } }
+        }
         guard requester.node == environment.own else {
             directives.append(.reply(result, to: requester, in: group))
             return
@@ -240,7 +264,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     }
 
     private mutating func forgetStreams(of node: NodeID) {
-        refusedStreams.removeValue(forKey: node)
+        arrivals.removeValue(forKey: node)
     }
 
     public var nextDeadline: Instant? { deadlines.values.min() }
@@ -259,16 +283,20 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         of group: ReplicaGroupID, at now: Instant,
         _ body: (inout GroupRoute<Purpose>, RoutingEnvironment, inout [Directive]) -> Result
     ) -> Result? {
+        environment.busyRoutesCount = deadlines.count
         let environment = environment
         var directives: [Directive] = []
         swap(&directives, &self.directives)
-        var (isDue, deadline) = (false, Instant?.none)
+        var (isDue, deadline, listed) = (false, Instant?.none, Instant?.none)
         let result = routes.update(group) { route in
-            defer { (isDue, deadline) = (route.isDueForHandOver, route.nextDeadline) }
+            defer {
+                (isDue, deadline) = (route.isDueForHandOver, route.nextDeadline())
+                listed = exchange(&route.listedDeadline, with: deadline)
+            }
             return body(&route, environment, &directives)
         }
         swap(&directives, &self.directives)
-        deadlines[group] = deadline
+        if deadline != listed { deadlines[group] = deadline }
         if isDue { handOver(group, at: now) }
         return result
     }

@@ -81,12 +81,23 @@ public enum Repetition: Hashable, Sendable {
 
 /// How the router treats one request.
 public struct RequestHandling: Sendable {
+    public enum Origin: Hashable, Sendable {
+        /// Users decide how many of these there are. They wait for a window, and may be refused.
+        case user
+        /// The caller limits the number of these. They pass the requests of users that wait.
+        case node
+    }
+
     let repetition: Repetition
+    public var origin: Origin
     let isDeferrable: Bool
+    /// How long the caller waits for the result, if that is less than `requestTimeout`.
+    public var callerTimeout: Duration?
 
     /// - Parameter isDeferrable: see `RoutedRequest.isDeferrable`.
-    public init(_ repetition: Repetition, isDeferrable: Bool = false) {
+    public init(_ repetition: Repetition, from origin: Origin, isDeferrable: Bool = false) {
         self.repetition = repetition
+        self.origin = origin
         self.isDeferrable = isDeferrable
     }
 }

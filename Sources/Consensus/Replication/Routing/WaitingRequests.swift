@@ -1,13 +1,20 @@
 import Base
 
-/// The requests to one group that have no result yet, in the order in which they were made.
+/// The requests of one lane that have no result yet, in the order in which they were made.
 ///
 /// New ones come at the end, and most are removed at the front, so neither moves the others.
 struct WaitingRequests<Purpose: Sendable>: Sendable {
-    private struct Slot: Sendable {
+    /// Repeats the times of a request, which would be copied for a look at them.
+    struct Summary: Sendable {
         let request: RequestID
-        /// That of `waiting`, which would be copied for a look at it.
+        let submittedAt: Instant
+        let wantedUntil: Instant
         let deadline: Instant
+    }
+
+    private struct Slot: Sendable {
+        let summary: Summary
+        var isQueued = true
         /// Nil once it has a result.
         var waiting: GroupRoute<Purpose>.Waiting?
     }
@@ -15,50 +22,59 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
     private var slots: [Slot] = []
     /// All slots before it are empty.
     private var head = 0
-    /// No request before it is queued.
+    /// The slot of the first queued request, or the end.
     private var firstQueued = 0
     private(set) var count = 0
 
-    var isEmpty: Bool { count == 0 }
+    var hasQueued: Bool { firstQueued < slots.count }
+    var nextQueued: Summary? { hasQueued ? slots[firstQueued].summary : nil }
 
     var first: (request: RequestID, waiting: GroupRoute<Purpose>.Waiting)? {
         guard head < slots.count, let waiting = slots[head].waiting else { return nil }
-        return (slots[head].request, waiting)
+        return (slots[head].summary.request, waiting)
     }
 
     /// Of the first request. Asked in every turn, so it copies nothing.
-    var nextDeadline: Instant? { head < slots.count ? slots[head].deadline : nil }
+    var nextDeadline: Instant? { head < slots.count ? slots[head].summary.deadline : nil }
 
     subscript(request: RequestID) -> GroupRoute<Purpose>.Waiting? {
         position(of: request).flatMap { slots[$0].waiting }
     }
 
     /// All requests, in order.
-    var requests: [RequestID] { slots[head...].compactMap { $0.waiting == nil ? nil : $0.request } }
+    var requests: [RequestID] {
+        slots[head...].compactMap { $0.waiting == nil ? nil : $0.summary.request }
+    }
 
     /// - Precondition: `request` is greater than all before it.
     mutating func append(_ request: RequestID, _ waiting: GroupRoute<Purpose>.Waiting) {
         invariant(
-            slots.isEmpty || slots[slots.count - 1].request < request, "\(request) is out of order")
-        slots.append(Slot(request: request, deadline: waiting.deadline, waiting: waiting))
+            slots.isEmpty || slots[slots.count - 1].summary.request < request,
+            "\(request) is out of order")
+        let summary = Summary(
+            request: request, submittedAt: waiting.submittedAt, wantedUntil: waiting.wantedUntil,
+            deadline: waiting.deadline)
+        slots.append(Slot(summary: summary, waiting: waiting))
         count += 1
     }
 
     /// Marks the first queued request as sent and returns it; nil if none is queued.
     @inline(__always)
     mutating func sendNextQueued(to group: ReplicaGroupID, in stream: UInt64) -> RoutedRequest? {
-        for position in max(firstQueued, head)..<slots.count {
-            firstQueued = position + 1
-            let request = slots[position].request
-            if let sent = slots[position].waiting?.send(as: request, to: group, in: stream) {
-                return sent
-            }
-        }
-        return nil
+        guard let request = nextQueued?.request else { return nil }
+        let position = firstQueued
+        dequeue(at: position)
+        return slots[position].waiting?.send(as: request, to: group, in: stream)
+    }
+
+    @inline(__always) private mutating func dequeue(at position: Int) {
+        slots[position].isQueued = false
+        while hasQueued, !slots[firstQueued].isQueued { firstQueued += 1 }
     }
 
     mutating func requeue(_ request: RequestID, mayHaveHappened: Bool) {
-        guard let position = position(of: request) else { return }
+        guard let position = position(of: request), slots[position].waiting != nil else { return }
+        slots[position].isQueued = true
         slots[position].waiting?.state = .queued
         if mayHaveHappened { slots[position].waiting?.mayHaveHappened = true }
         firstQueued = min(firstQueued, position)
@@ -69,20 +85,16 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
         guard let position = position(of: request), let removed = slots[position].waiting.take()
         else { return nil }
         count -= 1
+        if position >= firstQueued { dequeue(at: position) }
         while head < slots.count, slots[head].waiting == nil { head += 1 }
-        // This frees at least half of the array each time, so each request moves once or twice.
-        if head == slots.count || head >= 64 && head * 2 >= slots.count {
-            slots.removeFirst(head)
-            firstQueued = max(0, firstQueued - head)
-            head = 0
-        }
+        let sentCount = firstQueued - head
+        slots.removeUsed(before: &head)
+        firstQueued = head + sentCount
         return removed
     }
 
     private func position(of request: RequestID) -> Int? {
         let span = slots.span
-        if head < span.count, span[head].request == request { return head }
-        let position = (head..<span.count).lowerBound { span[$0].request < request }
-        return position < span.count && span[position].request == request ? position : nil
+        return (head..<span.count).position(of: request) { span[$0].summary.request }
     }
 }

@@ -103,6 +103,12 @@ extension GatewayInstance {
         receipts.isDelaying = isOverloaded
     }
 
+    /// The node has refused a message because the leader of its group had no room.
+    public mutating func countShedMessage() { traffic.messagesShed += 1 }
+
+    /// The same for any other request.
+    public mutating func countShedRequest() { traffic.requestsShed += 1 }
+
     /// Refuses a message before any group or check has worked on it. The pause depends only on the
     /// connection: clients do not return together, and each repeats its messages in their order.
     mutating func shedMessage(for context: RequestContext) {

@@ -1,9 +1,11 @@
 import Base
 import CoordinationService
+import LogStorage
 import Placement
 import Raft
+import Replication
 
-/// Which commands a node takes while its disk is full.
+/// Which commands a node takes while its disk is full or behind.
 ///
 /// A full disk takes no commands, neither from clients nor from leaders on other nodes. Terms,
 /// votes, configurations and rules are small and still written, so the node keeps its place in its
@@ -15,6 +17,21 @@ extension NodeStorage {
     @inline(__always) package var isBackedUp: Bool {
         watch.isStalled(.log) || watch.isStalled(.writing) && segmentsCount / 2 >= segmentsAllowed
     }
+
+    /// All groups share the log, and it writes one batch with each sync. Long commands must not put
+    /// many batches in front of the other groups' votes and entries. The routers' windows usually
+    /// prevent that, but each of them lets one command pass, however long it is.
+    @inline(__always) package func refusalOfLongCommand(bytes: Int, at now: Instant)
+        -> RequestResult?
+    {
+        guard bytes > Self.shortCommandBytesMaximum, let since = oldestWait,
+            now - since > DelayTable.margin, log.queuedBytes >= Self.queuedBytesMaximum
+        else { return nil }
+        return .overloaded
+    }
+
+    private static let shortCommandBytesMaximum = 4 << 10
+    private static let queuedBytesMaximum = 4 << 20
 
     @inline(__always) func takesCommands(in group: ReplicaGroupID) -> Bool {
         !isLogFull || group == GroupNumbers.coordination && !isReserveSpent

@@ -25,6 +25,8 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         public let place: (group: ReplicaGroupID, partition: PartitionID?)
         public let kind: RoutedRequest.Kind
         public let repetition: Repetition
+        /// Whether an earlier round of its call may have changed something.
+        public fileprivate(set) var continuesChange = false
     }
 
     /// What it wants done, in array order.
@@ -136,7 +138,8 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         case .send(let steps):
             guard !steps.isEmpty else { return advance(&open, as: id, with: [], at: now) }
             for step in steps {
-                let sending = Self.sending(step.request, to: (step.group, step.partition))
+                var sending = Self.sending(step.request, to: (step.group, step.partition))
+                sending.continuesChange = !isFirst && open.call.mayHaveHappened
                 if sending.kind == .decision, sending.payload.count > Limits.commandBytesMaximum {
                     let response = open.isInDoubt ? .failed(.timeout) : Self.tooLong
                     return end(id, with: response, for: open.purpose)

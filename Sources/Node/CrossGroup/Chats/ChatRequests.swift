@@ -75,6 +75,8 @@ public struct ChatRequests: Sendable {
     private var deadlines: [ListDeadline] = []
     /// How much longer a list waits because the links to most nodes are slow.
     public var linkAllowance: Duration = .zero
+    /// How long a list waits for the answer of a message group.
+    public var groupTimeout: Duration { Self.answerTimeout + linkAllowance }
     private var directives = DirectiveQueue<Directive>()
 
     public init(markInterval: Duration, accountsGroup: ReplicaGroupID?) {
@@ -163,7 +165,7 @@ public struct ChatRequests: Sendable {
             return directives.append(.answer(request, answer))
         }
         pending.update(request) { $0.stream = stream }
-        let end = now + Self.answerTimeout + linkAllowance
+        let end = now + groupTimeout
         deadlines.append(ListDeadline(request: request, at: max(end, deadlines.last?.at ?? end)))
         ask(queries, for: request)
     }

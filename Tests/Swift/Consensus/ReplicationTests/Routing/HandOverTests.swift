@@ -26,7 +26,7 @@ struct HandOverTests {
     private mutating func submit(_ name: String, about partition: UInt16?) {
         router.submit(
             Bytes(name), to: (Self.parent, partition.map { PartitionID($0) }),
-            as: .command, RequestHandling(.harmless), for: name, at: now)
+            as: .command, RequestHandling(.harmless, from: .user), for: name, at: now)
     }
 
     private mutating func answer(_ request: UInt64, _ result: RequestResult) {

@@ -136,6 +136,18 @@ struct RouterTests {
         #expect(isAccepted)
     }
 
+    @Test("if the replica has no room for an accepted request, later ones do not overtake it")
+    func refusedByReplica() {
+        var router = Self.router()
+        let sender = NodeID(2)
+        let first = router.accept(Self.request(1, stream: 4), from: sender, isLeader: true)
+        let requester = Requester(node: sender, request: RequestID(1))
+        router.reply(.overloaded, to: requester, in: Self.group, at: Self.start)
+        let second = router.accept(Self.request(2, stream: 4), from: sender, isLeader: true)
+        let again = router.accept(Self.request(1, stream: 6), from: sender, isLeader: true)
+        #expect([first, second, again] == [true, false, true])
+    }
+
     @Test("a result goes to the node that asked, and ends the request if that is this node")
     func replies() {
         var router = Self.routerWithLeader()
@@ -209,8 +221,8 @@ extension RequestRouter<UInt64> {
     /// A command for the tests' group. The router numbers requests as the tests do.
     fileprivate mutating func submit(_ number: UInt64, _ repetition: Repetition, at now: Instant) {
         submit(
-            Bytes("c\(number)"), to: RouterTests.group, as: .command, repetition, for: number,
-            at: now)
+            Bytes("c\(number)"), to: (RouterTests.group, nil), as: .command,
+            RequestHandling(repetition, from: .user), for: number, at: now)
     }
 
     fileprivate mutating func received(

@@ -82,6 +82,25 @@ struct NodeStorageTests {
         #expect(disk.storage.oldestWait == nil)
     }
 
+    @Test("long commands wait while a whole batch waits behind a slow sync")
+    func longCommands() throws {
+        var disk = try Disk()
+        disk.storage.completed(disk.startToken)
+        let payload = Bytes([UInt8](repeating: 0, count: 1 << 20))
+        let late = Self.start + .milliseconds(700)
+        for number in 1...4 as ClosedRange<UInt64> {
+            #expect(disk.storage.refusalOfLongCommand(bytes: 100_000, at: late) == nil)
+            let entry = LogEntry(
+                index: LogIndex(number), term: Term(1), kind: .command, payload: payload)
+            disk.storage.append(.entries(Self.group, [entry]))
+            disk.storage.awaitDurability(
+                of: .write(WriteToken(number)), in: Self.group, at: Self.start)
+        }
+        #expect(disk.storage.refusalOfLongCommand(bytes: 100_000, at: late) == .overloaded)
+        #expect(disk.storage.refusalOfLongCommand(bytes: 200, at: late) == nil)
+        #expect(disk.storage.refusalOfLongCommand(bytes: 100_000, at: Self.start) == nil)
+    }
+
     @Test("an idle log gets one empty batch behind its last records, and no more")
     func confirmsOnce() throws {
         var disk = try Disk()

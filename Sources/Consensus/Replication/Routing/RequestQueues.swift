@@ -1,0 +1,22 @@
+import Base
+
+// For arrays that hold requests in ascending order, and lose most of them at the front.
+
+extension Array {
+    /// Removes the elements before `head` once they are half of all, so each moves once or twice.
+    @inline(__always) mutating func removeUsed(before head: inout Int) {
+        guard head == count || head >= 64 && head * 2 >= count else { return }
+        removeFirst(head)
+        head = 0
+    }
+}
+
+extension Range<Int> {
+    /// The position in this range whose request is `wanted`.
+    @inline(__always) func position(of wanted: RequestID, request: (Int) -> RequestID) -> Int? {
+        guard let first else { return nil }
+        if request(first) == wanted { return first }
+        let position = lowerBound { request($0) < wanted }
+        return position < upperBound && request(position) == wanted ? position : nil
+    }
+}

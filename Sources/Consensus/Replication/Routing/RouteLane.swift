@@ -1,0 +1,85 @@
+import Base
+import Raft
+import Settings
+
+/// Says which requests to a group share a queue. A stream takes the lanes in this order.
+enum LaneKind: Int, CaseIterable, Sendable {
+    /// The node's own requests. Their callers bound them, so they have no window.
+    case own
+    case queries
+    case commands
+
+    init(_ kind: RoutedRequest.Kind, from origin: RequestHandling.Origin) {
+        switch (origin, kind) {
+        case (.node, _): self = .own
+        case (.user, .query): self = .queries
+        case (.user, .command), (.user, .decision): self = .commands
+        }
+    }
+}
+
+/// The requests of one lane to one group, and the window through which they leave.
+struct RouteLane<Purpose: Sendable>: Sendable {
+    private let kind: LaneKind
+    var waiting = WaitingRequests<Purpose>()
+    var window: RequestWindow?
+
+    init(_ kind: LaneKind, timeout: Duration) {
+        self.kind = kind
+        // The log takes commands in order, so an overtaken one is not in the leader's queue: it
+        // waits for another group or node. An overtaken query still waits for the leader's disk.
+        window =
+            switch kind {
+            case .own: nil
+            case .queries: RequestWindow(timeout: timeout, freeingOvertakenAfter: timeout)
+            case .commands: RequestWindow(timeout: timeout, freeingOvertakenAfter: .zero)
+            }
+    }
+
+    /// A request takes a round trip to the leader, and one from there to its quorum. A command also
+    /// waits for the running sync, and then for its own.
+    mutating func expect(_ quorum: RaftDelays.Delay) {
+        window?.expect(quorum.roundTrip * 2 + (kind == .commands ? quorum.sync * 2 : .zero))
+    }
+
+    /// Marks the first queued request as sent and returns it; nil if there is none, or no room.
+    @inline(__always) mutating func sendNext(
+        to group: ReplicaGroupID, in stream: UInt64, among routesCount: Int, at now: Instant
+    ) -> RoutedRequest? {
+        guard waiting.hasQueued, window?.hasRoom(among: routesCount) != false,
+            let sent = waiting.sendNextQueued(to: group, in: stream)
+        else { return nil }
+        window?.take(for: sent.request, bytes: sent.payload.count, at: now)
+        return sent
+    }
+
+    /// The first queued request, if it has waited too long for the window.
+    @inline(__always) mutating func overdue(leaderSince: Instant, at now: Instant) -> RequestID? {
+        guard let first = waiting.nextQueued, first.submittedAt < now,
+            let refusalTime = refusalTime(leaderSince: leaderSince), refusalTime <= now
+        else { return nil }
+        return first.request
+    }
+
+    /// A request may wait for half of its caller's time, but not until its answer would come too
+    /// late. Time without a leader is no sign of overload, so it does not count.
+    private func refusalTime(leaderSince: Instant) -> Instant? {
+        guard let first = waiting.nextQueued, let delay = window?.delayNanoseconds else {
+            return nil
+        }
+        let timeout = first.wantedUntil.nanoseconds - first.submittedAt.nanoseconds
+        let start = max(first.submittedAt, leaderSince).nanoseconds
+        let lastChance = first.wantedUntil.nanoseconds - delay - delay / 4
+        return Instant(nanoseconds: min(start + timeout / 2, max(lastChance, start + timeout / 20)))
+    }
+
+    /// - Parameter leaderSince: nil while no request is refused for its wait.
+    @inline(__always) mutating func nextDeadline(leaderSince: Instant?) -> Instant? {
+        waiting.hasQueued ? nextDeadlineOfQueue(leaderSince: leaderSince) : waiting.nextDeadline
+    }
+
+    @inline(never) private mutating func nextDeadlineOfQueue(leaderSince: Instant?) -> Instant? {
+        let refusal = leaderSince.flatMap { refusalTime(leaderSince: $0) }
+        return Instant.earliest(waiting.nextDeadline, refusal, window?.nextProbe)
+    }
+}
