@@ -112,8 +112,10 @@ extension MessageAnswer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .page(let entries, let head):
-            writer.expect(256 * entries.count)
-            writer.write(tag: 0, entries, head)
+            writer.expect(16 + entries.bytesCount)
+            writer.write(tag: 0)
+            entries.encodeList(into: &writer)
+            head.encode(into: &writer)
         case .heads(let index, let heads): writer.write(tag: 1, index, heads)
         case .members(let version, let members): writer.write(tag: 2, version, members)
         case .silencedMembers(let members): writer.write(tag: 64, members)

@@ -18,7 +18,7 @@ extension PlainEntry {
 
 extension EncodedEntry {
     /// Nil unless the entry is a message with only a text.
-    func plain(in chat: ChatID) -> PlainEntry? {
+    @inline(__always) func plain(in chat: ChatID) -> PlainEntry? {
         guard let (id, text) = plainMessage else { return nil }
         return PlainEntry(
             chat: chat, seq: seq, ord: ord, time: time, from: from, message: (id, text, digest))

@@ -18,6 +18,7 @@ public struct PlainEntry: Sendable {
     /// The most that all other members can take.
     private static let otherBytesMaximum = 320
 
+    @inlinable @inline(__always)
     public init(
         chat: ChatID, seq: SequenceNumber, ord: UInt64, time: WallTime, from: UserID,
         message: (clientID: ClientMessageID, text: Bytes, digest: UInt64)

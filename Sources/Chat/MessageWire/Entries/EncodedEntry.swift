@@ -24,6 +24,7 @@ public struct EncodedEntry: Hashable, Sendable {
     public var bytesCount: Int { 24 + content.count }
 
     /// Nil unless readers see nothing of the entry but an id and a text.
+    @inlinable @inline(__always)
     public var plainMessage: (id: ClientMessageID, text: Bytes)? {
         guard let text = plainText else { return nil }
         return (content.withUnsafeBytes(ChatEntry.clientID), content.slice(text))
@@ -70,11 +71,31 @@ extension EncodedEntry: ByteCodable {
 
     /// The same bytes as those of `ChatEntry`.
     public func encode(into writer: inout ByteWriter) {
+        writer.write(atMost: bytesCount) { write(with: &$0) }
+    }
+
+    @inline(__always) fileprivate func write(with pen: inout FixedByteWriter) {
+        pen.writeLittleEndian(seq.rawValue)
+        pen.writeLittleEndian(ord)
+        pen.writeLittleEndian(digest)
+        content.withUnsafeBytes { pen.write($0) }
+    }
+}
+
+/// A loop that calls into another module retains and releases each entry's buffer, which costs more
+/// than the rest of these loops.
+extension [EncodedEntry] {
+    /// What the entries take when they are encoded.
+    public var bytesCount: Int { indices.reduce(0) { $0 + self[$1].bytesCount } }
+
+    /// Whether each entry has a `plainMessage`.
+    @inline(never) public var arePlain: Bool { indices.allSatisfy { self[$0].plainText != nil } }
+
+    /// The same bytes as those of `ByteWriter.write(list:)`.
+    func encodeList(into writer: inout ByteWriter) {
+        writer.write(UInt32(count))
         writer.write(atMost: bytesCount) { pen in
-            pen.writeLittleEndian(seq.rawValue)
-            pen.writeLittleEndian(ord)
-            pen.writeLittleEndian(digest)
-            content.withUnsafeBytes { pen.write($0) }
+            for index in indices { self[index].write(with: &pen) }
         }
     }
 }

@@ -70,15 +70,16 @@ struct PageReading: EntryReading {
         var nearest = try order.position(upTo: middle, &down, load)
         if nearest == nil { nearest = try order.position(after: middle, &down, load) }
         guard let start = nearest else { return .page(entries: [], head: history.head) }
-        var lower = [try present.show(try down.encoded(at: SequenceNumber(start), load), load)]
-        var (up, upper) = (down, [EncodedEntry]())
-        var bytesLeft = Self.pageBytesMaximum - Self.weight(of: lower[0])
+        var upper = [try present.show(try down.encoded(at: SequenceNumber(start), load), load)]
+        var (up, lower) = (down, [EncodedEntry]())
+        var bytesLeft = Self.pageBytesMaximum - Self.weight(of: upper[0])
         var below = try order.position(upTo: start - 1, &down, load)
         var above = try order.position(after: start, &up, load)
-        lower.reserveCapacity(limit)
+        // Most pages grow to one side only. That side's array becomes the page without a copy.
+        if below == nil { upper.reserveCapacity(limit) } else { lower.reserveCapacity(limit) }
         // The shorter side grows first, so that the anchor stays in the middle if possible.
         while lower.count + upper.count < limit {
-            let goesDown = below != nil && (above == nil || lower.count - 1 <= upper.count)
+            let goesDown = below != nil && (above == nil || lower.count < upper.count)
             guard let seq = goesDown ? below : above else { break }
             let stored =
                 goesDown
@@ -96,6 +97,7 @@ struct PageReading: EntryReading {
                 above = fits ? try order.position(after: seq, &up, load) : nil
             }
         }
+        if lower.isEmpty { return .page(entries: upper, head: history.head) }
         lower.reverse()
         lower += upper
         return .page(entries: lower, head: history.head)

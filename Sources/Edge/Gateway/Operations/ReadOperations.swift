@@ -213,7 +213,9 @@ struct ReadPage: Operation {
             answer = .page(found)
         }
         guard case .page(.page(let entries, let head)) = answer else { return nil }
-        if format >= .fourth, !knowsHidden, entries.contains(where: \.hasUnreadReplies) {
+        if format >= .fourth, !knowsHidden, !entries.arePlain,
+            entries.contains(where: \.hasUnreadReplies)
+        {
             (knowsHidden, uncorrected) = (true, .page(entries: entries, head: head))
             return .ask(.lookUp(.chatList(of: user)))
         }
@@ -241,7 +243,7 @@ struct ReadPage: Operation {
     {
         var page = EntryPage(entries: [], head: head)
         page.digestBefore = digestBefore
-        let bytes = entries.indices.reduce(256) { $0 + 160 + entries[$1].bytesCount }
+        let bytes = 256 + 160 * entries.count + entries.bytesCount
         let document = page.encoded(reserving: bytes) { json in
             for entry in entries { entry.write(in: chat, into: &json) }
         }
