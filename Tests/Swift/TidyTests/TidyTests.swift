@@ -124,8 +124,9 @@ import Testing
         expectNone(PageRules.missingFiles(namedIn: "README.md"))
         expectNone(PageRules.missingFiles(namedIn: "Sources/README.md"))
         expectNone(PageRules.missingFiles(namedIn: "Sources/Measurements.md"))
+        let overviews = ["Sources/README.md", "Sources/ChangeIt.md", "Sources/Measurements.md"]
         expectNone(
-            (project.pages + ["Sources/ChangeIt.md", "Sources/Measurements.md"]).flatMap {
+            (project.pages + overviews).flatMap {
                 PageRules.missingPlaces(namedIn: $0, modules: project.modules)
             })
         let overview = Project.text("Sources/README.md")
