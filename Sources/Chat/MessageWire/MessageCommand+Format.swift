@@ -4,6 +4,7 @@ internal import ChatTypes
 extension MessageCommand {
     /// Whether all nodes can read the command while the cluster writes this format.
     public func fits(_ format: ClusterFormat) -> Bool {
+        if format < .derivedIDs, case .post(let post) = self, post.hasDerivedID { return false }
         if format >= .fifth { return true }
         if case .moveHook(_, _, let postponed) = self, !postponed.isEmpty { return false }
         if case .expiry(.purgeExpired) = self { return false }

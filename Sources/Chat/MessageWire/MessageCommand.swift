@@ -43,6 +43,8 @@ extension MessageCommand: ByteCodable {
     private static let attachmentTag: UInt8 = 9
     /// This tag stands before the tag of a post with `limitsSeenToColumn`.
     private static let seenInColumnTag: UInt8 = 128
+    /// This tag stands before all other tags of a post with `hasDerivedID`.
+    private static let derivedIDTag: UInt8 = 251
 
     /// Whether an encoded command adds bytes to an attachment.
     public static func isUploadChunk(_ command: Bytes) -> Bool {
@@ -53,6 +55,7 @@ extension MessageCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .post(let post):
+            if post.hasDerivedID { writer.write(Self.derivedIDTag) }
             if let extras = post.extras {
                 if extras.limitsSeenToColumn { writer.write(Self.seenInColumnTag) }
                 writer.write(tag: extras.needsThirdFormat ? 96 : 7, post, post.follows, extras)
@@ -97,6 +100,7 @@ extension MessageCommand: ByteCodable {
             var post = try Self.readPost(withExtras: try reader.read(), from: &reader)
             post.extras?.limitsSeenToColumn = true
             self = .post(post)
+        case Self.derivedIDTag: self = .post(try Self.readPostWithDerivedID(from: &reader))
         case 129: self = .follow(try reader.read())
         case 8: self = .importEntries(try reader.read())
         case Self.attachmentTag: self = .attachment(try reader.read())
@@ -110,6 +114,18 @@ extension MessageCommand: ByteCodable {
             self = .importEntries(batch)
         case let tag: throw reader.unknown("message command", tag: tag)
         }
+    }
+
+    private static func readPostWithDerivedID(
+        from reader: inout ByteReader
+    ) throws(DecodeFailure) -> Post {
+        var ahead = reader
+        let tag = try ahead.read(UInt8.self)
+        guard tag != derivedIDTag, case .post(var post) = try MessageCommand(from: &reader) else {
+            throw reader.unknown("post", tag: tag)
+        }
+        post.hasDerivedID = true
+        return post
     }
 
     private static func readPost(

@@ -169,7 +169,9 @@ extension ChatState {
         // An id may have been accepted while log time was ahead: the first answer still holds.
         case nil, .clientIDEarly?:
             if isPlanted(.repeatAppendedAgain) { break }
-            if let original = findings.original ?? original(of: post) { return answer(original) }
+            if let original = findings.original ?? original(of: post, at: now) {
+                return answer(original)
+            }
         default: break
         }
         if let refusal { return .refused(refusal) }
@@ -216,9 +218,17 @@ extension ChatState {
     }
 
     /// The open entry that `post` repeats.
-    private func original(of post: Post) -> Findings.Original? {
-        let key = MessageKey(sender: post.sender, id: post.clientID)
-        guard let seq = index.position(of: key, in: entries) else { return nil }
+    private func original(of post: Post, at now: WallTime) -> Findings.Original? {
+        func position(of id: ClientMessageID) -> SequenceNumber? {
+            index.position(of: MessageKey(sender: post.sender, id: id), in: entries)
+        }
+        // A lookup passes over expired ids and chooses the oldest entry as well, so the answer does
+        // not depend on the seals.
+        let found =
+            post.hasDerivedID
+            ? post.idsOfAttempts.filter { !$0.isExpired(at: now) }.compactMap(position).min()
+            : position(of: post.clientID)
+        guard let seq = found else { return nil }
         if isPlanted(.changedRepeatAppended), entries.entry(at: seq).isChanged { return nil }
         return Findings.Original(entries.entry(at: seq), repeatedBy: post)
     }

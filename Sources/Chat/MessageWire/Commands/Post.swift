@@ -12,8 +12,11 @@ public struct Post: Hashable, Sendable {
     /// The sender's previous message, which must be in the chat before this one. Since format 2;
     /// `MessageCommand` encodes it.
     public var follows: ClientMessageID?
-    /// Likewise. Of an amendment's `body`, only the text and the `editedFields` of an edit
-    /// count.
+    /// Whether a gateway has derived `clientID` from an `Idempotency-Key`. Since format 6, and
+    /// encoded likewise.
+    public var hasDerivedID = false
+    /// Since format 2, and encoded likewise. Of an amendment's `body`, only the text and the
+    /// `editedFields` of an edit count.
     @Indirect public var extras: MessageExtras?
 
     public init(

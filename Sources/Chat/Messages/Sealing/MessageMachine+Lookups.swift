@@ -63,7 +63,11 @@ extension MessageMachine {
     }
 
     func plan(_ post: Post, at now: WallTime, in lookup: inout Lookup) {
-        plan(post.clientID, of: post, at: now, in: &lookup)
+        if post.hasDerivedID {
+            for id in post.idsOfAttempts { plan(id, of: post, at: now, in: &lookup) }
+        } else {
+            plan(post.clientID, of: post, at: now, in: &lookup)
+        }
         if let previous = post.follows { plan(previous, of: post, at: now, in: &lookup) }
         if let target = post.extras?.target {
             plan(target: target, of: post.chat, by: post.sender, for: post, in: &lookup)
@@ -182,7 +186,9 @@ struct Lookup: HistoryReading {
         var start = ChatPosition()
 
         func note(_ entry: ChatEntry, in findings: inout Findings) {
-            if key.id == post.clientID { findings.original = .init(entry, repeatedBy: post) }
+            if post.repeats(key.id), findings.original.map({ entry.seq < $0.seq }) ?? true {
+                findings.original = .init(entry, repeatedBy: post)
+            }
             if key.id == post.follows { findings.hasPrevious = true }
         }
     }

@@ -380,6 +380,7 @@ enum LargestSamples {
         .attachment(.release(claims, madeBefore: WallTime(milliseconds: .max))), .erase(user),
         .purge,
         post(after: entry.clientID, extras: extras),
+        .post(FormatValues.with(FormatValues.post) { ($0.body, $0.hasDerivedID) = (body, true) }),
         post(
             after: entry.clientID,
             extras: FormatValues.with(extras) {
