@@ -26,7 +26,8 @@ extension ErrorReport {
             self.init(.clientIDExpired, "client_id: its time is more than 7 days ago")
             self.time = time
         case .clientIDConflict:
-            self.init(.clientIDConflict, "client_id: was used for another message")
+            self.init(
+                .clientIDConflict, "the client_id or Idempotency-Key was used for another message")
         case .tooLong:
             let limit = ReachedLimit(
                 of: .cluster, limits.textScalarsMaximum, "Unicode scalars in a text",

@@ -53,7 +53,7 @@ extension Schema {
     private static let draft: Schema = object(
         "Draft",
         [
-            "client_id?": clientID.noting("Required, except from a server key. A repeat keeps it."),
+            "client_id?": clientID.noting("A repeat keeps it. Optional over HTTP."),
             "seen?": number.noting("The highest `seq` that the device has displayed."),
             "threads?": flag.noting("With false, `seen` moves only this entry's column."),
             "follows?": clientID.noting("That of your previous message to the chat."),

@@ -29,7 +29,8 @@ public struct AppUserRequest: Hashable, Sendable {
     public var avatar: String?
 }
 
-/// The body of a server key's `POST /v1/chats/{id}/messages`, which needs no `client_id`.
+/// The body of `POST /v1/chats/{id}/messages`, in which an `Idempotency-Key` or nothing may take
+/// the place of `client_id`.
 public struct KeyDraft: Hashable, Sendable {
     /// Its `clientID` is zero if it has none.
     public var draft: MessageDraft
@@ -123,7 +124,15 @@ extension KeyDraft: JSONBody {
     }
 
     init(from fields: Fields) throws(ErrorReport) {
-        let id = try fields.optionalClientID("client_id")
+        let id: ClientMessageID?
+        do throws(ErrorReport) {
+            id = try fields.optionalClientID("client_id")
+        } catch {
+            throw .invalidField(
+                "client_id",
+                "must be a UUID of version 7; leave it out, and give any other id as the header"
+                    + " Idempotency-Key")
+        }
         draft = try MessageDraft(from: fields, id: id ?? ClientMessageID(high: 0, low: 0))
         hasID = id != nil
     }

@@ -4,6 +4,9 @@ import ChatWire
 import MembershipWire
 
 extension OperationRequest {
+    /// Whether a server key makes the call: over HTTP, or in its session.
+    var isFromKey: Bool { serverKey != nil || identity.ownKey != nil }
+
     /// Whether the caller is a server key with this right, as its bot or on behalf of a user.
     func isKey(with right: KeyRight) -> Bool { serverKey?.rights.contains(right) == true }
 

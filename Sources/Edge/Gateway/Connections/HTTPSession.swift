@@ -29,7 +29,7 @@ struct HTTPSession: Sendable {
     struct Call: Sendable {
         enum Target: Sendable {
             /// The busy path: messages to one chat need no operation.
-            case messages(ChatID, from: DeviceID)
+            case messages(ChatID, from: DeviceID, idempotencyKey: Bytes)
             case operation(any Operation.Type, OperationRequest)
         }
 

@@ -193,7 +193,7 @@ extension GatewayInstance {
         guard let found = OperationTable.find(method: frame.method, target: frame.target) else {
             let method = frame.method.prefix(unicodeScalars: 16).text ?? ""
             let target = frame.target.prefix(unicodeScalars: 256).text ?? ""
-            return .refused(.unknownOperation("\(method) \(target)"))
+            return .refused(unknownCall("\(method) \(target)"))
         }
         let request = OperationRequest(
             ids: found.ids, query: found.query, body: .value(frame.body),

@@ -80,12 +80,14 @@ extension GatewayInstance {
         let verdict = countRequest(by: call.user)
         guard verdict == .passed else { return .refused(verdict.report) }
         switch call.target {
-        case .messages(let chat, let device):
+        case .messages(let chat, let device, let key):
             var context = context
             switch Self.readDraft(body, for: &context) {
-            case .success(let draft):
+            case .success(let (draft, hasID)):
                 noteMessage(by: call.user, device)
-                post(Post(draft, to: chat, by: call.user), for: context)
+                let message = Post(draft, to: chat, by: call.user)
+                guard hasID else { return post(withoutID: message, key: key, for: context) }
+                post(message, for: context)
             case .failure(let report): return .refused(report)
             }
             return nil
@@ -98,13 +100,24 @@ extension GatewayInstance {
     @inline(__always) private static func readDraft(
         _ bytes: Bytes, for context: inout RequestContext
     )
-        -> Result<MessageDraft, ErrorReport>
+        -> Result<(MessageDraft, hasID: Bool), ErrorReport>
     {
-        if let draft = MessageDraft.plain(in: bytes) { return .success(draft) }
+        if let draft = MessageDraft.plain(in: bytes) { return .success((draft, true)) }
         var body = RequestBody.document(bytes)
         let unread = body.parse().map { PostMessage.contract.unreadFields(in: $0).names }
         if unread?.isEmpty == false { context.ignored = unread }
-        return body.decode(MessageDraft.self)
+        return body.decode(KeyDraft.self).map { ($0.draft, $0.hasID) }
+    }
+
+    @inline(never) private mutating func post(
+        withoutID post: Post, key: Bytes, for context: RequestContext
+    ) -> OperationResult? {
+        let request = OperationRequest(time: now.wall, idempotencyKey: key, format: format)
+        do throws(ErrorReport) {
+            return start(try PostWithoutID(post, request), for: context)
+        } catch {
+            return .refused(error)
+        }
     }
 
     /// Finds the operation, authenticates the user and starts the operation. Without a valid token,
@@ -132,7 +145,7 @@ extension GatewayInstance {
         guard
             let found = OperationTable.find(
                 method: Bytes(method), target: Bytes(request.target.text))
-        else { return .refused(.unknownOperation("\(method) \(request.path)")) }
+        else { return .refused(unknownCall("\(method) \(request.path)")) }
         exchanges.update(context.connection) { $0.route = found.route }
         if found.type is GetAttachment.Type {
             exchanges[context.connection]?.conditions = HTTPConditions(request.headers)
@@ -182,9 +195,10 @@ extension GatewayInstance {
                 revocations: logIns.revocationsCount)
         }
         let chat: ChatID = try operationRequest.id()
+        let key = operationRequest.idempotencyKey
         return HTTPSession.Call(
-            target: .messages(chat, from: token.device), user: token.user, expires: token.expires,
-            revocations: logIns.revocationsCount)
+            target: .messages(chat, from: token.device, idempotencyKey: key), user: token.user,
+            expires: token.expires, revocations: logIns.revocationsCount)
     }
 
     /// Returns the decoded token of the request, or the error to send.

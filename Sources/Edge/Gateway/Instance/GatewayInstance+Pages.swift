@@ -1,4 +1,5 @@
 import Base
+import ChatWire
 import HTTPWire
 import Settings
 
@@ -6,6 +7,13 @@ import Settings
 extension GatewayInstance {
     public mutating func serve(_ files: [StaticPage]) {
         for file in files { pages[file.path] = file }
+    }
+
+    /// The error for a method and a path that no operation has. It names the pages that list them.
+    func unknownCall(_ call: String) -> ErrorReport {
+        let guides = ["/docs", "/openapi.json"].filter { pages[$0] != nil }
+        guard !guides.isEmpty else { return .unknownOperation(call) }
+        return .unknownOperation("\(call); for all calls, see \(guides.joined(separator: " or "))")
     }
 
     mutating func response(for page: StaticPage, to request: HTTPRequest) -> HTTPResponse {

@@ -17,7 +17,10 @@ struct PostMessage: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/messages", .user, onBehalf: .needs(.write))
     static let contract = Contract(
         "postMessage",
-        headers: ["Idempotency-Key?": .idempotencyKey.noting("Only without `client_id`.")],
+        headers: [
+            "Idempotency-Key?": .idempotencyKey.noting(
+                "In place of `client_id`. Without either, a repeat adds a second message.")
+        ],
         body: .messageDraft, answers: [200: .sendReceipt, 201: .sendReceipt],
         errors: [
             .clientIDConflict, .clientIDEarly, .clientIDExpired, .outOfOrder, .tooLong,
@@ -28,10 +31,9 @@ struct PostMessage: Operation {
     private var withoutID: PostWithoutID?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        isKey = request.serverKey != nil || request.identity.ownKey != nil
-        let body = isKey && request.format >= .third ? try request.body(KeyDraft.self) : nil
-        let draft = if let body { body.draft } else { try request.body(MessageDraft.self) }
-        post = Post(draft, to: try request.id(), by: request.user)
+        isKey = request.isFromKey
+        let body = try request.body(KeyDraft.self)
+        post = Post(body.draft, to: try request.id(), by: request.user)
         if let report = post.refusal(in: request.format) { throw report }
         if request.format < .fourth { post = post.withOnePosition }
         // Before format 3 a key deletes like any member.
@@ -41,7 +43,7 @@ struct PostMessage: Operation {
             post.extras?.key = request.serverKey?.name
             post.extras?.keyReadsAllChats = request.managesChats(with: .read)
         }
-        if body?.hasID == false { withoutID = PostWithoutID(post, request) }
+        if !body.hasID { withoutID = try PostWithoutID(post, request) }
     }
 
     func start() -> Step { withoutID?.start() ?? (isKey ? .postByKey(post) : .post(post)) }

@@ -24,7 +24,7 @@ struct PostSignal: Operation {
         signal = Signal(chat: try request.id(), name: body.name, data: body.data)
         users = body.users
         sender = request.identity
-        isKey = request.serverKey != nil || request.identity.ownKey != nil
+        isKey = request.isFromKey
         reader = ChatReader(user: request.user, isKey: request.managesChats(with: .write))
     }
 

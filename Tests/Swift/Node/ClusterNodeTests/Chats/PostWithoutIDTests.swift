@@ -20,11 +20,26 @@ struct PostWithoutIDTests {
         return try scene.cluster.call(.postMessage(scene.chat), body, by: caller, at: 0).status
     }
 
-    @Test("is new each time, and needs a server key")
-    mutating func plain() throws {
+    @Test("is new each time", arguments: [true, false])
+    mutating func plain(isByUser: Bool) throws {
+        if isByUser { caller = scene.anna }
         #expect(try [post(), post()] == [201, 201])
+    }
+
+    @Test("repeats no post of another caller")
+    mutating func otherCallers() throws {
+        let other = try scene.cluster.createKey("other", may: [.write]).acting(for: scene.anna.user)
+        for person in [caller, other, scene.anna, scene.ben] {
+            caller = person
+            #expect(try [post(key: "a"), post(key: "a")] == [201, 200])
+        }
+    }
+
+    @Test("is refused after a block")
+    mutating func blocked() throws {
+        try scene.cluster.perform("PUT /v1/blocks/\(scene.anna.user.digits)", by: scene.ben)
         caller = scene.anna
-        #expect(try [post(), post(key: "a")] == [400, 400])
+        #expect(try [post(), post(key: "a")] == [403, 403])
     }
 
     @Test("is found by its Idempotency-Key for a day, and is new after two")
@@ -39,7 +54,5 @@ struct PostWithoutIDTests {
                     try [post(key: key), post("lost", key: key)] == [status, 409], "\(minutes)")
             }
         }
-        caller = try scene.cluster.createKey("other", may: [.write]).acting(for: scene.anna.user)
-        #expect(try post(key: keys[0]) == 201)
     }
 }
