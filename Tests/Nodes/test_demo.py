@@ -25,6 +25,7 @@ class Demo(unittest.TestCase, nodes.Account):
         build = flags.get(nodes.PROGRAMS.parent.name, [])
         said = self.script("up", "--built", "--demo", *build)
         name, password = re.search(r"names: +([\w.]+).*\n +password: (\w+)", said).groups()
+        self.assertIn("To send and read a message with curl", said)
         account = {"name": name, "password": password}
         self.token = self.call("POST", "/v1/sessions", account)["token"]
         return self.call("GET", "/v1/chats")["chats"]

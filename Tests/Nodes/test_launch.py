@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -21,11 +22,11 @@ class Checkout(unittest.TestCase):
         for name in ["cluster", "chaos", "simulate", "fault-suite.sh"]:
             shutil.copy(nodes.ROOT / "scripts" / name, self.root / "scripts")
 
-    def say(self, line, status=0, **variables):
+    def say(self, line, status=0, folder=".", **variables):
         own = {key: value for key, value in os.environ.items() if not key.startswith("ROOKERY_")}
         result = subprocess.run(
             line.split(),
-            cwd=self.root,
+            cwd=self.root / folder,
             env=own | variables,
             capture_output=True,
             text=True,
@@ -52,6 +53,61 @@ class Clusters(Checkout):
         (self.root / f"{path}.json5").write_text(json.dumps(settings))
         self.addCleanup(self.say, f"scripts/cluster down {path}.json5")
         return members
+
+    def test_each_command_has_help_and_refuses_what_it_does_not_take(self):
+        usage = self.say("scripts/cluster --help")
+        others = ["start-node 1", "stop-node 1", "add-node", "remove-node 1"]
+        for words in ["up", "down", "status", "logs", *others]:
+            for form in [f"{words} --help", f"{words} missing -h", f"help {words}"]:
+                self.assertEqual(self.say(f"scripts/cluster {form}"), usage)
+            self.assertIn("no option --fast", self.say(f"scripts/cluster {words} --fast", 2))
+            self.assertIn("one CONFIG, not a b", self.say(f"scripts/cluster {words} a b", 2))
+        self.assertIn('no command "start"', self.say("scripts/cluster start", 2))
+        self.assertIn("which node?", self.say("scripts/cluster stop-node three-nodes", 2))
+
+    def test_a_file_is_found_with_and_without_its_ending(self):
+        self.configure("cluster-configs/mine", "mine", [1])
+        self.configure("here", "here", [1])
+        self.assertIn("cluster mine: 1 of 1", self.say("scripts/cluster up --built mine.json5"))
+        for name in ["mine", "mine.json5", "cluster-configs/mine", "cluster-configs/mine.json5"]:
+            self.assertIn("cluster mine: 1 of 1", self.say(f"scripts/cluster status {name}"))
+        self.assertIn("here has no logs yet", self.say("scripts/cluster logs here", 1))
+
+    def test_only_old_programs_get_the_advice_to_build(self):
+        reference = self.root / "cluster-configs/reference.json5"
+        shutil.copy(nodes.ROOT / "cluster-configs/reference.json5", reference)
+        (self.root / "cluster-configs/typo.json5").write_text("{cluster: 'typo', shrads: 2}")
+        said = self.say("scripts/cluster up --built typo", 2)
+        self.assertIn("shrads", said)
+        self.assertNotIn("scripts/build", said)
+        reference.write_text(reference.read_text().replace("  cluster:", "  newKey: 1, cluster:"))
+        (self.root / ".build-quick").mkdir()
+        (self.root / ".build-quick/debug").symlink_to(nodes.PROGRAMS)
+        said = self.say("scripts/cluster up --built --quick typo", 2)
+        self.assertIn("scripts/build --quick chatnode clusterctl", said)
+
+    def test_a_node_is_named_with_or_without_its_n(self):
+        self.say("scripts/cluster up --built")
+        for words, answer in [
+            ("stop-node n2", "n2 is down"),
+            ("start-node n2", "n2 is up"),
+            ("add-node n7", "n7 has joined"),
+            ("remove-node n7", "n7 is removed"),
+        ]:
+            self.assertIn(answer, self.say(f"scripts/cluster {words}"))
+        self.assertIn("has no node 9", self.say("scripts/cluster stop-node n9", 2))
+
+    @unittest.skipUnless(shutil.which("curl"), "needs curl")
+    def test_up_reports_health_and_ends_with_commands_that_send_a_message(self):
+        (self.root / "elsewhere").mkdir()
+        for folder, script in [(".", "scripts/cluster"), ("elsewhere", "../scripts/cluster")]:
+            said = self.say(f"{script} up --built", folder=folder)
+            self.assertRegex(said, r"The cluster is healthy\. .* share one machine")
+            pasted = said.rpartition("\n\n")[2]
+            (self.root / folder / "pasted").write_text(pasted)
+            read = json.loads(self.say("bash -eu pasted", folder=folder).splitlines()[-1])
+            self.assertEqual([entry.get("text") for entry in read["entries"]], [None, "Hello"])
+        self.assertIn("n1 is down", self.say(re.search("end: (.*)", said)[1], folder=folder))
 
     def test_the_running_cluster_is_named_in_place_of_the_default(self):
         own = str(self.root / "own.json5")
