@@ -1,9 +1,10 @@
-// Preloaded into a node, this gives it a machine whose clocks, disk and memory a check can set.
+// Preloaded into a node, this gives it a machine whose clocks, disk, memory and speed a check can set.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
@@ -13,6 +14,7 @@
 // The file $ROOKERY_MACHINE. Zero changes nothing.
 static volatile struct {
     long skipped_seconds, clock_seconds, sync_milliseconds, free_bytes, memory_bytes;
+    long receive_microseconds;
 } unchanged, *machine = &unchanged;
 
 __attribute__((constructor)) static void map(void) {
@@ -33,6 +35,12 @@ int fdatasync(int file) {
     REAL(fdatasync);
     for (long passed = 0; passed < machine->sync_milliseconds; passed += 10) usleep(10000);
     return real(file);
+}
+
+ssize_t recv(int connection, void *bytes, size_t count, int flags) {
+    REAL(recv);
+    if (machine->receive_microseconds) usleep(machine->receive_microseconds);
+    return real(connection, bytes, count, flags);
 }
 
 int statvfs(const char *path, struct statvfs *disk) {

@@ -1,15 +1,18 @@
 """Brings about each problem on real nodes, and sees it on the operator's page, in clusterctl and
 in the metric. `machine.c` makes clocks, disks and memory go wrong, and skips long waits."""
 
+import concurrent.futures
 import copy
 import ctypes
 import functools
 import json
 import mmap
 import os
+import selectors
 import shutil
 import signal
 import subprocess
+import threading
 import unittest
 
 from axe_playwright_python.sync_playwright import Axe
@@ -45,8 +48,22 @@ def machine_library():
     return library
 
 
+def keep_asking(connections: list, done: threading.Event) -> None:
+    """Each connection has one short request unanswered, as a crowd of ordinary clients has."""
+    request = b"GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n"
+    with selectors.DefaultSelector() as waiting:
+        for connection in connections:
+            waiting.register(connection, selectors.EVENT_READ)
+            connection.sendall(request)
+        while not done.is_set():
+            for key, _ in waiting.select(0.1):
+                if key.fileobj.recv(4096).endswith(b"}"):
+                    key.fileobj.sendall(request)
+
+
 class Machine(ctypes.Structure):
     NAMES = "skipped_seconds clock_seconds sync_milliseconds free_bytes memory_bytes"
+    NAMES += " receive_microseconds"
     _fields_ = [(name, ctypes.c_long) for name in NAMES.split()]
 
 
@@ -341,7 +358,22 @@ class Problems(OperatorCheck):
 
         self.sees("disk_slow", "syncs take", send)
         self.sees("clients_refused", "rate_limited", send)
+        self.assertFalse(any(self.places("node_overloaded")))
         self.sees_end("clients_refused")
+
+    def test_a_node_is_overloaded(self) -> None:
+        cluster = self.start(gateway={"messagesPerSecond": 0})
+        crowd = [cluster.connect("client") for _ in range(400)]
+        cluster.machines[0].receive_microseconds = 1000
+        done = threading.Event()
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            load = threads.submit(keep_asking, crowd, done)
+            try:
+                self.sees("node_overloaded", "n1: gets more requests than it can process")
+            finally:
+                done.set()
+            load.result()
+        self.sees_end("node_overloaded")
 
     def test_a_disk_is_too_slow_for_an_election(self):
         cluster = self.start(3, shards=1, log=SMALL_LOG)

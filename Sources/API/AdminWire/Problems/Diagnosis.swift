@@ -60,6 +60,7 @@ public struct Diagnosis {
         case .bucketFailing: bucketFailures
         case .purgeWaits: waitingPurges
         case .diskSlow, .linkSlow: slowNodes(code)
+        case .nodeOverloaded: overloads
         case .nodeFenced, .diskFullSoon, .memoryFullSoon, .clockOff, .certificateEnds,
             .clientsRefused, .diskStalled, .restartBlocked, .historyKept:
             seen(code).compactMap { ofOneNode(code, $0) }
@@ -95,6 +96,23 @@ public struct Diagnosis {
             }
             return found
         }
+    }
+
+    /// One problem for each node that is behind, and one for all that wait for the groups' leaders.
+    /// A disk that hangs or is very slow explains such waits, and has its own problem.
+    private var overloads: [Problem] {
+        let code: ProblemCode = .nodeOverloaded
+        let behind: [Problem] = seen(code).compactMap { ofOneNode(code, $0) }
+        let waiting: [NodeID] = survey.reports.filter { report in
+            report.health?.symptoms.contains { $0.code == code.rawValue && $0.node == nil } == true
+        }.map(\.node.node)
+        guard !waiting.isEmpty, seen(.diskStalled).isEmpty,
+            seen(.diskSlow).allSatisfy({ $0.milliseconds == nil })
+        else { return behind }
+        let what: String =
+            "the leaders of groups get more requests than they can process, and"
+            + " \(Self.names(waiting)) \(waiting.count == 1 ? "sheds" : "shed") load"
+        return behind + [problem(code, what)]
     }
 
     private var otherClusters: [Problem] {
@@ -497,7 +515,7 @@ extension ProblemCode {
         case .historyUnreadable, .historyKept: "clusterctl storage"
         case .bucketFailing: "clusterctl bucket check"
         case .restartBlocked: "clusterctl config check"
-        case .diskSlow, .clientsRefused: "clusterctl top"
+        case .diskSlow, .nodeOverloaded, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .mailFailing, .checkFailing, .linkBroken, .otherCluster:

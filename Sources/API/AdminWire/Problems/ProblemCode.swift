@@ -23,6 +23,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     case diskFullSoon = "disk_full_soon"
     case diskSlow = "disk_slow"
     case linkSlow = "link_slow"
+    case nodeOverloaded = "node_overloaded"
     case memoryFullSoon = "memory_full_soon"
     case clockOff = "clock_off"
     case versionsMixed = "versions_mixed"
@@ -56,7 +57,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             .diskFull, .diskStalled, .historyUnreadable, .secretsDiffer, .groupLost:
             .critical
         case .linkBroken, .nodeUnreported, .restartBlocked, .backupOld, .nodeNotReady,
-            .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow, .linkSlow,
+            .replicaBehind, .votersMissing, .diskFullSoon, .diskSlow, .linkSlow, .nodeOverloaded,
             .memoryFullSoon, .clockOff, .versionsMixed, .certificateEnds, .clientsRefused,
             .hookParked, .pushFailing, .changeStuck, .filesDiffer, .purgeWaits, .otherCluster,
             .badlyPlaced, .mailFailing, .checkFailing, .historyKept, .bucketFailing:
@@ -69,6 +70,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
     var delaySeconds: UInt32 {
         switch self {
         case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
+            .nodeOverloaded,
             .diskFullSoon, .memoryFullSoon, .certificateEnds, .hookParked, .nodeNotice,
             .diskStalled, .historyUnreadable, .secretsDiffer, .nodeUnreported, .restartBlocked,
             .backupOld, .pushFailing, .filesDiffer, .groupLarge, .nodeDraining, .purgeWaits,
@@ -123,9 +125,11 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .diskFullSoon:
             "A disk is nearly full, or will be in 24 hours at the rate of the last hour. It is critical below two segments of the log."
         case .diskSlow:
-            "Syncs of the log have taken over 20 ms on average for a minute, or over 200 ms for 10 s. It is critical above 2 s."
+            "Syncs of the log have taken over 20 ms on average for a minute, or over 200 ms for 10 s. It is critical above 2 s. It also appears if reads of old messages or attachments have taken over 200 ms for 10 s."
         case .linkSlow:
             "A node's round trips have taken over 200 ms for 10 s. Between zones they must also be 200 ms above the shortest one, and twice as long. It is critical if two round trips and a sync take over 2 s."
+        case .nodeOverloaded:
+            "A node has shed load in 10 of the last 30 seconds, because it or the leaders of groups cannot keep up. It ends after 5 s without shedding."
         case .memoryFullSoon: "A node uses over 80% of the memory of its machine or control group."
         case .clockOff:
             "A node's clock has been more than 1 s from the median of all clocks for 5 s."
@@ -190,8 +194,12 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "The node gives up its arcs and leaderships. Load balancers send it no clients."
         case .diskFullSoon:
             "On a full disk the node rejects writes. With a bucket, uploads stop earlier."
-        case .diskSlow, .linkSlow:
+        case .diskSlow:
+            "Messages wait longer if a majority needs this node. While the problem is critical, the node may be too slow for an election. Slow reads delay old messages and attachments if no other voter can lead."
+        case .linkSlow:
             "Messages wait longer if a majority needs this node. While the problem is critical, the node may be too slow for an election."
+        case .nodeOverloaded:
+            "Some requests get `overloaded`. Clients repeat them, so users see delays."
         case .memoryFullSoon: "The kernel ends a node that runs out of memory."
         case .clockOff:
             "The times in its log are wrong. If most clocks are off, so are those of messages."
@@ -268,6 +276,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .diskSlow: "Stop other work on that disk, or move the data directory to a faster one."
         case .linkSlow:
             "Check the node's network and processor for overload. If the nodes are just far apart, give them different zones."
+        case .nodeOverloaded:
+            "Stop a program that sends too much, or lower the limits in `gateway`. If the load is normal, add nodes or faster processors, and split busy groups."
         case .memoryFullSoon: "Add memory or raise the limit."
         case .clockOff: "Repair the time service of its machine."
         case .versionsMixed: "Install the same build on all nodes, then see `clusterctl upgrade`."

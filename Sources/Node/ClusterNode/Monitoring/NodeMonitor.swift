@@ -21,6 +21,7 @@ struct NodeMonitor: Sendable {
     /// The files of the operator's page.
     private(set) var pages: [StaticPage] = []
     private var isOn = false
+    private var hasMixedVersions = false
     /// `replicas` of the configuration file.
     private var replicasCount = Int.max
     private var history = SampleHistory()
@@ -29,7 +30,7 @@ struct NodeMonitor: Sendable {
     /// The counts of all error codes at the last samples.
     private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
     private var digested: [GroupStatus] = []
-    private var hasMixedVersions = false
+    private var overload: OverloadWatch = OverloadWatch()
     private var differingFiles: [Symptom] = []
     private var changes = ChangeWatch()
     private var nextVersionCheck = Instant(nanoseconds: 0)
@@ -50,6 +51,8 @@ struct NodeMonitor: Sendable {
         checkVersions(of: replicas, plan: plan, at: readings.moment.monotonic)
         for line in logged { lines.append(line) }
         refusals.append(readings.traffic.refusals.map(\.count))
+        let shedCount: UInt64 = readings.traffic.shed.reduce(0) { $0 + $1.1 }
+        overload.note(shedCount: shedCount, isBehind: readings.traffic.isOverloaded)
         history.add(readings.totals, at: readings.moment.monotonic)
         _ = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
     }
@@ -95,7 +98,8 @@ struct NodeMonitor: Sendable {
             failureCodes: recentRefusals(in: readings.traffic).filter(\.isFailure).map(\.code),
             secondsUntilDiskIsFull: history.secondsUntilDiskIsFull,
             hasMixedVersions: hasMixedVersions, replicasCount: replicasCount)
-        let (seen, lags) = finder.find(plan: plan, replicas: replicas, peers: peers)
+        var (seen, lags) = finder.find(plan: plan, replicas: replicas, peers: peers)
+        if let symptom = overload.symptom(on: plan.node) { seen.append(symptom) }
         let now = readings.moment.monotonic
         return ages.note(seen + differingFiles, lags: lags, at: now)
             + changes.note(readings.changes, at: now)

@@ -137,6 +137,29 @@ struct BadDayTests {
         #expect(problems.map(\.isPending) == [milliseconds == nil])
     }
 
+    @Test("nodes that wait for overloaded leaders share a problem, unless a disk explains it")
+    func overload() throws {
+        var cluster = Cluster()
+        cluster.see(.nodeOverloaded, at: 1, "is behind")
+        for index in 1...2 {
+            cluster.survey.reports[index].health?.symptoms = [Symptom(.nodeOverloaded)]
+        }
+        let behind = "warning node_overloaded: n1: is behind"
+        #expect(
+            try cluster.problems() == [
+                behind,
+                "warning node_overloaded: the leaders of groups get more requests than they can"
+                    + " process, and n2, n3 shed load",
+            ])
+        #expect(Diagnosis.problems(in: cluster.survey).allSatisfy { !$0.isPending })
+        for code in [ProblemCode.diskSlow, .diskStalled] {
+            var (harmed, disk) = (cluster, Symptom(code, node: NodeID(1), detail: "x"))
+            disk.milliseconds = code == .diskSlow ? 700 : nil
+            harmed.survey.reports[0].health?.symptoms.append(disk)
+            #expect(try harmed.problems().filter { $0.contains("overloaded") } == [behind])
+        }
+    }
+
     @Test("a recovery is advised only if no majority runs with its data", arguments: [1, 2])
     func advice(holdersCount: Int) throws {
         var cluster = Cluster()
