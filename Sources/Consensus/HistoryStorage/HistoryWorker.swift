@@ -18,6 +18,7 @@ public struct HistoryWork: Sendable {
         case read(SealedReading, in: [Run], cluster: UInt64)
         case copy(RunFile, Range<Int>)
         case readPart(AttachmentPart)
+        case probe(FileName, offset: Int)
         case seal(RunSealer)
         case merge(RunMerger)
         case index(IndexWriter)
@@ -100,6 +101,13 @@ public struct HistoryWorker: Sendable {
         case .copy(let file, let range): return .bytes(try file.read(range, from: files))
         case .readPart(let part):
             return part.read(from: files).map { .bytes($0) } ?? .unreadable(SealedPlace(part), nil)
+        case .probe(let file, let offset):
+            do throws(UnreadableFile) {
+                return .bytes(try files.read(file, offset..<offset + 1))
+            } catch {
+                // A merge may have removed the file. To find damage is the scrub's job.
+                return .bytes(Bytes())
+            }
         case .seal(var sealer):
             let piece = sealer.nextPiece()
             return .sealed(

@@ -2,7 +2,8 @@ import Base
 import Settings
 
 /// Whether this node counts as slow in one group, from a comparison with the other voters each
-/// second. It changes far less often than the comparisons do, so that leadership does not flap.
+/// second, or in reading its disk. It changes far less often than the measurements do, so that
+/// leadership does not flap.
 package struct SlowVerdict: Sendable {
     /// A slow second adds this many points, and a fast one takes one away. So five slow seconds in
     /// a row are enough, and so are short spells that keep coming.
@@ -23,6 +24,8 @@ package struct SlowVerdict: Sendable {
 
     /// More than one recent second was slow. The node keeps its groups, but asks for none.
     var isSuspect: Bool { isSlow || points > Self.slowPoints }
+    /// No recent second was slow.
+    var isClear: Bool { !isSlow && points == 0 }
 
     package mutating func note(wasSlow: Bool, at now: Instant) {
         if !wasSlow, isPlanted(.slownessIsForgotten) { self = SlowVerdict() }

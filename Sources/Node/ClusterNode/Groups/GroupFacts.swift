@@ -29,6 +29,8 @@ struct GroupFacts: Sendable {
         let space: SpaceLevel
         /// Whether any work hangs on its disk.
         let isStalled: Bool
+        /// Whether its disk is slow to read history. Nil until a read has been slow.
+        let readVerdict: SlowVerdict?
         /// The format that the log writes.
         let format: ClusterFormat
         /// After this moment the oldest unfinished write has taken longer than a leader's should.
@@ -49,6 +51,7 @@ struct GroupFacts: Sendable {
             self.isFenced = isFenced
             space = storage.level
             isStalled = storage.watch.hasStall
+            readVerdict = storage.watch.slowReads?.verdict
             format = storage.format
             let slowWrite = plan.settings.replica.raft.diskStallTimeout / 4
             diskIsSlowAfter = storage.oldestWait.map { $0 + slowWrite }

@@ -1,6 +1,7 @@
 import Base
 import NodeReplicas
 import Peering
+import Placement
 import Raft
 import Replication
 import Settings
@@ -56,13 +57,16 @@ package struct LeaderBalancer: Sendable {
             wasSlow: isBackedUp || delays.isSlow(delays.own, in: group, among: voters), at: now)
     }
 
-    private func isJudgedSlow(in group: GroupFacts) -> Bool { verdicts[group.id]?.isSlow == true }
+    private func isJudgedSlow(in group: GroupFacts) -> Bool {
+        verdicts[group.id]?.isSlow == true || group.readVerdict?.isSlow == true
+    }
 
     /// Whether the node should not get the group, by the latest measurements.
     private func isSlow(_ node: NodeID, in group: GroupFacts) -> Bool {
         if isPlanted(.slowNodeTakesLeadership) { return false }
         return delays?.isSlow(node, in: group.id, among: group.voterNodes) == true
             || node == group.node.id && verdicts[group.id]?.isSuspect == true
+            || node == group.node.id && group.readVerdict?.isSuspect == true
     }
 
     private func isWorthBalancing(_ group: GroupFacts) -> Bool {
@@ -223,4 +227,8 @@ package struct LeaderBalancer: Sendable {
 
 extension GroupFacts {
     fileprivate var voterNodes: [NodeID] { raft?.configuration.voters.map(\.node) ?? [] }
+    /// Only message groups read history, so slow reads move no other group.
+    fileprivate var readVerdict: SlowVerdict? {
+        GroupNumbers.storesMessages(id) ? node.readVerdict : nil
+    }
 }

@@ -95,7 +95,7 @@ extension NodeInstance {
         _ query: MessageQuery, of group: ReplicaGroupID, for request: RequestID, at moment: Moment
     ) -> Bool {
         guard case .attachment(.bytes) = query, isReady, !work.isCrowded,
-            !storage.watch.isStalled(.reading),
+            !storage.watch.areReadsSuspect,
             case .reading(let reading)? = replicas.withMachine(
                 of: group, { $0.respond(to: query.encoded()) })
         else { return false }

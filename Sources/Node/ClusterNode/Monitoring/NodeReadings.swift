@@ -52,6 +52,7 @@ struct NodeReadings: Sendable {
     /// The free inodes, if they are too few.
     let scarceInodes: Int?
     let stalls: [DiskStall]
+    let slowReads: SlowReads?
     let delays: DelayWatch
     let roundTrips: [(node: NodeID, time: Duration)]
     let shortfalls: [HistoryShortfall]
@@ -85,6 +86,7 @@ struct NodeReadings: Sendable {
         (space, spaceLevel) = (node.storage.space, node.storage.level)
         filesBytes = node.storage.log.fileBytes + node.replicas.storedBytes(with: node.history)
         (scarceInodes, stalls) = (node.storage.scarceInodes, node.storage.watch.stalls)
+        slowReads = node.storage.watch.slowReads
         (lastBackup, shortfalls) = (node.tables.lastBackup, node.history.shortfalls)
         keptHistory = node.history.keptHistory(at: moment.monotonic)
         began = node.isCurrent ? node.tables.began : nil

@@ -149,13 +149,20 @@ struct SymptomFinder {
                 seen.append(own(.diskFullSoon, "at this rate the disk is full within \(hours) h"))
             }
         }
-        if let symptom = readings.delays.diskSymptom { return seen + [symptom] }
-        let uptime = readings.moment.monotonic - readings.vitals.startedAt
-        guard uptime > Threshold.startDuration else { return seen }
-        if let seconds = recent.meanSyncSeconds, seconds > Threshold.syncSeconds {
-            seen.append(own(.diskSlow, "syncs take \(Int(seconds * 1_000)) ms"))
-        }
+        let syncs: Symptom? = slowSyncSymptom
+        let slow: Symptom? =
+            readings.slowReads?.symptom(on: node, beside: syncs, at: readings.moment.monotonic)
+        if let symptom = slow ?? syncs { seen.append(symptom) }
         return seen
+    }
+
+    private var slowSyncSymptom: Symptom? {
+        if let symptom = readings.delays.diskSymptom { return symptom }
+        let uptime = readings.moment.monotonic - readings.vitals.startedAt
+        guard uptime > Threshold.startDuration, let seconds = recent.meanSyncSeconds,
+            seconds > Threshold.syncSeconds
+        else { return nil }
+        return own(.diskSlow, "syncs take \(Int(seconds * 1_000)) ms")
     }
 
     /// What the disk lacks.

@@ -28,6 +28,8 @@ package struct DiskWatch: Sendable {
     /// By `DiskWork`.
     private var queues = [Queue](repeating: Queue(), count: DiskWork.allCases.count)
     package private(set) var nextCheck = Instant(nanoseconds: 0)
+    /// Nil until a read has been slow.
+    @OnHeap package private(set) var slowReads: SlowReads?
 
     package init() {}
 
@@ -40,6 +42,16 @@ package struct DiskWatch: Sendable {
     package var hasStall: Bool { queues.contains { $0.isStalled } }
 
     package func isStalled(_ kind: DiskWork) -> Bool { queues[kind.rawValue].isStalled }
+
+    /// Whether reads hang, or have been slow for more than a second.
+    package var areReadsSuspect: Bool {
+        isStalled(.reading) || slowReads?.verdict.isSuspect == true
+    }
+
+    /// Idle readers get a read to time, to see if a disk that has been slow still is.
+    package var wantsReadProbe: Bool {
+        slowReads?.verdict.isClear == false && queues[DiskWork.reading.rawValue].pieces.isEmpty
+    }
 
     // MARK: Work
 
@@ -61,6 +73,9 @@ package struct DiskWatch: Sendable {
             for kind in queues.indices where queues[kind].pieces.first == .work(work) {
                 queues[kind].checksCount = 0
             }
+        case .slowRead(let time):
+            if slowReads == nil { slowReads = SlowReads() }
+            slowReads?.slowReadEnded(after: time)
         case .measurementBegan:
             measured()
             queues[DiskWork.measuring.rawValue].pieces.append(.measurement)
@@ -89,6 +104,7 @@ package struct DiskWatch: Sendable {
     package mutating func check(at now: Instant) -> [DiskObservation]? {
         guard nextCheck <= now else { return nil }
         nextCheck = now + .seconds(1)
+        slowReads?.check(at: now)
         return DiskWork.allCases.compactMap { Self.check(&queues[$0.rawValue], of: $0, at: now) }
     }
 

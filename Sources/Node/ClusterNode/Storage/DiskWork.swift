@@ -54,6 +54,8 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
 public enum DiskProgress: Hashable, Sendable {
     case lane(StorageLane)
     case work(WorkID)
+    /// One read of a reader took this long, without any wait in a queue. See `ofRead`.
+    case slowRead(Duration)
     /// The shell began to measure the disk, or does so again after an error.
     case measurementBegan
 }

@@ -148,6 +148,7 @@ extension NodeInstance {
         followDelays(at: moment.monotonic)
         if isReady, stopping == nil {
             storage.probeIfIdle(at: moment.monotonic)
+            if storage.watch.wantsReadProbe { history.probeDisk() }
             storage.confirmIfIdle(at: moment.monotonic)
         }
         for late in work.takeLateReadings(storage.watch) {

@@ -89,6 +89,7 @@ private final class HistoryThread: ThreadBody {
             tasks.receive(into: &batch)
             for (work, step) in batch {
                 files.work = work
+                files.timesReads = step.urgency == .reading
                 results.post(.workCompleted(work, .history(worker.run(step, on: files))))
                 files.close()
             }
@@ -101,6 +102,8 @@ private final class HistoryThread: ThreadBody {
 private final class FolderFiles: ListedRunFiles {
     /// What the reads are for. They are its progress.
     var work: WorkID?
+    /// Only readers do: the threads for upkeep may wait long for a processor.
+    var timesReads: Bool = false
     private let folder: Folder
     private let results: Mailbox<ShellMessage>
     private var pace = DiskProgressPace()
@@ -132,6 +135,7 @@ private final class FolderFiles: ListedRunFiles {
 
     func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes {
         do throws(SystemCallFailure) {
+            var pieceBegan: Instant = SystemClock.instant()
             if lastName != file { close() }
             let opened = try lastOrOpened(file)
             // A range beyond the file must not be allocated.
@@ -140,6 +144,7 @@ private final class FolderFiles: ListedRunFiles {
                 ? min(range.upperBound, try opened.byteCount) : range.upperBound
             let bytes = try opened.read(range.lowerBound..<max(end, range.lowerBound)) {
                 if let work, pace.isDue() { results.post(.diskProgressed(.work(work))) }
+                if timesReads { pieceBegan = timePiece(ofReadOf: range.count, from: pieceBegan) }
             }
             last = consume opened
             lastName = file
@@ -147,6 +152,15 @@ private final class FolderFiles: ListedRunFiles {
         } catch {
             throw UnreadableFile("\(error)")
         }
+    }
+
+    /// Reports the piece if it was slow, and returns its end.
+    private func timePiece(ofReadOf bytes: Int, from start: Instant) -> Instant {
+        let now: Instant = SystemClock.instant()
+        if let slow = DiskProgress.ofRead(bytes: bytes, pieceTime: now - start) {
+            results.post(.diskProgressed(slow))
+        }
+        return now
     }
 
     private func lastOrOpened(_ file: FileName) throws(SystemCallFailure) -> OpenFile {

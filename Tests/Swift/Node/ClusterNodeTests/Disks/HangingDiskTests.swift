@@ -16,7 +16,7 @@ struct HangingDiskTests {
     private static let group = GroupNumbers.messages(of: ShardID(0))
 
     /// A chat of which most has left memory. Node 0 leads its group.
-    private struct Story {
+    struct Story {
         var cluster: Cluster
         let anna: Person
         let chat: ChatID

@@ -1,0 +1,62 @@
+import AdminWire
+import Base
+
+/// Whether this node's disk has a lasting delay in reading runs and parts.
+///
+/// It learns only of the slow reads. Most others come from the page cache, so a mean would hide a
+/// slow disk. A node that has given its groups away gets no reads from users, so `DiskWatch` asks
+/// for probes until the verdict ends.
+package struct SlowReads: Sendable {
+    /// A pause of the process looks like one long read. So a read counts for fewer seconds than a
+    /// verdict needs.
+    private static let countedSecondsMaximum: Int = 3
+
+    package private(set) var verdict: SlowVerdict = SlowVerdict()
+    /// How many of the next checks count as slow. A long read covers the time until the next one
+    /// can end.
+    private var slowChecksCount: Int = 0
+    private var lastTime: Duration = .zero
+    /// The first slow check after a time without any.
+    private var since: Instant = Instant(nanoseconds: 0)
+
+    mutating func slowReadEnded(after time: Duration) {
+        let seconds: Int = min(Int(time.components.seconds) + 1, Self.countedSecondsMaximum)
+        slowChecksCount = max(slowChecksCount, seconds)
+        lastTime = time
+    }
+
+    /// Call it once a second.
+    mutating func check(at now: Instant) {
+        if verdict.isClear { since = now }
+        verdict.note(wasSlow: slowChecksCount > 0, at: now)
+        slowChecksCount = max(slowChecksCount - 1, 0)
+    }
+
+    /// Nil unless reads count as slow. They never make the symptom critical, since no election
+    /// waits for them.
+    ///
+    /// - Parameter syncs: the symptom of slow syncs, which the result then includes.
+    package func symptom(on node: NodeID, beside syncs: Symptom?, at now: Instant) -> Symptom? {
+        guard verdict.isSlow else { return nil }
+        let milliseconds: UInt32 = UInt32(clamping: lastTime.nanoseconds / 1_000_000)
+        var symptom: Symptom = syncs ?? Symptom(.diskSlow, node: node)
+        symptom.detail += (syncs == nil ? "" : ", ") + "reads take \(milliseconds) ms"
+        symptom.milliseconds = max(milliseconds, symptom.milliseconds ?? 0)
+        symptom.seconds = max(UInt32(clamping: (now - since).components.seconds), symptom.seconds)
+        return symptom
+    }
+}
+
+extension DiskProgress {
+    /// A file is read in pieces of at most this size, and each piece is timed.
+    private static let pieceBytes: Int = 1 << 20
+    /// What a whole piece may take in addition, so that size alone makes no read slow.
+    private static let pieceAllowance: Duration = .milliseconds(500)
+
+    /// What a reader reports after one piece of a read of so many bytes; nil if it was quick.
+    public static func ofRead(bytes: Int, pieceTime: Duration) -> DiskProgress? {
+        guard pieceTime > DelayTable.margin else { return nil }
+        let allowance: Duration = pieceAllowance * min(bytes, pieceBytes) / pieceBytes
+        return pieceTime > DelayTable.margin + allowance ? .slowRead(pieceTime) : nil
+    }
+}
