@@ -93,6 +93,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case filesHang
     /// The same for its log.
     case logHangs
+    /// Each read of one node's runs and parts takes seconds, but none hangs.
+    case slowDiskReads
     /// For half a minute, one node's runs and parts find no space, although the disk reports some.
     case filesRefused
     /// The open connections between one node and the others pass nothing any more. New ones work.
@@ -195,6 +197,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
         ![
             .logStall, .stayAway, .loseQuorum, .logInWithoutQuorum, .crashTwice, .secondProcess,
             .backUp, .harmRun,
+            .slowDiskReads,
             .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
             .fallBehind, .oneClockAhead, .loseDomain, .otherLife, .wipeGroup, .smallDisk,
             .setReplicas, .cancelMove, .addresses, .refusingPartition, .otherTimeouts, .suspend,

@@ -47,6 +47,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case revocationsAccepted, revocationsFoundDone, revocationsWhileLagging
     /// Times that a ZooKeeper client took many large answers slowly, and kept its session.
     case slowReads
+    /// Runs in which requests had to be quick beside a node with slow reads.
+    case slowDisksAvoided
     /// What succeeded while a cluster was slow.
     case slowFailovers, slowTransfers, slowReplacements
     /// Raft messages of an earlier term that a held link delivered after its leader's re-election.

@@ -9,6 +9,7 @@ extension Verdict {
             MajorityServes.finding(in: record), ReplicasCatchUp.finding(in: record),
             OperatorIsTold.finding(in: record), NodesEndForAReason.finding(in: record),
             ofLoad(record), SendsArePrompt.finding(in: record),
+            SlowReadsAreAvoided.finding(in: record),
             SlowNodeCostsNothing.finding(in: record),
         ].compactMap(\.self)
     }

@@ -21,6 +21,9 @@ final class DiskFaults: RunPart {
         Nemesis(
             .slowDisk, .lasting(500...8_000), keys: [.on, .files, .value],
             "each sync takes `value` milliseconds longer"),
+        Nemesis(
+            .slowDiskReads, .lasting(30_000...40_000), keys: [.on, .files, .value],
+            "each read takes `value` milliseconds longer"),
         Nemesis(.diskStall, .lasting(100...3_000), keys: [.on, .files], "no sync returns"),
         Nemesis(.logStall, .lasting(100...2_000), "no sync of the write-ahead log returns"),
         Nemesis(.readStall, .lasting(1_000...6_000), keys: [.on, .files], "no read returns"),
@@ -50,6 +53,7 @@ final class DiskFaults: RunPart {
     private static let bounds: [NemesisKind: ClosedRange<Int64>] = [
         .powerOffOne: 0...100, .powerOffAll: 0...100, .killMidWrite: 1...1_000_000,
         .failSync: 1...1_000_000, .slowDisk: 1...60_000, .diskFull: 0...1, .smallDisk: 1...1_000,
+        .slowDiskReads: 1...60_000,
         .wallJump: -1_000_000_000...1_000_000_000, .clocksAhead: 1...10_000,
         .oneClockAhead: 1...1_000_000_000, .clockDrift: 1...500,
     ]
@@ -127,6 +131,7 @@ final class DiskFaults: RunPart {
         }
         let usual: [NemesisKind: ClosedRange<Int64>] = [
             .failSync: 1...3, .slowDisk: 2...60, .diskFull: 0...0, .wallJump: -3_600...3_600,
+            .slowDiskReads: 1_000...2_000,
             .clocksAhead: 7...56, .smallDisk: 1...16, .clockDrift: 1...500,
         ]
         return usual[fault.kind].map { fault.random.within($0) }
@@ -142,6 +147,7 @@ final class DiskFaults: RunPart {
             .killMidWrite: DiskRule(.die, [.write, .sync, .name], value: value, files: files),
             .failSync: DiskRule(.failOnce, .sync, value: value, files: files),
             .slowDisk: DiskRule(.delay, .sync, value: value, files: files),
+            .slowDiskReads: DiskRule(.delay, .read, value: value, files: files),
             .diskStall: DiskRule(.hold, .sync, files: files),
             .logStall: DiskRule(.hold, .sync, files: "wal-"),
             .readStall: DiskRule(.hold, .read, files: files),

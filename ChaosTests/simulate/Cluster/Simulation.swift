@@ -228,7 +228,8 @@ public struct Simulation: Sendable {
         case .faultEnds(let index): nemesis.endFault(index, &cluster)
         case .badDayEnds: nemesis.endBadDay(&cluster)
         case .sweep: sweep()
-        case .network, .turn, .disk, .work, .history, .start, .grow, .powerLoss, .secondTurn:
+        case .network, .turn, .disk, .work, .history, .progress, .start, .grow, .powerLoss,
+            .secondTurn:
             cluster.handle(event)
         }
     }
@@ -260,6 +261,7 @@ public struct Simulation: Sendable {
         if sweeps % 4 == 0, !cluster.isRestored {
             cluster.sweep()
             BadDayChecks.sweep(&cluster, workload)
+            cluster.watchSlowReads(workload.history)
         }
         cluster.checkRevokedTokens()
         coordination.checkDeadlines(&cluster)

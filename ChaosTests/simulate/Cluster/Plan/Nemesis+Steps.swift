@@ -15,6 +15,7 @@ extension Nemesis {
     private static let lastingOnNodes: [NemesisKind] = [
         .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .slowLinks,
         .clockDrift, .wallJump, .diskStall, .logStall, .slowDisk, .diskFull, .rollBack,
+        .slowDiskReads,
         .loseDomain, .smallDisk, .refusingPartition, .laggingLink, .suspend, .holdLink,
         .loseReplies,
     ]

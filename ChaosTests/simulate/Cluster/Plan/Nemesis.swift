@@ -122,6 +122,7 @@ struct Nemesis: Sendable {
         case .diskStall: stallDisk(node, &cluster)
         case .logStall: stallLog(node, &cluster)
         case .slowDisk: slowDisk(node, &cluster)
+        case .slowDiskReads: slowDiskReads(on: node, &cluster)
         case .failSync: cluster.nodes[node].failsNextSync = true
         case .diskFull: fillDisk(node, &cluster)
         case .slowReader: cluster.slowReaders.insert(random.below(cluster.plan.coordinationClients))

@@ -75,6 +75,6 @@ extension SimulatedCluster {
     private func hasFault(_ node: Int) -> Bool {
         nodes[node].status != .running || nodes[node].hasLostData || badDay?.node == node
             || nodes[node].syncMean != syncMean || nodes[node].slowSync > 0
-            || nodes[node].turnGap > 0
+            || nodes[node].turnGap > 0 || slowReadFault(on: node) != nil
     }
 }

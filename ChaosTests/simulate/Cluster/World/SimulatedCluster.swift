@@ -72,6 +72,8 @@ public struct SimulatedCluster: Sendable {
     var addresses: AddressBook
     var safety = SafetyLedger()
     var slow: SlowLedger
+    /// The faults of `slowDiskReads`, and what was seen during them.
+    var slowReadLog: FaultLog = FaultLog()
     var bucket: SimulatedBucket
     var bucketWatch = BucketWatch()
     var hook = SimulatedHook()
@@ -153,8 +155,13 @@ public struct SimulatedCluster: Sendable {
         case .history(let node, let processNumber, let id, let step):
             guard isCurrentProcess(node, processNumber) else { return }
             if let end = endOfHanging(step, on: node) { return events.schedule(event, at: end) }
+            if let fault = slowReadFault(on: node) {
+                return readSlowly(step, as: id, on: node, during: fault)
+            }
             var worker = HistoryWorker(settings: plans[node].settings.history)
             notify(node, .workCompleted(id, .history(worker.run(step, on: nodes[node].disk))))
+        case .progress(let node, let processNumber, let progress):
+            if isCurrentProcess(node, processNumber) { notify(node, .diskProgressed(progress)) }
         case .start(let node): start(node)
         case .grow(let node): grow(node)
         case .powerLoss(let node): end(node, by: .powerLoss)

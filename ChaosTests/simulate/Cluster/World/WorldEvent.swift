@@ -12,6 +12,8 @@ public enum WorldEvent: Sendable {
     indirect case work(node: Int, processNumber: UInt32, WorkID, WorkResult)
     /// A worker takes a step on the node's runs.
     indirect case history(node: Int, processNumber: UInt32, WorkID, HistoryWork)
+    /// A worker reports on a step that has not ended.
+    case progress(node: Int, processNumber: UInt32, DiskProgress)
     /// A node's process starts.
     case start(node: Int)
     /// The node starts with a configuration that names more nodes.

@@ -105,6 +105,19 @@ struct SimulationTests {
         #expect(result.checked[.undoneCommands] == 6)
     }
 
+    @Test("clients stop waiting for a leader whose disk reads slowly", .needsOptimizer)
+    func slowDiskReads() throws {
+        let text = """
+            { faultSeconds: 45, shards: 1, clients: 4, operationIntervalMilliseconds: 400,
+              filePercent: 30, smallLimitsProbability: 0, settings: { history: { sealBytes: 4096 } },
+              steps: [{ at: 8, do: "slowDiskReads", on: "leader of g100", seconds: 36 }] }
+            """
+        let plan = try FaultPlan(name: "test", Array(text.utf8), file: "test.json5")
+        let result = Self.run(1) { $0 = plan }
+        #expect(result.violations.isEmpty)
+        #expect(result.checked[.slowDisksAvoided] == 1)
+    }
+
     @Test("clients read at a leader behind a refusing partition", .needsOptimizer)
     func deposedLeaders() {
         let result: SimulationResult = Self.run(1) { plan in
