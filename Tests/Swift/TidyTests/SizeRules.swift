@@ -1,5 +1,4 @@
-/// Sizes that a reader can hold in mind. Files have no limit: each has one job. `NodeRules` limits
-/// the largest module.
+/// Sizes that a reader can hold in mind. Files have no limit: each has one job.
 enum SizeRules {
     static let columnsMaximum = 100
     static let functionLinesMaximum = 70

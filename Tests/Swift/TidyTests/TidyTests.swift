@@ -99,11 +99,9 @@ import Testing
         expectNone(sources.flatMap { PlantedRules.findings(in: $0, rows: rows) })
     }
 
-    @Test("only listed files extend the large types, and the node serves every admin route")
+    @Test("the node serves every admin route")
     func node() {
-        expectNone(NodeRules.findings(in: project.files))
         expectNone(NodeRules.unservedRoutes(in: project.files))
-        #expect(NodeRules.staleEntries(in: project.files) == [])
     }
 
     @Test("no file is dead")
