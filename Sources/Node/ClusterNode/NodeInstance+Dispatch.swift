@@ -52,7 +52,7 @@ extension NodeInstance {
                 carryOutController(at: moment)
             } else if backup.hasDirectives {
                 carryOutBackup(at: moment, into: &directives)
-            } else if !bucketDirectives.isEmpty {
+            } else if bucketUpkeep.hasDirectives {
                 carryOutBucket(at: moment, into: &directives)
             } else if rebuilder.hasDirectives {
                 carryOutRebuilder(at: moment, into: &directives)

@@ -55,12 +55,7 @@ public struct NodeInstance: Sendable {
     var blockChecks = BlockChecks()
     var hooks: HookDispatcher
     var sweeps = Boxed(SweepRound())
-    var boxedUpkeep = Boxed(BucketUpkeep())
-    var bucketUpkeep: BucketUpkeep {
-        get { boxedUpkeep.value }
-        _modify { yield &boxedUpkeep.value }
-    }
-    var bucketDirectives: [BucketUpkeep.Directive] = []
+    var bucketUpkeep = Component<BucketUpkeep, BucketUpkeep.Directive>(BucketUpkeep())
     var chatReconciler = ChatReconciler()
     var boxedReconciler: Boxed<GroupReconciler>
     var reconciler: GroupReconciler {

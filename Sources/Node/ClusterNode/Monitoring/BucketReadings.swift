@@ -17,7 +17,7 @@ struct BucketReadings: Sendable {
     let reads: [(String, UInt64)]
 
     init(of node: borrowing NodeInstance) {
-        let (reports, replicas) = (node.bucketUpkeep.reports, node.replicas)
+        let (reports, replicas) = (node.bucketUpkeep.read { $0.reports }, node.replicas)
         groups = replicas.messages.compactMap { replica in
             let group = replica.group
             guard let summary = replica.machine.bucket,

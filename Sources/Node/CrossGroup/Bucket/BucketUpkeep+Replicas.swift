@@ -25,8 +25,10 @@ extension BucketUpkeep {
     ///
     /// Each replica says through the log that it has the cold parts again. The leader ends the
     /// ledger when all present members have done so, because the operator then deletes the objects.
-    public func leave(_ replicas: ReplicaSet, hasAllParts: DiskCheck) -> [Directive] {
-        var directives: [Directive] = []
+    public func leave(
+        _ replicas: ReplicaSet, mayDelete: Bool, into directives: inout [Directive],
+        hasAllParts: DiskCheck
+    ) {
         for group in replicas.groups {
             guard case let ledger?? = replicas.withMachine(of: group, { $0.bucketLedger }),
                 let seal = ledger.returnSeal, !ledger.isSealOrdered, !replicas.hasEnded(group),
@@ -36,13 +38,12 @@ extension BucketUpkeep {
             if !ledger.returned.contains(own) {
                 guard hasAllParts(group, seal, ledger.isCold) else { continue }
                 directives.append(.propose(.step(.returned(own), epoch: ledger.epoch), group, nil))
-            } else if replicas.isCaughtUpLeader(of: group), !isDeletingPaused,
+            } else if replicas.isCaughtUpLeader(of: group), mayDelete,
                 raft.configuration.members.allSatisfy({ ledger.returned.contains($0.replica) })
             {
                 directives.append(.propose(.step(.finish, epoch: ledger.epoch), group, nil))
                 directives.append(.observe(group, .left))
             }
         }
-        return directives
     }
 }

@@ -32,8 +32,6 @@ public struct BucketUpkeep: Sendable {
         case proposed(isApplied: Bool)
     }
 
-    /// A backup may still need the objects of attachments that have ended since its capture.
-    public var isDeletingPaused = false
     private var schedules = SortedMap<ReplicaGroupID, BucketSchedule>()
     private var batch: BucketBatch?
     private var batchesCount: UInt64 = 0
@@ -50,10 +48,12 @@ public struct BucketUpkeep: Sendable {
     /// - Parameters:
     ///   - led: the states of the groups that this node leads, ascending.
     ///   - owner: this cluster's `ownerObject`.
+    ///   - mayDelete: false while a backup may still need the objects of ended attachments.
     public mutating func advance(
-        _ led: [MessageMachine], owner: Bytes, _ settings: BucketSettings, at now: Moment
-    ) -> [Directive] {
-        var (directives, kept) = ([Directive](), SortedMap<ReplicaGroupID, BucketSchedule>())
+        _ led: [MessageMachine], owner: Bytes, _ settings: BucketSettings, mayDelete: Bool,
+        at now: Moment, into directives: inout [Directive]
+    ) {
+        var kept = SortedMap<ReplicaGroupID, BucketSchedule>()
         for machine in led {
             guard let ledger = machine.bucketLedger else { continue }
             let known = schedules[machine.group].flatMap { $0.epoch == ledger.epoch ? $0 : nil }
@@ -65,9 +65,9 @@ public struct BucketUpkeep: Sendable {
             kept[machine.group] = schedule
         }
         schedules = kept
-        if let batch, schedules[batch.group]?.epoch == batch.epoch { return directives }
+        if let batch, schedules[batch.group]?.epoch == batch.epoch { return }
         batch = nil
-        let (first, mayDelete) = (led.count { $0.group <= lastGroup }, !isDeletingPaused)
+        let first = led.count { $0.group <= lastGroup }
         for turn in led.indices {
             let machine = led[(first + turn) % led.count]
             guard let ledger = machine.bucketLedger,
@@ -78,25 +78,25 @@ public struct BucketUpkeep: Sendable {
             var begun = BucketBatch(batchesCount, work, of: machine.group, ledger, owner: owner)
             begun.followsOwnerFailure = schedules[machine.group]?.ownerFailure != nil
             batch = begun
-            return directives + [begun.firstRequest]
+            return directives.append(begun.firstRequest)
         }
-        return directives
     }
 
-    public mutating func handle(_ event: Event, for ticket: Ticket, at now: Instant) -> [Directive]
-    {
-        guard batch?.number == ticket.batch, var current = batch.take() else { return [] }
-        if isDeletingPaused, current.work.chore.deletes { current.stop() }
-        var directives = current.handle(event, at: ticket.place)
+    public mutating func handle(
+        _ event: Event, for ticket: Ticket, mayDelete: Bool, at now: Instant,
+        into directives: inout [Directive]
+    ) {
+        guard batch?.number == ticket.batch, var current = batch.take() else { return }
+        if !mayDelete, current.work.chore.deletes { current.stop() }
+        directives += current.handle(event, at: ticket.place)
         guard current.hasEnded else {
             batch = current
-            return directives
+            return
         }
         schedules[current.group]?.note(current, at: now)
         if current.work.chore == .cool, current.hasSucceeded, current.copiedCount > 0 {
             directives.append(.observe(current.group, .cooled(partsCount: current.copiedCount)))
         }
-        return directives
     }
 }
 

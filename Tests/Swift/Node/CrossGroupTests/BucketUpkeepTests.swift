@@ -17,6 +17,7 @@ struct BucketUpkeepTests {
     private var fault: @Sendable (ObjectRequest.Action) -> ObjectResult? = { _ in nil }
     private var unreadable: AttachmentID?
     private var writesSeals = true
+    private var mayDelete = true
     private var writesCount = 0
     private var seconds: Int64 = 0
     private var index: UInt64 = 0
@@ -91,7 +92,10 @@ struct BucketUpkeepTests {
     }
 
     private mutating func advance() -> [BucketUpkeep.Directive] {
-        upkeep.advance([machine], owner: "us", settings, at: now)
+        var directives: [BucketUpkeep.Directive] = []
+        upkeep.advance(
+            [machine], owner: "us", settings, mayDelete: mayDelete, at: now, into: &directives)
+        return directives
     }
 
     private mutating func pass(seconds count: Int) {
@@ -101,7 +105,8 @@ struct BucketUpkeepTests {
             while !queue.isEmpty {
                 #expect(queue.count <= BucketSettings.upkeepMaximum)
                 guard let (event, ticket) = carryOut(queue.removeFirst()) else { continue }
-                queue += upkeep.handle(event, for: ticket, at: now.monotonic)
+                upkeep.handle(
+                    event, for: ticket, mayDelete: mayDelete, at: now.monotonic, into: &queue)
                 if upkeep.isIdle { queue += advance() }
             }
         }
@@ -222,11 +227,11 @@ struct BucketUpkeepTests {
     @Test mutating func `deletes after a backup, and again after a late write`() throws {
         pass(seconds: 2)
         let part = try #require(machine.coldParts.first)
-        upkeep.isDeletingPaused = true
+        mayDelete = false
         apply(.delete(part.attachment, by: UserID(1)))
         pass(seconds: 10)
         #expect(objects[part.objectKey] != nil)
-        upkeep.isDeletingPaused = false
+        mayDelete = true
         pass(seconds: 1)
         #expect(objects[part.objectKey] == nil && machine.bucket?.doomedCount == 0)
         pass(seconds: 195)
@@ -250,8 +255,9 @@ struct BucketUpkeepTests {
         let begun = advance()
         let answer = carryOut(try #require(begun.first))
         let (event, ticket) = try #require(answer)
-        var later = upkeep.advance([], owner: "us", settings, at: now)
-        later += upkeep.handle(event, for: ticket, at: now.monotonic)
+        var later: [BucketUpkeep.Directive] = []
+        upkeep.advance([], owner: "us", settings, mayDelete: true, at: now, into: &later)
+        upkeep.handle(event, for: ticket, mayDelete: true, at: now.monotonic, into: &later)
         #expect(later.isEmpty && upkeep.reports.isEmpty)
     }
 }
