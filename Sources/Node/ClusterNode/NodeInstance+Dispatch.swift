@@ -54,9 +54,9 @@ extension NodeInstance {
                 carryOutBackup(at: moment, into: &directives)
             } else if bucketUpkeep.hasDirectives {
                 carryOutBucket(at: moment, into: &directives)
-            } else if rebuilder.hasDirectives {
+            } else if rebuilder.read({ $0.hasDirectives }) {
                 carryOutRebuilder(at: moment, into: &directives)
-            } else if admin.hasWork {
+            } else if admin.read({ $0.hasWork }) {
                 serveAdmins(at: moment, into: &directives)
             } else if !observations.isEmpty {
                 passOnObservations(at: moment, into: &directives)
@@ -73,7 +73,8 @@ extension NodeInstance {
         for observation in observations {
             directives.append(.observe(observation))
             if case .audit(let change) = observation {
-                audit.add(change, at: clientTime(at: moment))
+                let time = clientTime(at: moment)
+                audit.call { $0.add(change, at: time) }
             }
         }
         observations.removeAll(keepingCapacity: true)
@@ -81,8 +82,8 @@ extension NodeInstance {
 
     /// Returns whether a batch was due. Heartbeats bring a node here often enough for repeats.
     private mutating func proposeAudit(at moment: Moment) -> Bool {
-        guard boxedAudit.read({ $0.hasWork }), tables.format >= .rules, plan.membershipGroup != nil,
-            let batch = audit.takeBatch(at: moment.monotonic)
+        guard audit.read({ $0.hasWork }), tables.format >= .rules, plan.membershipGroup != nil,
+            let batch = audit.call({ $0.takeBatch(at: moment.monotonic) })
         else { return false }
         submit(.record(.app(.audit(batch))), for: .audit, at: moment)
         return true
@@ -91,9 +92,10 @@ extension NodeInstance {
     /// Call it about once a second.
     mutating func removeLeftovers(at moment: Moment) {
         guard isReady, !isFenced, stopping == nil, tables.format >= .rules else { return }
-        let wanted = sweeps.value.timeDidAdvance(
-            to: agreed(moment), reached: peers.reachedTime(at: moment), replicas, tables.partitions,
-            plan.settings.history)
+        let (now, reached) = (agreed(moment), peers.reachedTime(at: moment))
+        let wanted = sweeps.call { [settings = plan.settings.history] in
+            $0.timeDidAdvance(to: now, reached: reached, replicas, tables.partitions, settings)
+        }
         carryOut(wanted, at: moment)
         for (group, next) in chatReconciler.start(replicas, tables.forReconciler) {
             submit(next, for: .reconciliation(group), at: moment)
@@ -143,7 +145,7 @@ extension NodeInstance {
             else { return }
             storage.begin(image, as: replica)
         case (.rebuild(let rebuild), .restored(let outcome as RebuiltImage.Outcome)):
-            rebuilder.handle(.made(rebuild, outcome), at: moment.monotonic)
+            rebuilder.call { $0.handle(.made(rebuild, outcome), at: moment.monotonic) }
         case (.history(let job), .bucket(let result)):
             history.completed(job, with: result, at: moment.monotonic)
         case (.history(let job), .history(let result)):
@@ -157,9 +159,10 @@ extension NodeInstance {
             hooks.handle(.posted(answer), for: request, at: agreed(moment))
         case (.hook(let request), .pushed(let answer)):
             hooks.handle(.pushed(answer), for: request, at: agreed(moment))
-        case (.pushTest(let key), .pushed(let answer)): admin.pushTests.receive(answer, for: key)
+        case (.pushTest(let key), .pushed(let answer)):
+            admin.call { $0.pushTests.receive(answer, for: key) }
         case (.admin(let connection), .bucket(let result)):
-            admin.resume(connection, with: .object(result))
+            _ = admin.call { $0.resume(connection, with: .object(result)) }
         case (.mailTest(let connection), .mailed(let failure)):
             testMailEnded(with: failure, for: connection, at: moment.monotonic)
         case (.backup(let work), let result): backup.completed(work, with: result)

@@ -17,7 +17,7 @@ extension NodeInstance {
     ) {
         switch event {
         case .clientConnected(let connection, .admin):
-            admin.connected(connection, at: moment.monotonic)
+            admin.call { $0.connected(connection, at: moment.monotonic) }
         case .clientConnected(let connection, .chat(let client)):
             tellGatewayReadiness()
             gateway.call { $0.clientConnected(connection, from: client, at: moment, into: &$1) }
@@ -31,24 +31,26 @@ extension NodeInstance {
                 connection, bytes: bytes, machine: replicas.tree, at: moment)
         case .clientClosed(let connection) where coordination?.has(connection) == true:
             coordination?.closed(connection)
-        case .clientReceived(let connection, let bytes) where admin.has(connection):
-            if !admin.received(connection, bytes) { directives.append(.closeClient(connection)) }
+        case .clientReceived(let connection, let bytes) where admin.read({ $0.has(connection) }):
+            if !admin.call({ $0.received(connection, bytes) }) {
+                directives.append(.closeClient(connection))
+            }
         case .clientReceived(let connection, let bytes):
             gateway.call { $0.clientReceived(connection, bytes, at: moment, into: &$1) }
-        case .clientBacklog(let connection, let bytes) where !admin.has(connection):
+        case .clientBacklog(let connection, let bytes) where !admin.read({ $0.has(connection) }):
             gateway.call {
                 $0.clientBacklogChanged(
                     connection, queuedBytes: bytes, at: moment, into: &$1)
             }
-        case .clientClosed(let connection) where admin.has(connection):
-            admin.closed(connection)
+        case .clientClosed(let connection) where admin.read({ $0.has(connection) }):
+            admin.call { $0.closed(connection) }
         case .clientClosed(let connection):
             gateway.call { $0.clientClosed(connection, at: moment, into: &$1) }
         case .clientHalfClosed(let connection) where coordination?.has(connection) == true:
             coordination?.closed(connection)
             directives.append(.closeClient(connection))
-        case .clientHalfClosed(let connection) where admin.has(connection):
-            admin.halfClosed(connection)
+        case .clientHalfClosed(let connection) where admin.read({ $0.has(connection) }):
+            admin.call { $0.halfClosed(connection) }
         case .clientHalfClosed(let connection):
             gateway.call { $0.clientHalfClosed(connection, at: moment, into: &$1) }
         case .clientBacklog, .peerAccepted, .peerDialled, .peerDialFailed, .peerReceived,
@@ -99,7 +101,7 @@ extension NodeInstance {
         case .work(let request, let work):
             startWork(WorkRequest(work), for: .gateway(request), into: &directives)
         case .notePresent(let user): hooks.notePresent(user, at: moment.monotonic)
-        case .audit(let entry): audit.add(entry)
+        case .audit(let entry): audit.call { $0.add(entry) }
         case .observe(let observation): observations.append(.gateway(observation))
         }
     }
@@ -134,7 +136,7 @@ extension NodeInstance {
             case .propose(let marks, let group):
                 submit(.groupCommand(.mark(marks), group), for: .marks(marks, group), at: moment)
             case .answer(let request, let response):
-                if let connection = admin.endList(request) {
+                if let connection = admin.call({ $0.endList(request) }) {
                     continueOperation(of: connection, with: response, at: moment)
                 } else {
                     answer(request, with: response, at: moment)

@@ -64,7 +64,7 @@ extension NodeInstance {
             directives.append(.tryNextAddress(node, channel))
         case .identified(let id): follow(id, at: moment)
         case .metOtherCluster(let node, let id):
-            roster.metOtherCluster(id, as: node, at: moment.monotonic)
+            roster.call { $0.metOtherCluster(id, as: node, at: moment.monotonic) }
         case .call(let event):
             handle(event, at: moment)
             carryOutRoster(at: moment, into: &directives)
@@ -105,7 +105,7 @@ extension NodeInstance {
                 of: group, voters: router.voters(of: group), settings)
             replicas.setDelays(delays, in: group)
         }
-        reconciler.leaders.delays = table
+        reconciler.call { $0.leaders.delays = table }
         // A read takes a round trip to the leader, and one from there to its quorum.
         let allowance = table.quorumDelay(of: peers.nodes).answerAllowance * 2
         chatRequests.linkAllowance =
@@ -129,7 +129,9 @@ extension NodeInstance {
         let group = section.group
         switch section.kind {
         case .consensus:
-            if isFenced, group == GroupNumbers.coordination { roster.heardCoordinationGroup() }
+            if isFenced, group == GroupNumbers.coordination {
+                roster.call { $0.heardCoordinationGroup() }
+            }
             try handleConsensus(section, from: node, at: moment)
         case .request where group == Gathering.group:
             let question = try RoutedRequest(group: group, decoding: section.body)
@@ -159,7 +161,9 @@ extension NodeInstance {
         case .createReplica: createReplica(of: group, for: node, at: moment)
         case .replicaCreated:
             let member = RaftMember(node: node, replica: try section.number())
-            let steps = reconciler.changes.replicaWasCreated(member, in: facts(of: group))
+            let steps = reconciler.call { [facts = facts(of: group)] in
+                $0.changes.replicaWasCreated(member, in: facts)
+            }
             carryOutGroups(steps, at: moment)
         case .whoLeads:
             sendToPeers(LeaderSearch.answer(node, about: facts(of: group), peers: peers))
@@ -168,11 +172,16 @@ extension NodeInstance {
                 try section.number(), of: facts(of: group), peers: peers, delivery: delivery)
             carryOutGroups(steps, at: moment)
         case .claim:
-            if reconciler.leaders.grants(facts(of: group), to: node, at: moment.monotonic) {
-                _ = transfer(group, to: node, at: moment)
+            let isGranted = reconciler.read { [facts = facts(of: group)] in
+                $0.leaders.grants(facts, to: node, at: moment.monotonic)
             }
+            if isGranted { _ = transfer(group, to: node, at: moment) }
         case .noSpace: noteFullPeer(node, in: group, at: moment.monotonic)
-        case .offer: sendToPeers(reconciler.leaders.claim(facts(of: group), at: moment.monotonic))
+        case .offer:
+            let claims = reconciler.read { [facts = facts(of: group)] in
+                $0.leaders.claim(facts, at: moment.monotonic)
+            }
+            sendToPeers(claims)
         case .proposal, .proposalInTerm, .proposalFailed, .proposalsEnded, .reconfiguration,
             .reconfigurationRefused, .silentSessions, .touches:
             try handleCoordination(section, from: node, at: moment)
@@ -189,7 +198,7 @@ extension NodeInstance {
     /// The node knows more of its cluster's id.
     private mutating func follow(_ id: ClusterID, at moment: Moment) {
         storage.identify(as: id)
-        roster.clusterID = id
+        roster.call { $0.clusterID = id }
         rollback.follow(id, at: moment.monotonic)
         guard id.life != nil else { return }
         observations.append(.identified(id))
@@ -199,28 +208,33 @@ extension NodeInstance {
     }
 
     mutating func readRoster() {
-        if tables.format >= .third { roster.learn(tables.roster, isCurrent: isCurrent) }
+        guard tables.format >= .third else { return }
+        roster.call { [isCurrent] in $0.learn(tables.roster, isCurrent: isCurrent) }
     }
 
     mutating func callIfNeeded(at now: Instant) {
-        guard boxedRoster.read({ $0.isDue(at: now) }), stopping == nil else { return }
-        roster.callIfNeeded(.init(isRegistered: !isFenced, links: peers.formats), at: now)
+        guard roster.read({ $0.isDue(at: now) }), stopping == nil else { return }
+        roster.call {
+            $0.callIfNeeded(.init(isRegistered: !isFenced, links: peers.formats), at: now)
+        }
     }
 
     mutating func carryOutRoster(at moment: Moment, into directives: inout [NodeDirective]) {
-        for directive in roster.takeDirectives() {
+        for directive in roster.call({ $0.takeDirectives() }) {
             switch directive {
             case .call(let target):
-                var registration = roster.registration
+                var registration = roster.read { $0.registration }
                 registration.clusterFounded = tables.began
                 let question = registration.encoded()
                 directives.append(peers.call(target, asking: question, at: moment.monotonic))
             case .follow:
-                directives.append(.locatePeers(roster.peerAddresses))
-                peers.setNodes(roster.nodes, at: moment.monotonic)
+                directives.append(.locatePeers(roster.read { $0.peerAddresses }))
+                peers.setNodes(roster.read { $0.nodes }, at: moment.monotonic)
                 rollback.follow(
-                    Admission.encode(roster.known), peers: roster.peers, at: moment.monotonic)
-                gateway.call { [urls = roster.clientURLs] gateway, _ in gateway.urls = urls }
+                    Admission.encode(roster.read { $0.known }), peers: roster.read { $0.peers },
+                    at: moment.monotonic)
+                let urls = roster.read { $0.clientURLs }
+                gateway.call { gateway, _ in gateway.urls = urls }
             case .adopt(let id): peers.adopt(id, at: moment)
             case .awaitRoster: rollback.awaitRoster()
             case .standAside(let life, let caller): rollback.standAside(life: life, caller: caller)
@@ -232,7 +246,7 @@ extension NodeInstance {
 
     mutating func handle(_ event: PeerCallEvent, at moment: Moment) {
         switch event {
-        case .ended(let result): roster.callEnded(result, at: moment.monotonic)
+        case .ended(let result): roster.call { $0.callEnded(result, at: moment.monotonic) }
         case .asked(let connection, let caller, let question):
             do throws(DecodeFailure) {
                 let answer = admit(try NodeRegistration(decoding: question), of: caller, at: moment)
@@ -249,8 +263,9 @@ extension NodeInstance {
     ) -> Admission {
         let node = caller.node
         let facts = AdmissionFacts(about: node, on: self, at: moment)
-        let (answer, record) = roster.decide(
-            on: registration, of: caller, facts, at: moment.monotonic)
+        let (answer, record) = roster.call {
+            $0.decide(on: registration, of: caller, facts, at: moment.monotonic)
+        }
         if let record {
             let write = tables.writing(record.encoded(), to: RookeryPaths.record(of: node))
             writeTables([write], for: .record, at: moment)

@@ -44,7 +44,9 @@ extension NodeInstance {
         _ group: ReplicaGroupID, to node: NodeID, at moment: Moment
     ) -> TransferOutcome {
         let outcome = replicas.transferLeadership(of: group, to: node, at: moment.monotonic)
-        if outcome == .begun { reconciler.leaders.leadershipMoved(of: group, at: moment.monotonic) }
+        if outcome == .begun {
+            reconciler.call { $0.leaders.leadershipMoved(of: group, at: moment.monotonic) }
+        }
         noteLeader(of: group)
         return outcome
     }
@@ -98,7 +100,8 @@ extension NodeInstance {
             replicas.queuePiece(bytes: bytes, to: member, of: group)
         case .sendPiece(let piece, let member): sendBulk(.snapshot, piece, of: group, to: member)
         case .sendPieceResult(let result, let member):
-            if result.outcome != .refused { reconciler.arrivals.snapshotPiecesCount += 1 }
+            let isTaken = result.outcome != .refused
+            if isTaken { reconciler.call { $0.arrivals.snapshotPiecesCount += 1 } }
             sendBulk(.snapshotResult, result, of: group, to: member)
         case .reply(let requester, let result):
             reply(result, to: requester, of: group, at: moment)
@@ -178,25 +181,31 @@ extension NodeInstance {
             replicas.setPriority(.max, in: group)
             router.leaderChanged(of: group, to: plan.node, at: moment.monotonic)
             outboxes.leadershipBegan(of: group)
-            reconciler.leaders.leadershipBegan(of: group, at: moment.monotonic)
+            reconciler.call { $0.leaders.leadershipBegan(of: group, at: moment.monotonic) }
             if isPlanted(.leadershipNeverRests) { transferToAnyVoter(group, at: moment) }
         case .becameFollower(let leader, _, let reason):
             if leader != nil { replicas.setPriority(.max, in: group) }
-            reconciler.leaders.becameFollower(in: group, because: reason, at: moment.monotonic)
+            reconciler.call {
+                $0.leaders.becameFollower(in: group, because: reason, at: moment.monotonic)
+            }
             delivery.leadershipLost(of: group)
             stopSending(for: group)
             revocations.leadershipEnded(of: group)
             router.leaderChanged(of: group, to: leader, at: moment.monotonic)
-            answerOperators(reconciler.changes.leadershipEnded(of: group, under: leader))
+            answerOperators(
+                reconciler.call { $0.changes.leadershipEnded(of: group, under: leader) })
         case .diverged: replicaStopped(of: group, at: moment)
         case .configurationChanged: votersDidChange(of: group)
         case .configurationCommitted(let configuration, _):
-            answerOperators(reconciler.changes.configurationDidCommit(configuration, of: group))
+            answerOperators(
+                reconciler.call { $0.changes.configurationDidCommit(configuration, of: group) })
             if group == GroupNumbers.coordination { spreadCoordination() }
             reconcile([group], by: VoterReconciler.writeFirstVoters, at: moment)
         case .transferEnded(let node, let succeeded):
-            answerOperators(
-                reconciler.changes.transferDidEnd(of: group, to: node, succeeded: succeeded))
+            let replies = reconciler.call {
+                $0.changes.transferDidEnd(of: group, to: node, succeeded: succeeded)
+            }
+            answerOperators(replies)
             if succeeded, group == GroupNumbers.coordination { coordination?.transferred(to: node) }
             if !succeeded, stopping != nil { transferToAnyVoter(group, at: moment) }
         case .becameCandidate: monitor.becameCandidate(in: group)

@@ -245,14 +245,15 @@ extension NodeInstance {
             outboxes.recordRemoved(response, of: chat, version: version, at: now)
         case .admin(let connection): continueOperation(of: connection, with: response, at: moment)
         case .sweep:
-            carryOut(sweeps.value.answered(response, replicas, tables.partitions), at: moment)
+            let wanted = sweeps.call { $0.answered(response, replicas, tables.partitions) }
+            carryOut(wanted, at: moment)
         case .upkeep(let ticket):
             continueBucket(
                 ticket, with: .proposed(isApplied: response == .message(.marked)), at: moment)
         case .reconciliation(let group):
             let next = chatReconciler.answered(response, for: group, replicas, tables.forReconciler)
             if let next { submit(next, for: purpose, at: moment) }
-        case .audit: audit.finished(response, at: now)
+        case .audit: audit.call { $0.finished(response, at: now) }
         case .revocations(let group):
             let list: MembershipAnswer? =
                 if case .found(let found) = response { found } else { nil }

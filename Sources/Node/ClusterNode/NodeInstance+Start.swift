@@ -27,7 +27,7 @@ extension NodeInstance {
         var node = NodeInstance(disk, random: SeededRandom(seed: seed), at: moment)
         disk.images.restore(recovery.plans(and: node.plan), by: plan.restoreAll)
         try node.restoreReplicas(recovery, disk.images, seed: seed, at: moment)
-        let hasPeers = node.roster.known.values.count { $0.state != .gone } > 1
+        let hasPeers = node.roster.read { $0.known }.values.count { $0.state != .gone } > 1
         try node.history.checkRuns(
             among: names, of: node.replicas,
             expectsOffers: hasPeers && node.storage.format >= .fifth)
@@ -53,7 +53,7 @@ extension NodeInstance {
         let (plan, log, now) = (disk.plan, disk.recovery.log, moment.monotonic)
         let roster = disk.roster(at: now)
         self.plan = plan
-        boxedRoster = Boxed(roster)
+        self.roster = Boxed(roster)
         rollback = RollbackGuard(disk.recovery, disk.point, roster, plan: plan, at: now)
         ring = plan.ringAtStart
         storage = disk.storage()
@@ -77,13 +77,13 @@ extension NodeInstance {
             controller = Component(plan.controller)
         }
         isFenced = coordination != nil
-        boxedReconciler = Boxed(GroupReconciler(at: now))
+        reconciler = Boxed(GroupReconciler(at: now))
         accountRequests = AccountRequests(timeout: plan.settings.router.requestTimeout)
         chatRequests = ChatRequests(
             markInterval: plan.settings.markInterval, accountsGroup: plan.membershipGroup?.id)
         hooks = HookDispatcher(plan.settings.hooks, push: plan.settings.push)
-        boxedAdmin = Boxed(AdminServer(secrets: plan.secrets, beganEmpty: disk.isEmpty))
-        boxedAudit = Boxed(AuditQueue(node: plan.node, incarnation: log.incarnation))
+        admin = Boxed(AdminServer(secrets: plan.secrets, beganEmpty: disk.isEmpty))
+        audit = Boxed(AuditQueue(node: plan.node, incarnation: log.incarnation))
         fenceGateway(at: moment)
     }
 }

@@ -33,11 +33,7 @@ public struct NodeInstance: Sendable {
     var backup = BackupSource()
     var rollback: RollbackGuard
     var peers: PeerLinks
-    var boxedRoster: Boxed<RosterKeeper>
-    var roster: RosterKeeper {
-        _read { yield boxedRoster.value }
-        _modify { yield &boxedRoster.value }
-    }
+    var roster: Boxed<RosterKeeper>
 
     // Replicated state.
     var replicas: ReplicaSet
@@ -57,34 +53,16 @@ public struct NodeInstance: Sendable {
     var sweeps = Boxed(SweepRound())
     var bucketUpkeep = Component<BucketUpkeep, BucketUpkeep.Directive>(BucketUpkeep())
     var chatReconciler = ChatReconciler()
-    var boxedReconciler: Boxed<GroupReconciler>
-    var reconciler: GroupReconciler {
-        // With `_read`, unoptimised code of Swift 6.3 releases a copy of `leaders` through the
-        // accessor's freed frame, and crashes.
-        get { boxedReconciler.value }
-        _modify { yield &boxedReconciler.value }
-    }
-    var boxedRebuilder = Boxed(GroupRebuilder())
-    var rebuilder: GroupRebuilder {
-        _read { yield boxedRebuilder.value }
-        _modify { yield &boxedRebuilder.value }
-    }
+    var reconciler: Boxed<GroupReconciler>
+    var rebuilder = Boxed(GroupRebuilder())
     var controller: Component<ControllerInstance, ControllerDirective>?
 
     // Clients.
     var gateway: Component<GatewayInstance, GatewayDirective>
     var coordination: CoordinationServer?
-    var boxedAdmin: Boxed<AdminServer>
-    var admin: AdminServer {
-        _read { yield boxedAdmin.value }
-        _modify { yield &boxedAdmin.value }
-    }
+    var admin: Boxed<AdminServer>
     var treeReads = PendingTreeReads()
-    var boxedAudit: Boxed<AuditQueue>
-    var audit: AuditQueue {
-        _read { yield boxedAudit.value }
-        _modify { yield &boxedAudit.value }
-    }
+    var audit: Boxed<AuditQueue>
     var monitor = NodeMonitor()
 
     /// The newest ring that this node knows; the plan's until another one comes.
@@ -160,7 +138,8 @@ public struct NodeInstance: Sendable {
         case .workCompleted(let work, let result):
             storage.watch.ended(work)
             handleWork(work, result, at: moment, into: &directives)
-        case .seedResolved(let seed, let count): roster.resolved(seed: seed, addressesCount: count)
+        case .seedResolved(let seed, let count):
+            roster.call { $0.resolved(seed: seed, addressesCount: count) }
         case .shutdownRequested: beginStop(at: moment, into: &directives)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed:
@@ -189,6 +168,7 @@ public struct NodeInstance: Sendable {
         callIfNeeded(at: now)
         history.timeDidAdvance(to: now)
         backup.timeDidAdvance(to: now)
+        // A flag and no argument, because almost every event of the store may begin a merge.
         history.isMergingPaused = backup.isOpen
         sendLogReports(at: moment)
         for piece in storage.takePiecesThatFit() { drive(piece.group, piece.event, at: moment) }
@@ -207,10 +187,10 @@ public struct NodeInstance: Sendable {
             observations.append(.clockOff(milliseconds: milliseconds))
         }
         reconcileGroups(at: moment)
-        answerOperators(reconciler.changes.timeDidAdvance(to: now))
+        answerOperators(reconciler.call { $0.changes.timeDidAdvance(to: now) })
         expireTreeReads(at: now)
         endLateGatherings(at: moment)
-        admin.timeDidAdvance(to: now)
+        admin.call { $0.timeDidAdvance(to: now) }
         tellGatewayReadiness()
         renewSubscriptions(at: now)
         leaveIfDue(at: moment)
@@ -225,7 +205,7 @@ public struct NodeInstance: Sendable {
         leaveIfDue(at: moment)
         askCoordinationBarrier(at: moment)
         askForBlocks(at: moment)
-        if boxedRoster.read({ $0.hasDirectives }) { carryOutRoster(at: moment, into: &directives) }
+        if roster.read({ $0.hasDirectives }) { carryOutRoster(at: moment, into: &directives) }
         dispatch(at: moment, into: &directives)
         (replicas.isAsked, replicas.isOverloaded) = (false, false)
         if !replicas.queuedGroups.isEmpty {
@@ -303,7 +283,7 @@ public struct NodeInstance: Sendable {
         consider("disk", storage.watch.nextCheck)
         consider("peers", peers.nextDeadline)
         consider("rollback", rollback.nextDeadline)
-        consider("roster", stopping == nil ? boxedRoster.read { $0.nextDeadline } : nil)
+        consider("roster", stopping == nil ? roster.read { $0.nextDeadline } : nil)
         consider("history", history.nextDeadline)
         consider("backup", backup.nextDeadline)
         consider("log report", rollback.nextReport)
@@ -336,9 +316,9 @@ public struct NodeInstance: Sendable {
             consider("revocations", revocations.nextDeadline)
         }
         consider("delivery", delivery.nextDeadline)
-        consider("leaderships", isReady && stopping == nil ? reconciler.nextCheck : nil)
-        consider("changes", reconciler.changes.nextDeadline)
-        consider("admin", boxedAdmin.read { $0.nextDeadline })
+        consider("leaderships", isReady && stopping == nil ? reconciler.read { $0.nextCheck } : nil)
+        consider("changes", reconciler.read { $0.changes.nextDeadline })
+        consider("admin", admin.read { $0.nextDeadline })
         consider("tree reads", treeReads.nextDeadline)
         consider("gatherings", monitor.nextDeadline)
         consider("stop", nextStopDeadline)

@@ -36,7 +36,7 @@ struct CheckReadiness: AdminOperation, ResumedSteps {
         guard query.wantsWholeReplicas, !isPlanted(.readyWithoutReplicas) else {
             return [answer(Readiness(.ready))]
         }
-        var replicas = node.admin.readiness
+        var replicas = node.admin.read { $0.readiness }
         if case .reports(let reports) = result {
             replicas.judge(reports, on: node)
         } else if !replicas.isWhole, replicas.beginSurvey(at: moment.monotonic) {

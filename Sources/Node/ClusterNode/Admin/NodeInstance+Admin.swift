@@ -8,20 +8,22 @@ import Placement
 /// What the operations of the admin port want from the rest of the node.
 extension NodeInstance {
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
-        admin.sendResponses(
-            as: Answerer(plan.node, of: peers.clusterID), at: moment.wall, into: &directives)
-        for (key, notice) in admin.pushTests.takeNotices() {
+        let answerer = Answerer(plan.node, of: peers.clusterID)
+        admin.call { $0.sendResponses(as: answerer, at: moment.wall, into: &directives) }
+        for (key, notice) in admin.call({ $0.pushTests.takeNotices() }) {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
         sendTestMail(at: moment, into: &directives)
-        while let (connection, request) = admin.takeObjectRequest() {
+        while let (connection, request) = admin.call({ $0.takeObjectRequest() }) {
             startWork(.bucket(request), for: .admin(connection), into: &directives)
         }
-        guard
-            let (connection, steps) = admin.takeOperation(
-                pages: monitor.pages, at: agreed(moment), into: &directives)
-        else { return }
-        start(steps, for: connection, at: moment)
+        let (pages, now) = (monitor.pages, agreed(moment))
+        let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &directives) }
+        if let (connection, steps) = next { start(steps, for: connection, at: moment) }
+    }
+
+    mutating func respond(_ answer: AdminAnswer, toOperator connection: ConnectionID) {
+        admin.call { $0.respond(answer, to: connection) }
     }
 
     private mutating func start(
@@ -38,25 +40,26 @@ extension NodeInstance {
         // The user is told of a change also if the operator has left.
         var response = response
         gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
-        guard var steps = admin.takeWaiting(of: connection) else { return }
+        guard var steps = admin.call({ $0.takeWaiting(of: connection) }) else { return }
         let wanted = steps.next(response, on: self) ?? [AdminDirective(failing: response)]
         // If the operator has left, the operation ends. What it has changed is still audited.
-        carryOut(
-            admin.has(connection) ? wanted : wanted.filter(\.isAudited), of: steps, for: connection,
-            at: moment)
+        let kept = admin.read { $0.has(connection) } ? wanted : wanted.filter(\.isAudited)
+        carryOut(kept, of: steps, for: connection, at: moment)
     }
 
     private mutating func carryOut(
         _ wanted: [AdminDirective], of steps: any AdminSteps, for connection: ConnectionID,
         at moment: Moment
     ) {
+        let now = moment.monotonic
         for directive in wanted {
             switch directive {
-            case .respond(let answer): admin.respond(answer, to: connection)
+            case .respond(let answer): respond(answer, toOperator: connection)
             case .ask(let request):
-                admin.keepWaiting(steps, of: connection)
+                admin.call { $0.keepWaiting(steps, of: connection) }
                 if case .list = request {
-                    submit(request, for: .gateway(admin.beginList(for: connection)), at: moment)
+                    let list = admin.call { $0.beginList(for: connection) }
+                    submit(request, for: .gateway(list), at: moment)
                 } else {
                     submit(request, for: .admin(connection), at: moment)
                 }
@@ -64,43 +67,39 @@ extension NodeInstance {
             case .audit: note(steps.change, .done)
             case .auditResult(let result): note(steps.change, result)
             case .survey(let next):
-                admin.suspend(next, of: connection)
+                admin.call { $0.suspend(next, of: connection) }
                 gather(.problems, for: connection, at: moment)
             case .write(let operations, let next):
-                admin.suspend(next, of: connection)
+                admin.call { $0.suspend(next, of: connection) }
                 writeTables(operations, for: .order(for: connection), at: moment)
             case .request(let action, let address, let next):
-                admin.suspend(next, of: connection)
-                admin.send(ObjectRequest(action, at: address), for: connection)
+                admin.call { $0.suspend(next, of: connection) }
+                admin.call { $0.send(ObjectRequest(action, at: address), for: connection) }
             case .refuse(let status, let error):
                 note(steps.change, .failed(error.message))
-                admin.respond(AdminAnswer(status: status, body: error.encoded()), to: connection)
+                respond(AdminAnswer(status: status, body: error.encoded()), toOperator: connection)
             case .oldFormat(let refusal) where tables.areComplete:
                 carryOut([refusal], of: steps, for: connection, at: moment)
             case .oldFormat:
                 let message = "this node has not read all tables yet"
-                admin.respond(.refusal(503, "not_ready", message), to: connection)
+                respond(.refusal(503, "not_ready", message), toOperator: connection)
             case .run(let other): start(other, for: connection, at: moment)
-            case .runSoon(let other): admin.postpone(other, of: connection, at: moment.monotonic)
-            case .beginScrub: history.beginScrub(at: moment.monotonic)
+            case .runSoon(let other): admin.call { $0.postpone(other, of: connection, at: now) }
+            case .beginScrub: history.beginScrub(at: now)
             case .keepDigests(let groups): monitor.rememberDigests(of: groups)
-            case .keepReadiness(let readiness): admin.readiness = readiness
+            case .keepReadiness(let readiness): admin.call { $0.readiness = readiness }
             case .report:
-                admin.respond(
-                    AdminAnswer(status: 200, body: report(at: moment).encoded()), to: connection)
+                let body = report(at: moment).encoded()
+                respond(AdminAnswer(status: 200, body: body), toOperator: connection)
             case .issueToken(let user, let device, let epoch):
                 let token = IssuedToken(
                     for: user, on: device, in: epoch, by: plan, at: moment.wall, random: &random)
-                admin.respond(AdminAnswer(status: 201, body: token.encoded()), to: connection)
+                respond(AdminAnswer(status: 201, body: token.encoded()), toOperator: connection)
             case .gather(let request): gather(request, for: connection, at: moment)
             case .readTree(let subject): readTree(subject, for: connection, at: moment)
             case .changeGroup(let group, let change):
                 changeGroup(group, change, for: connection, at: moment)
-            case .changeSetting(let setting):
-                let status = SettingsStatus(plan, tables: tables, isFenced: isFenced)
-                let order = TableOrder.change(
-                    setting, from: status, tables: tables, replicas: replicas, for: connection)
-                carryOutOrder(order, at: moment)
+            case .changeSetting(let setting): changeSetting(setting, for: connection, at: moment)
             case .finishUpgrade(let order):
                 let status = UpgradeStatus(
                     plan, tables: tables, replicas: replicas, isFenced: isFenced)
@@ -109,11 +108,21 @@ extension NodeInstance {
             case .backup(let request): serve(request, for: connection, at: moment)
             case .readFile(let part): backup.serve(part, from: history, for: connection)
             case .rebuild(let request):
-                rebuilder.handle(.requested(request, by: connection), at: moment.monotonic)
-            case .testPush(let test): admin.pushTests.begin(test, for: connection)
-            case .testMail(let recipient): admin.mailTest = .unsent(to: recipient, for: connection)
+                rebuilder.call { $0.handle(.requested(request, by: connection), at: now) }
+            case .testPush(let test): admin.call { $0.pushTests.begin(test, for: connection) }
+            case .testMail(let recipient):
+                admin.call { $0.mailTest = .unsent(to: recipient, for: connection) }
             }
         }
+    }
+
+    private mutating func changeSetting(
+        _ setting: SettingsStatus.Setting, for connection: ConnectionID, at moment: Moment
+    ) {
+        let status = SettingsStatus(plan, tables: tables, isFenced: isFenced)
+        let order = TableOrder.change(
+            setting, from: status, tables: tables, replicas: replicas, for: connection)
+        carryOutOrder(order, at: moment)
     }
 
     private mutating func note(_ change: AuditedChange.Request?, _ result: AuditedChange.Result) {
@@ -123,11 +132,13 @@ extension NodeInstance {
     // MARK: Test mails
 
     private mutating func sendTestMail(at moment: Moment, into directives: inout [NodeDirective]) {
-        guard case .unsent(let recipient, let connection) = admin.mailTest else { return }
+        guard case .unsent(let recipient, let connection) = admin.read({ $0.mailTest }) else {
+            return
+        }
         var mail: Mail?
         gateway.call { gateway, _ in mail = gateway.testMail(to: recipient, at: moment.wall) }
         guard let mail else { unreachable("a mail test on a node without a mail server") }
-        admin.mailTest = .running
+        admin.call { $0.mailTest = .running }
         startWork(.mail(mail), for: .mailTest(connection), into: &directives)
     }
 
@@ -135,7 +146,7 @@ extension NodeInstance {
         with failure: DeliveryFailure?, for connection: ConnectionID, at now: Instant
     ) {
         gateway.call { gateway, _ in gateway.testMailEnded(with: failure, at: now) }
-        admin.mailTest = .ended(failure, for: connection)
+        admin.call { $0.mailTest = .ended(failure, for: connection) }
     }
 
     // MARK: Backups
@@ -162,8 +173,8 @@ extension NodeInstance {
             case .respond(let connection, let runs):
                 var status = BackupStatus(cluster: plan.cluster, tables: tables)
                 (status.captures, status.runs) = (backup.captures, runs)
-                admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: connection)
-            case .answer(let answer, let connection): admin.respond(answer, to: connection)
+                respond(AdminAnswer(status: 200, body: status.encoded()), toOperator: connection)
+            case .answer(let answer, let connection): respond(answer, toOperator: connection)
             case .copy(let step, let object, let connection):
                 let purpose = BackupWork.copying(for: connection, orElse: object)
                 startWork(.history(step), for: .backup(purpose), into: &directives)

@@ -79,11 +79,12 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             let message = "the recovery was not written into the coordination tree (\(error))"
             return [refuse(503, "timeout", message)]
         }
-        guard let saved = node.rebuilder.eraIfReady(request.rebuild, of: group) else {
+        guard let saved = node.rebuilder.read({ $0.eraIfReady(request.rebuild, of: group) }) else {
             return [.rebuild(.poll(request.rebuild))]
         }
         let own = node.plan.node
-        change = Self.change(of: group, on: own, isFromBackup: node.rebuilder.isFromBackup)
+        change = Self.change(
+            of: group, on: own, isFromBackup: node.rebuilder.read { $0.isFromBackup })
         guard case .reports(let reports) = result else { return [.survey(self)] }
         if let refusal = refusal(on: node, reports) { return [refusal] }
         era = max(saved, node.tables.recoveries[group]?.era ?? .first).next(on: own)

@@ -16,7 +16,7 @@ struct TestMail: AdminOperation {
             return [.refusing("\(node.plan.node) was started without the section \"mail\"")]
         }
         // A test outlasts its connection, so the number of connections does not bound them.
-        guard node.admin.mailTest == nil else {
+        guard node.admin.read({ $0.mailTest }) == nil else {
             let message = "a mail test is running on this node"
             return [.refuse(503, AdminError(code: "overloaded", message: message))]
         }

@@ -29,7 +29,7 @@ struct TestPush: AdminOperation {
             return [.ask(.lookUp(.pushRecipients(among: [account.user], at: time)))]
         }
         guard let user, case .found(.pushRecipients(let recipients)) = response else { return nil }
-        guard !node.admin.pushTests.isFull else {
+        guard !node.admin.read({ $0.pushTests.isFull }) else {
             let message = "\(PushTests.runningMaximum) push tests are running on this node"
             return [.refuse(503, AdminError(code: "overloaded", message: message))]
         }

@@ -56,7 +56,7 @@ extension NodeInstance {
         let group = GroupNumbers.coordination
         let refusal = PendingTreeReads.refusal(
             of: subject, replicas: replicas, node: plan.node, voters: router.voters(of: group))
-        if let refusal { return admin.respond(refusal, to: connection) }
+        if let refusal { return respond(refusal, toOperator: connection) }
         submit(.treeIndex, for: .treeRead(connection, subject), at: moment)
     }
 
@@ -66,7 +66,7 @@ extension NodeInstance {
         _ response: ClusterResponse, at moment: Moment
     ) {
         if case .failed(let failure) = response {
-            return admin.respond(PendingTreeReads.refusal(afterBarrier: failure), to: connection)
+            return respond(PendingTreeReads.refusal(afterBarrier: failure), toOperator: connection)
         }
         guard let index = response.treeIndex else { unreachable("a tree index is \(response)") }
         treeReads.wait(connection, for: subject, through: index, at: moment.monotonic)
@@ -78,11 +78,11 @@ extension NodeInstance {
         let voters = router.voters(of: GroupNumbers.coordination)
         let responses = treeReads.answer(
             from: replicas, node: plan.node, voters: voters, at: moment.wall)
-        for (answer, connection) in responses { admin.respond(answer, to: connection) }
+        for (answer, connection) in responses { respond(answer, toOperator: connection) }
     }
 
     mutating func expireTreeReads(at now: Instant) {
         let responses = treeReads.expire(on: plan.node, at: now)
-        for (answer, connection) in responses { admin.respond(answer, to: connection) }
+        for (answer, connection) in responses { respond(answer, toOperator: connection) }
     }
 }

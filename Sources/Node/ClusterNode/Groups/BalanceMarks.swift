@@ -40,7 +40,7 @@ struct BalanceMarks {
         markSpace(of: node, in: tree)
         if node.tables.format >= .fifth { markHistory(of: node, in: tree) }
         let timeout = node.plan.settings.controller.moveStallTimeout
-        for (group, mark) in node.reconciler.arrivals.stalled(for: timeout, at: now) {
+        for (group, mark) in node.reconciler.read({ $0.arrivals.stalled(for: timeout, at: now) }) {
             let path = RookeryPaths.stalled(group)
             guard tree.table(at: path, StalledMove.init(decoding:))?.value?.epoch != mark.epoch
             else { continue }

@@ -13,7 +13,7 @@ extension NodeInstance {
     /// Brings the groups closer to the wanted voters and leaders, once a second.
     mutating func reconcileGroups(at moment: Moment) {
         let now = moment.monotonic
-        guard isReady, stopping == nil, reconciler.isCheckDue(at: now) else { return }
+        guard isReady, stopping == nil, reconciler.call({ $0.isCheckDue(at: now) }) else { return }
         recoverCoordinationIfDue(at: moment)
         followClocks(at: moment)
         let groups = tables.groups.map(\.id)
@@ -28,13 +28,17 @@ extension NodeInstance {
         for group in replicas.groups {
             let voters = router.voters(of: group)
             let isBackedUp = replicas.isBackedUp(group) && ledGroups.contains(group)
-            reconciler.leaders.compare(with: voters, of: group, isBackedUp: isBackedUp, at: now)
+            reconciler.call {
+                $0.leaders.compare(with: voters, of: group, isBackedUp: isBackedUp, at: now)
+            }
         }
-        reconciler.leaders.isClockOff = peers.isClockOff(at: moment)
-        guard !reconciler.leaders.isClockOff else {
+        let isClockOff = peers.isClockOff(at: moment)
+        reconciler.call { $0.leaders.isClockOff = isClockOff }
+        guard !isClockOff else {
             guard storage.format < .rules else { return offerLeaderships(at: moment) }
             // Programs of format 1 know no offers.
-            for group in ledGroups where reconciler.leaders.canTransfer(group, at: now) {
+            for group in ledGroups {
+                guard reconciler.read({ $0.leaders.canTransfer(group, at: now) }) else { continue }
                 transferToAnyVoter(group, at: moment)
             }
             return
@@ -43,19 +47,25 @@ extension NodeInstance {
         offerLeaderships(at: moment)
         spreadCoordination()
         publishServers(at: moment)
-        carryOutGroups(reconciler.voters.writeOrders(tables: tables), at: moment)
+        carryOutGroups(reconciler.call { $0.voters.writeOrders(tables: tables) }, at: moment)
         for group in ledGroups {
-            carryOutGroups(reconciler.voters.check(facts(of: group), at: now), at: moment)
+            let steps = reconciler.call { [facts = facts(of: group)] in
+                $0.voters.check(facts, at: now)
+            }
+            carryOutGroups(steps, at: moment)
         }
         let incoming = IncomingReplica.all(on: self) + IncomingReplica.toLaggingNodes(on: self)
-        reconciler.arrivals.note(incoming, at: now)
+        reconciler.call { $0.arrivals.note(incoming, at: now) }
         carryOutGroups(BalanceMarks(of: self, at: now).changes, at: moment)
         // The tables of a fenced node may be from before it got its groups.
         if !isFenced {
             storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)
         }
         for group in groups where tables.preferredLeader(of: group) == plan.node {
-            sendToPeers(reconciler.leaders.requestLeadership(of: facts(of: group), at: now))
+            let requests = reconciler.read { [facts = facts(of: group)] in
+                $0.leaders.requestLeadership(of: facts, at: now)
+            }
+            sendToPeers(requests)
         }
     }
 
@@ -96,11 +106,13 @@ extension NodeInstance {
                 writeTables([operation], for: .assignment(group), at: moment)
             case .propose(let wanted, let request):
                 let outcome = change(request.group, wanted, at: moment)
-                answerOperators(reconciler.changes.wasProposed(request, outcome, at: now))
+                answerOperators(
+                    reconciler.call { $0.changes.wasProposed(request, outcome, at: now) })
                 if case .accepted = outcome { orderPresentVoters(of: request.group, at: moment) }
             case .transfer(let request):
                 let outcome = transfer(request.group, to: request.change.node, at: moment)
-                answerOperators(reconciler.transferWasTried(for: request, outcome, at: now))
+                answerOperators(
+                    reconciler.call { $0.transferWasTried(for: request, outcome, at: now) })
             case .writeVoters(let group, let data, let path):
                 guard coordination?.session.isChanging(.assignment(group)) == false,
                     tables.version(of: RookeryPaths.group(group)) != nil
@@ -121,7 +133,7 @@ extension NodeInstance {
     mutating func answerOperators(_ replies: [ChangeReply]) {
         for reply in replies {
             if let change = reply.audit { observations.append(.audit(change)) }
-            admin.respond(reply.answer, to: reply.connection)
+            respond(reply.answer, toOperator: reply.connection)
         }
     }
 
@@ -129,15 +141,19 @@ extension NodeInstance {
         _ group: ReplicaGroupID, _ change: GroupChange, for connection: ConnectionID,
         at moment: Moment
     ) {
-        let directive = reconciler.changes.begin(
-            GroupChangeRequest(change, of: group, for: connection), in: facts(of: group),
-            peers: peers, registrations: replicas.registrations, at: moment.monotonic)
+        let directive = reconciler.call { [facts = facts(of: group)] in
+            $0.changes.begin(
+                GroupChangeRequest(change, of: group, for: connection), in: facts,
+                peers: peers, registrations: replicas.registrations, at: moment.monotonic)
+        }
         carryOutGroups([directive], at: moment)
     }
 
     /// An operator changed the voters, so the table has to follow.
     mutating func orderPresentVoters(of group: ReplicaGroupID, at moment: Moment) {
-        let directives = reconciler.voters.orderPresentVoters(of: facts(of: group), tables: tables)
+        let directives = reconciler.call { [facts = facts(of: group)] in
+            $0.voters.orderPresentVoters(of: facts, tables: tables)
+        }
         carryOutGroups(directives, at: moment)
     }
 
@@ -153,20 +169,23 @@ extension NodeInstance {
         let isAlone: Bool = !peers.nodes.contains { peers.isOpen($0, .consensus) }
         let delay: Duration =
             isAlone ? .zero : plan.settings.replica.raft.electionTimeoutMaximum * 2
-        reconciler.coordinationRecoveryAt = moment.monotonic + delay
+        reconciler.call { $0.coordinationRecoveryAt = moment.monotonic + delay }
         recoverCoordinationIfDue(at: moment)
     }
 
     private mutating func recoverCoordinationIfDue(at moment: Moment) {
-        guard let due = reconciler.coordinationRecoveryAt, due <= moment.monotonic else { return }
-        reconciler.coordinationRecoveryAt = nil
+        guard let due = reconciler.read({ $0.coordinationRecoveryAt }), due <= moment.monotonic
+        else { return }
+        reconciler.call { $0.coordinationRecoveryAt = nil }
         reconcile([GroupNumbers.coordination], by: LostMajority.recoverCoordination, at: moment)
     }
 
     /// Transfers a group to the voter that has most of its log. Returns false if no voter can lead.
     @discardableResult
     mutating func transferToAnyVoter(_ group: ReplicaGroupID, at moment: Moment) -> Bool {
-        let successors = reconciler.leaders.successors(in: facts(of: group))
+        let successors = reconciler.read { [facts = facts(of: group)] in
+            $0.leaders.successors(in: facts)
+        }
         return successors.contains { transfer(group, to: $0, at: moment) == .begun }
     }
 }

@@ -76,7 +76,7 @@ extension NodeInstance {
             unreachable("\(group) cannot read the state of its parent: \(error)")
         }
         let index = image.material.position.index
-        guard !rebuilder.takeReplica(replica, of: group) else {
+        guard !rebuilder.call({ $0.takeReplica(replica, of: group) }) else {
             observations.append(.groupRecovered(group, commit: index, last: index))
             // Another operator may have ordered a later recovery meanwhile.
             return reconcile([group], by: LostMajority.check, at: moment)
@@ -92,7 +92,7 @@ extension NodeInstance {
     }
 
     mutating func carryOutRebuilder(at moment: Moment, into directives: inout [NodeDirective]) {
-        for directive in rebuilder.takeDirectives() {
+        for directive in rebuilder.call({ $0.takeDirectives() }) {
             switch directive {
             case .make(let making, let rebuild):
                 startWork(.restore(making), for: .rebuild(rebuild), into: &directives)
@@ -103,12 +103,12 @@ extension NodeInstance {
             case .record(let image, let replica):
                 let group = image.material.group
                 guard storage.canBegin(group), !replicas.hasReplica(of: group) else {
-                    rebuilder.handle(.overtaken, at: moment.monotonic)
+                    rebuilder.call { $0.handle(.overtaken, at: moment.monotonic) }
                     continue
                 }
                 storage.begin(image, as: replica)
             case .release(let state): startWork(.release(state), for: .release, into: &directives)
-            case .answer(let answer, let connection): admin.respond(answer, to: connection)
+            case .answer(let answer, let connection): respond(answer, toOperator: connection)
             }
         }
     }
@@ -159,7 +159,8 @@ extension NodeInstance {
         stopSending(for: group)
         revocations.leadershipEnded(of: group)
         if plan.coordinationGroup?.id == group { closeCoordinationClients(into: &directives) }
-        answerOperators(reconciler.changes.leadershipEnded(of: group, under: raft.leader))
+        answerOperators(
+            reconciler.call { $0.changes.leadershipEnded(of: group, under: raft.leader) })
         delivery.replicaRemoved(group)
         history.close(group, at: moment.monotonic)
         storage.removeReplica(of: group, in: raft.term)

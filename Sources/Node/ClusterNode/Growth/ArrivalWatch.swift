@@ -23,7 +23,7 @@ struct IncomingReplica: Equatable, Sendable {
             // Files and snapshots count for all groups, because each may wait for those of another.
             let progress = [
                 node.replicas.lastIndex(of: group).rawValue, node.history.counts.fetchedBytes,
-                node.reconciler.arrivals.snapshotPiecesCount,
+                node.reconciler.read { $0.arrivals.snapshotPiecesCount },
             ]
             found.append(
                 IncomingReplica(

@@ -32,7 +32,7 @@ struct GrowthFacts: Sendable {
         self.node = node.plan.node
         isFenced = node.isFenced
         (tables, tree) = (node.tables, node.replicas.tree)
-        knownRoster = node.roster.known
+        knownRoster = node.roster.read { $0.known }
         alive = node.replicas.registrations?.keys ?? []
         latestRevision = node.replicas.latestRevision
         self.reports = reports

@@ -51,7 +51,8 @@ extension NodeInstance {
             case .arrived(let group, let seal):
                 drive(group, .runsArrived(through: seal), at: moment)
             case .outdated(let group): drive(group, .runsOutdated, at: moment)
-            case .supply(let report): rebuilder.handle(.supplied(report), at: moment.monotonic)
+            case .supply(let report):
+                rebuilder.call { $0.handle(.supplied(report), at: moment.monotonic) }
             case .wantLogCheck: history.scrub(storage.check, at: moment.monotonic)
             case .logChecked(let damage): for file in damage { repair(file, at: moment) }
             case .observe(.purged):
@@ -165,7 +166,7 @@ extension NodeInstance {
     /// Call it when the disk was measured.
     mutating func tendHistory(at now: Instant) {
         history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
-        rebuilder.timeDidAdvance(to: now)
+        rebuilder.call { $0.timeDidAdvance(to: now) }
         guard isReady else { return }
         storage.renewLog(afterErasures: replicas.takeErasures(), at: now, plan.settings.history)
         storage.renewLog(duringPurges: history.isPurging, at: now, plan.settings.history)

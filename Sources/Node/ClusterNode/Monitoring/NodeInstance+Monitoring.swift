@@ -78,11 +78,13 @@ extension NodeInstance {
                 gathered(own, for: question.request, from: plan.node, at: moment)
             case .answer(let gathering):
                 let reports = gathering.survey.reports
-                if admin.resume(gathering.connection, with: .reports(reports)) { continue }
+                if admin.call({ $0.resume(gathering.connection, with: .reports(reports)) }) {
+                    continue
+                }
                 let answer = gathering.answer(on: self, at: moment)
-                admin.respond(answer, to: gathering.connection)
+                respond(answer, toOperator: gathering.connection)
             case .refuse(let connection):
-                admin.respond(.refusal(503, "overloaded", "\(Gatherings.limit)"), to: connection)
+                respond(.refusal(503, "overloaded", "\(Gatherings.limit)"), toOperator: connection)
             case .observe(let observation): observations.append(observation)
             }
         }

@@ -96,7 +96,8 @@ struct NodeReadings: Sendable {
         findings =
             Symptom.largeGroups(on: node) + PlacementReview(on: node).symptoms
             + node.peers.delays.linkSymptoms(places: node.tables.nodes)
-            + node.roster.otherClusters.recent(at: moment.monotonic).map { sighting -> Symptom in
+            + node.roster.read { $0.otherClusters.recent(at: moment.monotonic) }.map {
+                sighting -> Symptom in
                 var symptom = Symptom(.otherCluster, detail: "\(sighting)")
                 symptom.isCritical = sighting.claim != nil
                 return symptom

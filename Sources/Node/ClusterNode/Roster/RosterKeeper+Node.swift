@@ -17,7 +17,9 @@ extension RosterKeeper {
 
 extension AdmissionFacts {
     init(about caller: NodeID, on node: borrowing NodeInstance, at moment: Moment) {
-        self.init(known: node.roster.known, format: node.format, files: FileHashes(of: node.plan))
+        self.init(
+            known: node.roster.read { $0.known }, format: node.format,
+            files: FileHashes(of: node.plan))
         if node.isCurrent { current = node.tables.roster }
         running = node.peers.runningProcesses(at: moment)[caller]
         registered = node.replicas.registration(of: caller)?.incarnation

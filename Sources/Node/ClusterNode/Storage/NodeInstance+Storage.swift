@@ -207,7 +207,7 @@ extension NodeInstance {
     }
 
     mutating func offerLeaderships(at moment: Moment) {
-        let (leaders, now) = (reconciler.leaders, moment.monotonic)
+        let (leaders, now) = (reconciler.read { $0.leaders }, moment.monotonic)
         reconcile(replicas.groups, by: { leaders.stepBack(in: $0, at: now) }, at: moment)
     }
 

@@ -137,15 +137,18 @@ extension NodeInstance {
         case .controller(let id):
             controller?.call { $0.changeDidFinish(id, error: error, at: now, into: &$1) }
         case .assignment(let group):
-            let next = reconciler.voters.writeFinished(of: facts(of: group), error, tables: tables)
+            let next = reconciler.call { [facts = facts(of: group)] in
+                $0.voters.writeFinished(of: facts, error, tables: tables)
+            }
             carryOutGroups(next, at: moment)
         case .recovery(let group, let caller):
-            answerOperators(reconciler.changes.recoveryWriteFinished(of: group, error, for: caller))
+            answerOperators(
+                reconciler.call { $0.changes.recoveryWriteFinished(of: group, error, for: caller) })
         case .format(let format, let caller):
             let status = UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
             answerOperators([TableOrder.reply(to: format, error, status, for: caller)])
         case .record: break
-        case .order(let caller): admin.resume(caller, with: .written(error))
+        case .order(let caller): _ = admin.call { $0.resume(caller, with: .written(error)) }
         case .backup(let caller):
             answerOperators([TableOrder.replyToBackup(error, plan, for: caller)])
         case .setting(let setting, let caller):
@@ -156,7 +159,7 @@ extension NodeInstance {
             // The replica of the tree has applied the change, but the tables may not be read yet.
             tablesDidChange(at: moment)
             let status = SettingsStatus(plan, tables: tables, isFenced: isFenced)
-            admin.respond(AdminAnswer(status: 200, body: status.encoded()), to: caller)
+            respond(AdminAnswer(status: 200, body: status.encoded()), toOperator: caller)
         }
     }
 
