@@ -128,12 +128,7 @@ public struct NodeInstance: Sendable {
         case .storageOutOfSpace(let token):
             storage.ranOutOfSpace(token, at: moment.monotonic)
             if token.purpose == .history { history.ranOutOfSpace(token, at: moment.monotonic) }
-        case .diskMeasured(let space):
-            storage.measured(space, at: moment.monotonic)
-            tendHistory(at: moment.monotonic)
-            removeLeftovers(at: moment)
-            tendBucket(at: moment)
-            reportPurgeIfFinished(into: &directives)
+        case .diskMeasured(let space): storage.measured(space, at: moment.monotonic)
         case .diskProgressed(let progress): storage.watch.progressed(progress)
         case .workCompleted(let work, let result):
             storage.watch.ended(work)
@@ -162,6 +157,7 @@ public struct NodeInstance: Sendable {
 
     mutating func advanceTime(to moment: Moment) {
         let now = moment.monotonic
+        let isUpkeepDue = storage.watch.nextCheck <= now
         watchDisk(at: moment)
         peers.timeDidAdvance(to: moment)
         rollback.timeDidAdvance(to: now)
@@ -193,7 +189,17 @@ public struct NodeInstance: Sendable {
         admin.call { $0.timeDidAdvance(to: now) }
         tellGatewayReadiness()
         renewSubscriptions(at: now)
+        if isUpkeepDue { doUpkeep(at: moment) }
         leaveIfDue(at: moment)
+    }
+
+    /// Runs once a second, with the check of the `DiskWatch`, so it needs no wake-up of its own.
+    /// It goes by the last known space, because measurements of the disk may fail or hang.
+    private mutating func doUpkeep(at moment: Moment) {
+        tendHistory(at: moment.monotonic)
+        removeLeftovers(at: moment)
+        tendBucket(at: moment)
+        reportPurgeIfFinished()
     }
 
     /// The turn is over: everything that it collected leaves.

@@ -49,7 +49,7 @@ extension HistoryStore {
         groups.update(group) { $0.searches = $0.searches ?? Searches() }
     }
 
-    /// Announcements need no deadline, since the store proceeds whenever the disk was measured.
+    /// Announcements need no deadline, since the node calls `measured` once a second.
     mutating func announceSearchesIfDue(_ group: ReplicaGroupID, at now: Instant) {
         let next = groups.update(group) { $0.searches?.nextAnnouncement }
         guard case let due?? = next, due <= now else { return }

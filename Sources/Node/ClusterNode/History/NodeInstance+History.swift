@@ -58,7 +58,7 @@ extension NodeInstance {
             case .observe(.purged):
                 storage.log.renewFiles()
                 purge.runsWerePurged()
-                reportPurgeIfFinished(into: &directives)
+                reportPurgeIfFinished()
             case .observe(let observation):
                 repairs.note(observation, at: moment.wall)
                 directives.append(.observe(.history(observation)))
@@ -67,12 +67,12 @@ extension NodeInstance {
         history.reuse(taken.finish())
     }
 
-    mutating func reportPurgeIfFinished(into directives: inout [NodeDirective]) {
+    mutating func reportPurgeIfFinished() {
         guard purge.isWaiting else { return }
         let groups = replicas.groups.map { group in
             (group, replicas.withMachine(of: group) { $0.bucket?.doomedCount ?? 0 } ?? 0)
         }
-        if purge.finish(groups) { directives.append(.observe(.history(.purged))) }
+        if purge.finish(groups) { observations.append(.history(.purged)) }
     }
 
     // MARK: Readings
@@ -163,7 +163,7 @@ extension NodeInstance {
 
     // MARK: The disk
 
-    /// Call it when the disk was measured.
+    /// Call it about once a second.
     mutating func tendHistory(at now: Instant) {
         history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
         rebuilder.call { $0.timeDidAdvance(to: now) }

@@ -176,11 +176,11 @@ struct HistoryTests {
     @Test(.needsOptimizer) func `leaves a node with its replica`() throws {
         var story = try Story()
         #expect(try story.cluster.change(Self.group, .remove, 3) == "done")
-        story.cluster.pass(.seconds(1))
-        story.cluster.tell(2, .diskMeasured(DiskSpace(freeBytes: 1 << 40, totalBytes: 1 << 40)))
-        // The leader reads its own runs first.
-        story.cluster.pass(.seconds(1))
-        #expect(story.runs(at: 2).isEmpty)
+        // The node offers its runs in its next upkeep, and the leader reads its own first.
+        let hasLeft = story.cluster.run(atMost: .seconds(3)) {
+            !$0.nodes[2].files.keys.contains(where: RunName.isHistory)
+        }
+        #expect(hasLeft)
     }
 
     @Test(.needsOptimizer, arguments: [true, false])

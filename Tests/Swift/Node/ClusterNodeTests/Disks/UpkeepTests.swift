@@ -1,0 +1,30 @@
+import Base
+import ChatWire
+import ClusterNode
+import HistoryStorage
+import Settings
+import Testing
+
+@Suite("A node's upkeep")
+struct UpkeepTests {
+    /// The shell begins another measurement each second after a failed one, and none while one
+    /// hangs. It reports no space in either case.
+    @Test(arguments: [false, true])
+    func `orders a due purge although the disk is no longer measured`(hangs: Bool) throws {
+        var cluster = try Cluster(1, shards: 1) { $0.history.purgeDelay = .seconds(4) }
+        cluster.tell(0, .diskMeasured(DiskSpace(freeBytes: 1 << 39, totalBytes: 1 << 40)))
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        let sent = try cluster.post(1, "a secret", to: chat, by: anna, at: 0)
+        try cluster.delete(sent.seq.rawValue, in: chat, by: anna)
+
+        for second in 0..<15 {
+            if second == 0 || !hangs { cluster.tell(0, .diskProgressed(.measurementBegan)) }
+            cluster.pass(.seconds(1))
+            if second == 2 { #expect(!cluster.files(with: "a secret").isEmpty) }
+        }
+        #expect(cluster.stalls(on: 0) == (hangs ? [.measuring] : []))
+        #expect(cluster.files(with: "a secret") == [])
+        #expect(cluster.nodes[0].observations.contains(.history(.purged)))
+    }
+}
