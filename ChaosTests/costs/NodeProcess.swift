@@ -60,6 +60,7 @@ final class NodeProcess {
         let second = moment.monotonic.nanoseconds / 1_000_000_000
         if second != sampledSecond {
             inbox.append(.diskMeasured(DiskSpace(freeBytes: 1 << 39, totalBytes: 1 << 40)))
+            inbox.append(.sampleRequested(logged: []))
         }
         for event in inbox { instance.handle(event, at: moment, into: &directives) }
         inbox.removeAll(keepingCapacity: true)
@@ -67,7 +68,6 @@ final class NodeProcess {
             instance.timeDidAdvance(to: moment, into: &directives)
         }
         instance.endTurn(at: moment, into: &directives)
-        if second != sampledSecond { instance.sample(logged: [], at: moment) }
         sampledSecond = second
         deadline = Self.deadline(of: &instance)?.nanoseconds ?? .max
         for _ in 0..<meter.waste { _ = wasted.next() }

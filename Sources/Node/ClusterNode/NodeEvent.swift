@@ -6,6 +6,7 @@ public import LogStorage
 public import NodeRoster
 public import Peering
 public import PushWire
+public import Settings
 
 /// What happened to a node, as the shell or the simulator reports it.
 public enum NodeEvent: Sendable {
@@ -25,12 +26,20 @@ public enum NodeEvent: Sendable {
     case peerDialled(ConnectionID)
     /// A `.dial` failed. `wasRefused`: no process listens at the address.
     case peerDialFailed(ConnectionID, wasRefused: Bool)
+    /// Says why the connection ends, before the event that reports its end.
+    case peerFailedTLS(ConnectionID, reason: String)
     case peerReceived(ConnectionID, Bytes)
     /// How many bytes the peer's socket still has to send, whenever that changes.
     case peerBacklog(ConnectionID, bytes: Int)
     case peerClosed(ConnectionID)
     /// The name of a seed has other addresses than before, or its first ones.
     case seedResolved(String, addressesCount: Int)
+    /// New limits for clients, from a configuration that was read again.
+    indirect case settingsReloaded(GatewaySettings)
+    /// Before each sample, and before an operator's request.
+    indirect case vitalsMeasured(NodeVitals)
+    /// Once a second, with the lines that were logged since the last sample.
+    case sampleRequested(logged: [(time: WallTime, line: LogLine)])
     case storageCompleted(StorageToken)
     /// The disk had no space for the directives before the token, which is not the log's.
     case storageOutOfSpace(StorageToken)

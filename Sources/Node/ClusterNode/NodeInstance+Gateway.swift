@@ -8,7 +8,7 @@ import MessageWire
 import NodeReplicas
 import Peering
 import Placement
-public import Settings
+import Settings
 
 /// What client connections report, and what the gateway wants from the rest of the node.
 extension NodeInstance {
@@ -55,14 +55,10 @@ extension NodeInstance {
             gateway.call { $0.clientHalfClosed(connection, at: moment, into: &$1) }
         case .clientBacklog, .peerAccepted, .peerDialled, .peerDialFailed, .peerReceived,
             .peerBacklog, .peerClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
+            .peerFailedTLS, .settingsReloaded, .vitalsMeasured, .sampleRequested,
             .diskProgressed, .storageFailed, .workCompleted, .shutdownRequested, .seedResolved:
             break
         }
-    }
-
-    /// New limits for clients, from a configuration that was read again.
-    public mutating func change(_ settings: GatewaySettings) {
-        gateway.call { gateway, _ in gateway.change(settings) }
     }
 
     /// Tells clients the time on which the nodes' clocks agree, as messages have it. This node's

@@ -1,4 +1,4 @@
-public import Base
+import Base
 import Controller
 import CrossGroup
 import EntryDelivery
@@ -13,11 +13,6 @@ import Settings
 
 /// What the connections to peers report, and the messages that peers send.
 extension NodeInstance {
-    /// Tells why the `peerClosed` that follows has ended the connection.
-    public mutating func peerFailedTLS(_ connection: ConnectionID, _ why: String, at now: Moment) {
-        peers.failedTLS(connection, reason: why, at: now)
-    }
-
     mutating func carryOutPeers(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(peers.takeDirectives())
         while !taken.isEmpty { carryOut(taken.removeFirst(), at: moment, into: &directives) }

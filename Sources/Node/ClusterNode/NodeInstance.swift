@@ -67,11 +67,8 @@ public struct NodeInstance: Sendable {
 
     /// The newest ring that this node knows; the plan's until another one comes.
     public internal(set) var ring: Ring
-    /// The shell sets them before operators may ask.
-    public var vitals: NodeVitals {
-        get { storedVitals ?? NodeVitals() }
-        set { storedVitals = newValue }
-    }
+    /// As the shell has measured them last.
+    var vitals: NodeVitals { storedVitals ?? NodeVitals() }
     @OnHeap private var storedVitals: NodeVitals?
     var random: SeededRandom
     /// The life that this node gives its cluster if it is the first controller in format 4.
@@ -133,13 +130,18 @@ public struct NodeInstance: Sendable {
         case .workCompleted(let work, let result):
             storage.watch.ended(work)
             handleWork(work, result, at: moment, into: &directives)
+        case .settingsReloaded(let settings):
+            gateway.call { gateway, _ in gateway.change(settings) }
+        case .vitalsMeasured(let vitals): storedVitals = vitals
+        case .sampleRequested(let logged): sample(logged: logged, at: moment)
         case .seedResolved(let seed, let count):
             roster.call { $0.resolved(seed: seed, addressesCount: count) }
         case .shutdownRequested: beginStop(at: moment, into: &directives)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed:
             handleClient(event, at: moment, into: &directives)
-        case .peerAccepted, .peerDialled, .peerDialFailed, .peerReceived, .peerBacklog, .peerClosed:
+        case .peerAccepted, .peerDialled, .peerDialFailed, .peerFailedTLS, .peerReceived,
+            .peerBacklog, .peerClosed:
             peers.handle(event, at: moment)
         }
         dispatch(at: moment, into: &directives)

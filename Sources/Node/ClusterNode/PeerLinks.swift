@@ -153,6 +153,8 @@ package struct PeerLinks: Sendable {
         case .peerDialFailed(let connection, let wasRefused):
             instance.dialFailed(
                 connection, wasRefused: wasRefused, at: moment, into: &directives.waiting)
+        case .peerFailedTLS(let connection, let reason):
+            instance.failedTLS(connection, reason: reason, at: moment, into: &directives.waiting)
         case .peerReceived(let connection, let bytes):
             instance.received(connection, bytes, at: moment, into: &directives.waiting)
         case .peerBacklog(let connection, let bytes):
@@ -161,14 +163,11 @@ package struct PeerLinks: Sendable {
             instance.closed(connection, at: moment, into: &directives.waiting)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
+            .settingsReloaded, .vitalsMeasured, .sampleRequested,
             .diskProgressed, .storageFailed,
             .workCompleted, .shutdownRequested, .seedResolved:
             break
         }
-    }
-
-    mutating func failedTLS(_ connection: ConnectionID, reason: String, at moment: Moment) {
-        instance.failedTLS(connection, reason: reason, at: moment, into: &directives.waiting)
     }
 
     package var nextDeadline: Instant? {

@@ -14,8 +14,7 @@ extension NodeInstance {
         monitor.begin(pages: pages, replicasCount: replicasCount)
     }
 
-    /// Call it once a second, after setting `vitals`, with the lines that were logged since.
-    public mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {
+    mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {
         let readings = NodeReadings(of: self, at: moment)
         monitor.sample(readings, logged: logged, plan: plan, replicas: replicas, peers: peers)
     }

@@ -10,7 +10,7 @@ import Settings
 
 /// What a node remembers for operators. Nothing here changes what the node does.
 ///
-/// It has no timer for samples: the shell calls `NodeInstance.sample`, and a simulated node only
+/// It has no timer for samples: the shell sends `sampleRequested`, and a simulated node only
 /// reports.
 struct NodeMonitor: Sendable {
     /// The period of present rates.

@@ -72,8 +72,8 @@ extension NodeInstance {
         }
     }
 
-    /// Follows another ring, and carries out what that causes.
-    public mutating func follow(
+    /// Lets tests give the node a ring. A running node gets its rings from the tables.
+    package mutating func follow(
         _ ring: Ring, at moment: Moment, into directives: inout [NodeDirective]
     ) {
         follow(ring, at: moment)

@@ -12,8 +12,8 @@ extension NodeShell {
     }
 
     /// In the first turn of each second. A node has one in every second, so this needs no timer.
-    func sampleIfDue(at now: Moment) {
-        let second = now.monotonic.nanoseconds / 1_000_000_000
+    func sampleIfDue(at now: Instant) {
+        let second = now.nanoseconds / 1_000_000_000
         guard second != sampledSecond else { return }
         // Reading /proc costs more than all the rest.
         if second / 10 != sampledSecond / 10 {
@@ -23,7 +23,7 @@ extension NodeShell {
         sampledSecond = second
         readFileVitals(in: second)
         passVitals()
-        node.sample(logged: printer.takePrinted(), at: now)
+        handle(.sampleRequested(logged: printer.takePrinted()))
     }
 
     /// Gives the node the last readings, and new ones of what is quick to read.
@@ -31,7 +31,7 @@ extension NodeShell {
         vitals.cpu = ProcessorClock.ofThisProcess()
         vitals.syncs = disk.syncs
         vitals.restartObstacles = fileWatch.restartObstacles
-        node.vitals = vitals
+        handle(.vitalsMeasured(vitals))
     }
 
     private func readMemoryLimit() {

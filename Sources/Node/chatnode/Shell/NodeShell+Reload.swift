@@ -31,7 +31,7 @@ extension NodeShell {
         let changed = SettingTable.changes(from: configuration.settings, to: current)
         let postponed = SettingTable.changes(from: current, to: next.settings)
         configuration.settings = current
-        node.change(current.node.gateway)
+        handle(.settingsReloaded(current.node.gateway))
         peers.update(next.nodes)
         if next.tls != configuration.tls { printer.print(ShellObservation.tlsPostponed) }
         printer.print(

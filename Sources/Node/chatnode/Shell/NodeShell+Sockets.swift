@@ -83,7 +83,7 @@ extension NodeShell {
         if error is TLSFailure {
             reportTLS("\(error)", of: connection)
             if connection.port == .peer {
-                node.peerFailedTLS(connection.id, "\(error)", at: SystemClock.now())
+                handle(.peerFailedTLS(connection.id, reason: "\(error)"))
             }
         }
         drop(connection)

@@ -350,6 +350,7 @@ final class NodeShell {
     }
 
     private func endTurn() {
+        sampleIfDue(at: SystemClock.instant())
         var now = SystemClock.now()
         if let deadline, deadline <= now.monotonic {
             node.timeDidAdvance(to: now, into: &directives)
@@ -362,7 +363,6 @@ final class NodeShell {
         closeDrained(at: now.monotonic)
         wakeRested(at: now.monotonic)
         reviewOverload(at: now.monotonic)
-        sampleIfDue(at: now)
         deadline = Self.deadline(of: &node)
     }
 

@@ -134,10 +134,8 @@ struct OrderRefusalTests {
         #expect(serves)
         cluster.pass(.seconds(2))
         // Nodes compare the registrations when they take a sample.
-        for node in 0..<2 {
-            let moment = cluster.moment(node)
-            cluster.nodes[node].instance?.sample(logged: [], at: moment)
-        }
+        for node in 0..<2 { cluster.tell(node, .sampleRequested(logged: [])) }
+        cluster.settle()
         #expect(
             try problems("files_differ", &cluster).map(\.what)
                 == ["hooks in the file of n3 differs from that of n1"])
