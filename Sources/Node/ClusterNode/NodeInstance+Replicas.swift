@@ -77,7 +77,7 @@ extension NodeInstance {
             }
             start = batch.end
             guard isHere else { continue }
-            monitor.endTiming(batch.group, replicas: replicas, at: moment.monotonic)
+            monitor.call { $0.endTiming(batch.group, replicas: replicas, at: moment.monotonic) }
             takeEffects(of: batch.group, at: moment)
             if isRemoved { removeReplica(of: batch.group, at: moment, into: &directives) }
         }
@@ -208,7 +208,7 @@ extension NodeInstance {
             answerOperators(replies)
             if succeeded, group == GroupNumbers.coordination { coordination?.transferred(to: node) }
             if !succeeded, stopping != nil { transferToAnyVoter(group, at: moment) }
-        case .becameCandidate: monitor.becameCandidate(in: group)
+        case .becameCandidate: monitor.call { $0.becameCandidate(in: group) }
         case .becamePreCandidate, .truncated, .nonsense, .transferBegan,
             .founded, .removedFromGroup:
             break

@@ -63,7 +63,7 @@ public struct NodeInstance: Sendable {
     var admin: Boxed<AdminServer>
     var treeReads = PendingTreeReads()
     var audit: Boxed<AuditQueue>
-    var monitor = NodeMonitor()
+    var monitor = Boxed(NodeMonitor())
 
     /// The newest ring that this node knows; the plan's until another one comes.
     public internal(set) var ring: Ring
@@ -260,7 +260,7 @@ public struct NodeInstance: Sendable {
         for group in buffers.groups {
             let clock = peers.clock(for: router.voters(of: group), at: moment)
             drive(group, .turnEnded(clock: clock), at: moment)
-            monitor.beginTiming(group, replicas: replicas, at: moment.monotonic)
+            monitor.call { $0.beginTiming(group, replicas: replicas, at: moment.monotonic) }
         }
     }
 
@@ -328,7 +328,7 @@ public struct NodeInstance: Sendable {
         consider("changes", reconciler.read { $0.changes.nextDeadline })
         consider("admin", admin.read { $0.nextDeadline })
         consider("tree reads", treeReads.nextDeadline)
-        consider("gatherings", monitor.nextDeadline)
+        consider("gatherings", monitor.read { $0.nextDeadline })
         consider("stop", nextStopDeadline)
     }
 }

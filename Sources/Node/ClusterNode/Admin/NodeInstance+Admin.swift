@@ -17,7 +17,7 @@ extension NodeInstance {
         while let (connection, request) = admin.call({ $0.takeObjectRequest() }) {
             startWork(.bucket(request), for: .admin(connection), into: &directives)
         }
-        let (pages, now) = (monitor.pages, agreed(moment))
+        let (pages, now) = (monitor.read { $0.pages }, agreed(moment))
         let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &directives) }
         if let (connection, steps) = next { start(steps, for: connection, at: moment) }
     }
@@ -86,7 +86,7 @@ extension NodeInstance {
             case .run(let other): start(other, for: connection, at: moment)
             case .runSoon(let other): admin.call { $0.postpone(other, of: connection, at: now) }
             case .beginScrub: history.beginScrub(at: now)
-            case .keepDigests(let groups): monitor.rememberDigests(of: groups)
+            case .keepDigests(let groups): monitor.call { $0.rememberDigests(of: groups) }
             case .keepReadiness(let readiness): admin.call { $0.readiness = readiness }
             case .report:
                 let body = report(at: moment).encoded()

@@ -11,12 +11,14 @@ extension NodeInstance {
     ///   - pages: the operator's page.
     ///   - replicasCount: `replicas` of the configuration file.
     public mutating func beginMonitoring(pages: [StaticPage], replicasCount: Int) {
-        monitor.begin(pages: pages, replicasCount: replicasCount)
+        monitor.call { $0.begin(pages: pages, replicasCount: replicasCount) }
     }
 
     mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {
         let readings = NodeReadings(of: self, at: moment)
-        monitor.sample(readings, logged: logged, plan: plan, replicas: replicas, peers: peers)
+        monitor.call { [plan] in
+            $0.sample(readings, logged: logged, plan: plan, replicas: replicas, peers: peers)
+        }
     }
 
     var state: NodeStatus.State { NodeStatus.State(of: self) }
@@ -26,7 +28,9 @@ extension NodeInstance {
         var report = StatusReport(
             cluster: plan.cluster, node: NodeStatus(readings, plan: plan),
             groups: GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic))
-        report.health = monitor.health(readings, plan: plan, replicas: replicas, peers: peers)
+        report.health = monitor.call { [plan] in
+            $0.health(readings, plan: plan, replicas: replicas, peers: peers)
+        }
         report.holdings = NodeHoldings(of: self)
         return report
     }
@@ -37,19 +41,21 @@ extension NodeInstance {
     mutating func gather(
         _ request: MonitorRequest?, for connection: ConnectionID, at moment: Moment
     ) {
-        let directives = monitor.gather(
-            request, for: connection, plan: plan, tables: tables, peers: peers, at: agreed(moment))
+        let directives = monitor.call { [plan, now = agreed(moment)] in
+            $0.gather(request, for: connection, plan: plan, tables: tables, peers: peers, at: now)
+        }
         carryOutGatherings(directives, at: moment)
     }
 
     mutating func gathered(
         _ partial: RequestResult, for request: RequestID, from node: NodeID, at moment: Moment
     ) {
-        carryOutGatherings(monitor.receive(partial, for: request, from: node), at: moment)
+        let directives = monitor.call { $0.receive(partial, for: request, from: node) }
+        carryOutGatherings(directives, at: moment)
     }
 
     mutating func endLateGatherings(at moment: Moment) {
-        carryOutGatherings(monitor.timeDidAdvance(to: moment.monotonic), at: moment)
+        carryOutGatherings(monitor.call { $0.timeDidAdvance(to: moment.monotonic) }, at: moment)
     }
 
     mutating func sendPartialAnswer(for question: RoutedRequest, to node: NodeID, at moment: Moment)
@@ -62,7 +68,8 @@ extension NodeInstance {
     private mutating func partialAnswer(for question: RoutedRequest, at moment: Moment)
         -> RequestResult
     {
-        monitor.partialAnswer(for: question, of: plan.node, at: agreed(moment).wall)
+        let (node, time) = (plan.node, agreed(moment).wall)
+        return monitor.read { $0.partialAnswer(for: question, of: node, at: time) }
             ?? .done(report(at: moment).encoded())
     }
 

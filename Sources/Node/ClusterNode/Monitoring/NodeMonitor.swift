@@ -21,7 +21,6 @@ struct NodeMonitor: Sendable {
     /// The files of the operator's page.
     private(set) var pages: [StaticPage] = []
     private var isOn = false
-    private var hasMixedVersions = false
     /// `replicas` of the configuration file.
     private var replicasCount = Int.max
     private var history = SampleHistory()
@@ -30,6 +29,7 @@ struct NodeMonitor: Sendable {
     /// The counts of all error codes at the last samples.
     private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
     private var digested: [GroupStatus] = []
+    private var hasMixedVersions = false
     private var overload: OverloadWatch = OverloadWatch()
     private var differingFiles: [Symptom] = []
     private var changes = ChangeWatch()

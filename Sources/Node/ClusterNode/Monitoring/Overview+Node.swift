@@ -22,8 +22,9 @@ extension Gathering {
         if let answer = answer(with: overview) { return answer }
         let groups = GroupStatus.list(
             node.replicas, plan: node.plan, tables: node.tables, at: moment.monotonic)
-        return node.monitor.metrics(
-            NodeReadings(of: node, at: moment), groups: groups, overview: overview, plan: node.plan,
-            replicas: node.replicas)
+        let readings = NodeReadings(of: node, at: moment)
+        return node.monitor.read { [plan = node.plan, replicas = node.replicas] in
+            $0.metrics(readings, groups: groups, overview: overview, plan: plan, replicas: replicas)
+        }
     }
 }
