@@ -1,4 +1,4 @@
-// Preloaded into a node, this gives it a machine whose clocks, disk, memory and speed a check can set.
+// Preloaded into a node, this lets a check set the clocks, disk, memory and speed of its machine.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>

@@ -13,7 +13,7 @@ public enum WorldEvent: Sendable {
     /// A worker takes a step on the node's runs.
     indirect case history(node: Int, processNumber: UInt32, WorkID, HistoryWork)
     /// A worker reports on a step that has not ended.
-    case progress(node: Int, processNumber: UInt32, DiskProgress)
+    indirect case progress(node: Int, processNumber: UInt32, DiskProgress)
     /// A node's process starts.
     case start(node: Int)
     /// The node starts with a configuration that names more nodes.
