@@ -33,11 +33,7 @@ public struct NodeInstance: Sendable {
     var backup = BackupSource()
     var rollback: RollbackGuard
     var peers: PeerLinks
-    var boxedRoster: Boxed<RosterKeeper>
-    var roster: RosterKeeper {
-        _read { yield boxedRoster.value }
-        _modify { yield &boxedRoster.value }
-    }
+    var roster: Boxed<RosterKeeper>
 
     // Replicated state.
     var replicas: ReplicaSet
@@ -55,50 +51,24 @@ public struct NodeInstance: Sendable {
     var blockChecks = BlockChecks()
     var hooks: HookDispatcher
     var sweeps = Boxed(SweepRound())
-    var boxedUpkeep = Boxed(BucketUpkeep())
-    var bucketUpkeep: BucketUpkeep {
-        get { boxedUpkeep.value }
-        _modify { yield &boxedUpkeep.value }
-    }
-    var bucketDirectives: [BucketUpkeep.Directive] = []
+    var bucketUpkeep = Component<BucketUpkeep, BucketUpkeep.Directive>(BucketUpkeep())
     var chatReconciler = ChatReconciler()
-    var boxedReconciler: Boxed<GroupReconciler>
-    var reconciler: GroupReconciler {
-        // With `_read`, unoptimised code of Swift 6.3 releases a copy of `leaders` through the
-        // accessor's freed frame, and crashes.
-        get { boxedReconciler.value }
-        _modify { yield &boxedReconciler.value }
-    }
-    var boxedRebuilder = Boxed(GroupRebuilder())
-    var rebuilder: GroupRebuilder {
-        _read { yield boxedRebuilder.value }
-        _modify { yield &boxedRebuilder.value }
-    }
+    var reconciler: Boxed<GroupReconciler>
+    var rebuilder = Boxed(GroupRebuilder())
     var controller: Component<ControllerInstance, ControllerDirective>?
 
     // Clients.
     var gateway: Component<GatewayInstance, GatewayDirective>
     var coordination: CoordinationServer?
-    var boxedAdmin: Boxed<AdminServer>
-    var admin: AdminServer {
-        _read { yield boxedAdmin.value }
-        _modify { yield &boxedAdmin.value }
-    }
+    var admin: Boxed<AdminServer>
     var treeReads = PendingTreeReads()
-    var boxedAudit: Boxed<AuditQueue>
-    var audit: AuditQueue {
-        _read { yield boxedAudit.value }
-        _modify { yield &boxedAudit.value }
-    }
-    var monitor = NodeMonitor()
+    var audit: Boxed<AuditQueue>
+    var monitor = Boxed(NodeMonitor())
 
     /// The newest ring that this node knows; the plan's until another one comes.
     public internal(set) var ring: Ring
-    /// The shell sets them before operators may ask.
-    public var vitals: NodeVitals {
-        get { storedVitals ?? NodeVitals() }
-        set { storedVitals = newValue }
-    }
+    /// As the shell has measured them last.
+    var vitals: NodeVitals { storedVitals ?? NodeVitals() }
     @OnHeap private var storedVitals: NodeVitals?
     var random: SeededRandom
     /// The life that this node gives its cluster if it is the first controller in format 4.
@@ -155,22 +125,23 @@ public struct NodeInstance: Sendable {
         case .storageOutOfSpace(let token):
             storage.ranOutOfSpace(token, at: moment.monotonic)
             if token.purpose == .history { history.ranOutOfSpace(token, at: moment.monotonic) }
-        case .diskMeasured(let space):
-            storage.measured(space, at: moment.monotonic)
-            tendHistory(at: moment.monotonic)
-            removeLeftovers(at: moment)
-            tendBucket(at: moment)
-            reportPurgeIfFinished(into: &directives)
+        case .diskMeasured(let space): storage.measured(space, at: moment.monotonic)
         case .diskProgressed(let progress): storage.watch.progressed(progress)
         case .workCompleted(let work, let result):
             storage.watch.ended(work)
             handleWork(work, result, at: moment, into: &directives)
-        case .seedResolved(let seed, let count): roster.resolved(seed: seed, addressesCount: count)
+        case .settingsReloaded(let settings):
+            gateway.call { gateway, _ in gateway.change(settings) }
+        case .vitalsMeasured(let vitals): storedVitals = vitals
+        case .sampleRequested(let logged): sample(logged: logged, at: moment)
+        case .seedResolved(let seed, let count):
+            roster.call { $0.resolved(seed: seed, addressesCount: count) }
         case .shutdownRequested: beginStop(at: moment, into: &directives)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed:
             handleClient(event, at: moment, into: &directives)
-        case .peerAccepted, .peerDialled, .peerDialFailed, .peerReceived, .peerBacklog, .peerClosed:
+        case .peerAccepted, .peerDialled, .peerDialFailed, .peerFailedTLS, .peerReceived,
+            .peerBacklog, .peerClosed:
             peers.handle(event, at: moment)
         }
         dispatch(at: moment, into: &directives)
@@ -188,12 +159,14 @@ public struct NodeInstance: Sendable {
 
     mutating func advanceTime(to moment: Moment) {
         let now = moment.monotonic
+        let isUpkeepDue = storage.watch.nextCheck <= now
         watchDisk(at: moment)
         peers.timeDidAdvance(to: moment)
         rollback.timeDidAdvance(to: now)
         callIfNeeded(at: now)
         history.timeDidAdvance(to: now)
         backup.timeDidAdvance(to: now)
+        // A flag and no argument, because almost every event of the store may begin a merge.
         history.isMergingPaused = backup.isOpen
         sendLogReports(at: moment)
         for piece in storage.takePiecesThatFit() { drive(piece.group, piece.event, at: moment) }
@@ -212,13 +185,23 @@ public struct NodeInstance: Sendable {
             observations.append(.clockOff(milliseconds: milliseconds))
         }
         reconcileGroups(at: moment)
-        answerOperators(reconciler.changes.timeDidAdvance(to: now))
+        answerOperators(reconciler.call { $0.changes.timeDidAdvance(to: now) })
         expireTreeReads(at: now)
         endLateGatherings(at: moment)
-        admin.timeDidAdvance(to: now)
+        admin.call { $0.timeDidAdvance(to: now) }
         tellGatewayReadiness()
         renewSubscriptions(at: now)
+        if isUpkeepDue { doUpkeep(at: moment) }
         leaveIfDue(at: moment)
+    }
+
+    /// Runs once a second, with the check of the `DiskWatch`, so it needs no wake-up of its own.
+    /// It goes by the last known space, because measurements of the disk may fail or hang.
+    private mutating func doUpkeep(at moment: Moment) {
+        tendHistory(at: moment.monotonic)
+        removeLeftovers(at: moment)
+        tendBucket(at: moment)
+        reportPurgeIfFinished()
     }
 
     /// The turn is over: everything that it collected leaves.
@@ -230,7 +213,7 @@ public struct NodeInstance: Sendable {
         leaveIfDue(at: moment)
         askCoordinationBarrier(at: moment)
         askForBlocks(at: moment)
-        if boxedRoster.read({ $0.hasDirectives }) { carryOutRoster(at: moment, into: &directives) }
+        if roster.read({ $0.hasDirectives }) { carryOutRoster(at: moment, into: &directives) }
         dispatch(at: moment, into: &directives)
         (replicas.isAsked, replicas.isOverloaded) = (false, false)
         if !replicas.queuedGroups.isEmpty {
@@ -277,7 +260,7 @@ public struct NodeInstance: Sendable {
         for group in buffers.groups {
             let clock = peers.clock(for: router.voters(of: group), at: moment)
             drive(group, .turnEnded(clock: clock), at: moment)
-            monitor.beginTiming(group, replicas: replicas, at: moment.monotonic)
+            monitor.call { $0.beginTiming(group, replicas: replicas, at: moment.monotonic) }
         }
     }
 
@@ -308,7 +291,7 @@ public struct NodeInstance: Sendable {
         consider("disk", storage.watch.nextCheck)
         consider("peers", peers.nextDeadline)
         consider("rollback", rollback.nextDeadline)
-        consider("roster", stopping == nil ? boxedRoster.read { $0.nextDeadline } : nil)
+        consider("roster", stopping == nil ? roster.read { $0.nextDeadline } : nil)
         consider("history", history.nextDeadline)
         consider("backup", backup.nextDeadline)
         consider("log report", rollback.nextReport)
@@ -341,11 +324,11 @@ public struct NodeInstance: Sendable {
             consider("revocations", revocations.nextDeadline)
         }
         consider("delivery", delivery.nextDeadline)
-        consider("leaderships", isReady && stopping == nil ? reconciler.nextCheck : nil)
-        consider("changes", reconciler.changes.nextDeadline)
-        consider("admin", boxedAdmin.read { $0.nextDeadline })
+        consider("leaderships", isReady && stopping == nil ? reconciler.read { $0.nextCheck } : nil)
+        consider("changes", reconciler.read { $0.changes.nextDeadline })
+        consider("admin", admin.read { $0.nextDeadline })
         consider("tree reads", treeReads.nextDeadline)
-        consider("gatherings", monitor.nextDeadline)
+        consider("gatherings", monitor.read { $0.nextDeadline })
         consider("stop", nextStopDeadline)
     }
 }

@@ -148,6 +148,7 @@ extension NodeInstance {
         followDelays(at: moment.monotonic)
         if isReady, stopping == nil {
             storage.probeIfIdle(at: moment.monotonic)
+            if storage.watch.wantsReadProbe { history.probeDisk() }
             storage.confirmIfIdle(at: moment.monotonic)
         }
         for late in work.takeLateReadings(storage.watch) {
@@ -207,7 +208,7 @@ extension NodeInstance {
     }
 
     mutating func offerLeaderships(at moment: Moment) {
-        let (leaders, now) = (reconciler.leaders, moment.monotonic)
+        let (leaders, now) = (reconciler.read { $0.leaders }, moment.monotonic)
         reconcile(replicas.groups, by: { leaders.stepBack(in: $0, at: now) }, at: moment)
     }
 
