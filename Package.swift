@@ -261,7 +261,7 @@ let modules: [Module] = [
         name: "FaultTesting", subject: .faultSuites, kind: .test,
         uses: [
             "Configuration", "ClientCore", "AdminWire", "ChatWire", "HTTPWire", "Placement",
-            "ChatTypes", "Base",
+            "SystemIO", "ChatTypes", "Base",
         ]),
     Module(
         name: "simulate", subject: .faultSuites, kind: .test,

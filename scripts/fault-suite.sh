@@ -3,6 +3,8 @@
 set -euo pipefail
 root="$(dirname "$(dirname "$(realpath "${BASH_SOURCE[0]}")")")"
 suite="$(basename "$(realpath "$0")")"
+# The programs may lie outside the checkout, and run in the user's folder.
+export ROOKERY_PLANS="$root/ChaosTests/Plans"
 
 fail() {
     echo "scripts/$suite: $1" >&2
@@ -26,16 +28,31 @@ read_arguments() {
     done
     [[ -z "$wants_help" ]] || show_help
     # The program begins with this when it prints a command that repeats a run.
-    export ROOKERY_LAUNCHER="scripts/$suite${debug_flag:+ $debug_flag}${is_built:+ --built}"
+    local script="scripts/$suite"
+    [[ "$(pwd -P)" == "$root" ]] || script="$(printf %q "$root")/$script"
+    export ROOKERY_LAUNCHER="$script${debug_flag:+ $debug_flag}${is_built:+ --built}"
     if [[ -n "$is_built" && -n "${ROOKERY_PROGRAMS:-}" ]]; then
         ROOKERY_LAUNCHER="ROOKERY_PROGRAMS=$(printf %q "$ROOKERY_PROGRAMS") $ROOKERY_LAUNCHER"
     fi
 }
 
-# Help never waits for a build.
-show_help() {
+show_usage() {
     sed --quiet '2,/^set /{/^#/s/^# \{0,1\}//p}' "$root/scripts/$suite"
     echo
+}
+
+# The list of plans to try first never waits for a build either.
+show_first_plans() {
+    is_built=1
+    choose_folder
+    [[ ! -x "$folder/$suite" ]] || exec "$folder/$suite"
+    show_usage >&2
+    fail "begin with the example above. After the first build, this lists more plans to try"
+}
+
+# Help never waits for a build.
+show_help() {
+    show_usage
     is_built=1
     choose_folder
     [[ ! -x "$folder/$suite" ]] || exec "$folder/$suite" "${arguments[@]}" --help

@@ -1,4 +1,5 @@
 import Base
+import FaultTesting
 import Glibc
 import SystemIO
 
@@ -6,6 +7,7 @@ import SystemIO
 enum ChaosCommand {
     private static let help = """
         usage: chaos PLAN... [OPTIONS]        run plans, by name or from a file
+               chaos                          print a dozen plans to try first
                chaos all [OPTIONS]            run every plan that comes with chaos
                chaos check FOLDER             check a run again, from its files alone
                chaos export --elle FOLDER     print its history for elle-cli --model list-append
@@ -15,13 +17,22 @@ enum ChaosCommand {
 
         chaos starts a cluster on loopback, lets clients chat, and harms the nodes as the plan says.
         Then it checks all that the clients saw, and writes a history and a report. It needs no
-        root, and touches only its own folder and processes. This is a plan:
+        root, and touches only its own folder and processes. This is a plan; save it as my.json5,
+        and run "chaos my.json5". The simulator takes the same file.
 
           { nodes: 3, faultSeconds: 30, filePercent: 10,
             steps: [{ at: 5, do: "diskStall", on: "leader of g100", seconds: 15 }],
             nemeses: ["powerOffOne", "oneWay"] }
 
+        A step is one fault, `at` so many seconds. `on` is a node such as "n2", a list of nodes,
+        "leader of g100", "follower of g100", "minority" or "all". g100 is the first group of
+        replicas that stores messages. A nemesis is a kind of fault. Those in `nemeses` strike at
+        random times.
+
         options:
+          --config FILE   run on a temporary copy of this cluster's shape and settings. The file's
+                          hosts, data, secrets and outside services stay untouched
+          --plan PLAN     the same as PLAN
           --seed N        draw faults and operations from this seed; their timing still varies
           --minutes M     repeat the plans with further seeds until M minutes have passed
           --seconds S     replace faultSeconds, in plans without steps
@@ -45,7 +56,12 @@ enum ChaosCommand {
 
     private static func status(_ arguments: [String]) -> Int32 {
         guard let first = arguments.first else {
-            StandardError.write(help)
+            do throws(PlanFailure) {
+                StandardError.write(try PlanLibrary(for: .chaos).introduction())
+            } catch {
+                // An installation may lack the plans.
+                StandardError.write("chaos: \(error)\n\n\(help)")
+            }
             return 2
         }
         if SuiteArguments.Suite(rawValue: first) != nil { return SuiteCommand.run(arguments) }

@@ -1,3 +1,4 @@
+import FaultTesting
 import Settings
 
 /// The parsed command line.
@@ -44,8 +45,9 @@ struct Options {
     var mode = Mode.run
     var plan = "everything"
     var subject = Subject.cluster
-    /// Whether `--plan` was given.
-    var hasPlan = false
+    /// The plans that the command line names. `plan` is the one that runs.
+    private(set) var plans: [String] = []
+    var hasPlan: Bool { !plans.isEmpty }
     var seeds: ClosedRange<UInt64> = 1...1
     /// Distance between seeds, since workers share a range of seeds.
     var stride: UInt64 = 1
@@ -66,13 +68,24 @@ struct Options {
     /// Whether runs call `checkInvariants` of state machines, history stores and tables.
     var checksInvariants: Bool { !skipsInvariants && planted?.needsInvariants != false }
 
-    static let usage = """
-        simulate: runs a whole cluster, one replicated log, or one node's log or runs, with a
-        virtual network, disk and clock, all from a seed.
+    /// Whether several plans run, one after the other.
+    var isSeries: Bool { plans.count > 1 || plans == ["all"] }
 
-          --seed N           one seed, decimal or 0x...
+    static let usage = """
+        usage: simulate PLAN... [OPTIONS]   run plans, by name or from a file
+               simulate all [OPTIONS]       run every plan that the simulator can run
+               simulate                     print a dozen plans to try first, and run "everything"
+
+        simulate runs a whole cluster in one process, with a virtual network, disks and clocks.
+        Clients chat, the plan's faults strike, and checkers test the cluster's guarantees. All that
+        is random comes from one number, the seed, so the same seed repeats a run exactly.
+
+        It takes the same plans as chaos. "scripts/chaos --help" shows how to write one, and
+        "scripts/chaos --list" describes all plans and faults.
+
+          --seed N           one seed, decimal or 0x... (default: 1)
           --seeds A..B       all seeds from A to B, with a process for each processor
-          --plan NAME|FILE   a plan of ChaosTests/Plans (default: everything), or a file
+          --plan PLAN        the same as PLAN (default: everything)
           --raft             one replicated log in many configurations: faster, needs no plan
           --log              one node's write-ahead log and its disk: faster still
           --history          one node's runs, with a crash at every point of a scenario
@@ -88,20 +101,22 @@ struct Options {
                              search (default: 2,000 seeds for logs, 1,000 for clusters, and
                              5,000 for a fault that needs a rare kind of slowness)
           --only NAME        with --planted-faults: only this fault; repeat it for several
-          --list             print all nemeses and planted faults
+          --list             print the names of all plans, nemeses and planted faults
           --help             print this
           --version          print the version
 
         Planted faults need a build with ROOKERY_PLANTED_FAULTS=1 in its environment.
         Exit code: 0 if all seeds passed (with --plant: if the fault was found), 1 if not, 2 for a
-        wrong command line.
+        wrong plan or command line.
 
-        Examples: simulate --plan everything --seeds 1..100
+        Examples: simulate leader_kills
+                  simulate my.json5 --seeds 1..100
                   simulate --raft --seeds 1..5000
         """
 
     init(_ arguments: [String]) throws(OptionsFailure) {
         var rest = arguments[...]
+        var config: String?
         while let argument = rest.popFirst() {
             switch argument {
             case "--seed":
@@ -111,9 +126,8 @@ struct Options {
             case "--seeds":
                 seeds = try Self.range(rest.popFirst(), argument)
                 hasSeeds = true
-            case "--plan":
-                plan = try Self.value(rest.popFirst(), argument)
-                hasPlan = true
+            case "--plan": plans.append(try Self.value(rest.popFirst(), argument))
+            case "--config": config = try Self.value(rest.popFirst(), argument)
             case "--raft": subject = .raft
             case "--log": subject = .log
             case "--history": subject = .history
@@ -135,10 +149,20 @@ struct Options {
             case "--version": mode = .version
             case "--worker": isWorker = true
             case "--stride": stride = max(1, try Self.number(rest.popFirst(), argument))
+            case _ where !argument.hasPrefix("-"): plans.append(argument)
             default: throw OptionsFailure(message: "unknown option \(argument); see --help")
             }
         }
-        if into != nil, mode != .run || subject != .cluster || seeds.lowerBound < seeds.upperBound {
+        plan = plans.last ?? plan
+        if let config, mode != .help {
+            let words: [String] = ["--config", config] + (hasPlan ? plans : ["leader_kills"])
+            throw OptionsFailure(
+                message: "the simulator draws its own settings, so it has no --config. To test"
+                    + " that cluster, run: \(FaultSuite.chaos.command) "
+                    + words.map(\.shellWord).joined(separator: " "))
+        }
+        let isOneRun: Bool = seeds.lowerBound == seeds.upperBound && !isSeries
+        if into != nil, mode != .run || subject != .cluster || !isOneRun {
             throw OptionsFailure(message: "--into needs one seed of one plan")
         }
     }

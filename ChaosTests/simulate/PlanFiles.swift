@@ -7,17 +7,33 @@ import Glibc
 enum PlanFiles {
     /// Loads a plan by its name or by the path of its file.
     static func plan(_ name: String) throws(OptionsFailure) -> FaultPlan {
-        let isPath = name.contains("/") || name.hasSuffix(".json") || name.hasSuffix(".json5")
-        var path = isPath ? name : "\(root())ChaosTests/Plans/\(name).json"
-        if !isPath, access(path + "5", R_OK) == 0 { path += "5" }
-        guard access(path, F_OK) == 0 else {
-            throw OptionsFailure(message: "no plan at \(path)")
-        }
-        do throws(PlanFailure) {
-            let plan = try FaultPlan(name: name, at: path, file: path)
-            let problems = Nemesis.problems(of: plan)
-            guard problems.isEmpty else { throw PlanFailure(file: path, problems) }
+        try withLibrary { library throws(PlanFailure) in
+            let plan: FaultPlan = try library.plan(name)
+            let problems: [PlanFailure.Problem] = plan.problemsInSimulator
+            guard problems.isEmpty else {
+                throw FaultSuite.simulate.refusal(of: plan, file: name, problems)
+            }
             return plan
+        }
+    }
+
+    /// The plans that come with Rookery and that the simulator can run.
+    static func names() throws(OptionsFailure) -> [String] {
+        try withLibrary { library throws(PlanFailure) in
+            var names: [String] = []
+            for name in try library.names() where try library.plan(name).problemsInSimulator.isEmpty
+            {
+                names.append(name)
+            }
+            return names
+        }
+    }
+
+    static func withLibrary<Value>(_ body: (PlanLibrary) throws(PlanFailure) -> Value)
+        throws(OptionsFailure) -> Value
+    {
+        do throws(PlanFailure) {
+            return try body(try PlanLibrary(for: .simulate))
         } catch {
             throw OptionsFailure(message: "\(error)")
         }
@@ -33,7 +49,10 @@ enum PlanFiles {
 
     /// All regressions, sorted by file name.
     static func regressions() throws(OptionsFailure) -> [Regression] {
-        let folder = "\(root())ChaosTests/Regressions"
+        let found: String? = try withLibrary { $0.pathInCheckout("ChaosTests/Regressions") }
+        guard let folder = found else {
+            throw OptionsFailure(message: "--regressions needs a checkout with ChaosTests")
+        }
         var regressions: [Regression] = []
         for file in names(in: folder) where file.hasSuffix(".json") {
             let path = "\(folder)/\(file)"
@@ -53,16 +72,6 @@ enum PlanFiles {
                 Regression(file: file, plan: plan, seed: try Options.number(seed, path)))
         }
         return regressions
-    }
-
-    /// Relative path from the working directory to the source tree; empty if both are the same.
-    private static func root() -> String {
-        var prefix = ""
-        for _ in 0..<8 {
-            if access("\(prefix)ChaosTests/Plans", R_OK) == 0 { return prefix }
-            prefix += "../"
-        }
-        return ""
     }
 
     private static func contents(of path: String) throws(OptionsFailure) -> Bytes {

@@ -10,10 +10,13 @@ struct SeedReport {
     let tail: [String]
     var growth: [GrowthCase] = []
     var checked: [CheckedCase: Int] = [:]
+    var faults: [(at: WorldTime, step: PlanStep)] = []
+    var findings: [Finding] = []
 
     init(_ result: SimulationResult) {
         growth = result.growth
         checked = result.checked
+        (faults, findings) = (result.faults, result.allFindings)
         violations = result.violations
         traceHash = result.traceHash
         tail = result.tail

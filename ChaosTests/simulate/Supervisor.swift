@@ -26,12 +26,12 @@ struct Supervisor {
     private var simulatedNanoseconds: Int64 = 0
     private var acceptedCount = 0
     private var faultsCount = 0
-    private var coordinationCount: Int64 = 0
     private var eventsCount: Int64 = 0
     /// How often the seeds that passed reached each case of growth, by its name; only for lookups.
     private var reached: [String: Int] = [:]
     /// The same for each `CheckedCase`.
     private var checked: [String: Int] = [:]
+    private var tables: SearchReport = SearchReport()
     private let began: timespec
     private let workersCount: UInt64
 
@@ -119,7 +119,7 @@ struct Supervisor {
         case "bad": note(seed, words.count > 2 ? String(words[2]) : "")
         case "tail": note(seed, "  | " + (words.count > 2 ? String(words[2]) : ""))
         case "end": workers[index].isSeedDone = true
-        default: print(line)
+        default: if !tables.take(line) { print(line) }
         }
     }
 
@@ -132,13 +132,12 @@ struct Supervisor {
     }
 
     private mutating func count(_ numbers: [Int64]) {
-        guard numbers.count >= 7 else { return }
+        guard numbers.count >= 5 else { return }
         seedsCount += 1
         simulatedNanoseconds += numbers[0]
         eventsCount += numbers[1]
         acceptedCount += Int(numbers[2])
         faultsCount += Int(numbers[4])
-        coordinationCount += numbers[6]
     }
 
     /// Handles the end of a worker, which has finished or trapped.
@@ -161,22 +160,48 @@ struct Supervisor {
 
     // MARK: Reporting
 
+    /// The faults, the checks, the verdict, and the commands that repeat the failed seeds.
     func report() {
-        // The script passes on the flags that chose this build.
-        let launcher = getenv("ROOKERY_LAUNCHER").map { String(cString: $0) } ?? "scripts/simulate"
+        let all: Int = seedsCount + findings.count
+        for table in tables.tables(seedsCount: all, violations: violations) { print(table.text) }
+        reportCoverage()
         for finding in findings {
             print("seed \(finding.seed) failed:")
             for line in finding.lines { print("  \(line)") }
-            let kind = options.subject.options(plan: options.plan).joined(separator: " ")
-            var hint = "REPRODUCE  \(launcher) \(kind) --seed 0x"
-            hint += String(finding.seed, radix: 16, uppercase: true)
+            print("")
+        }
+        if seedsCount > 0 { print(effort) }
+        print(sentence)
+        for finding in findings {
+            let kind = options.subject.options(plan: options.plan).map(\.shellWord)
+            var hint = "REPRODUCE  \(FaultSuite.simulate.command) \(kind.joined(separator: " "))"
+            hint += " --seed 0x" + String(finding.seed, radix: 16, uppercase: true)
             if let planted = options.planted { hint += " --plant \(planted)" }
             if options.skipsInvariants { hint += " --no-invariants" }
             print(hint)
         }
+    }
+
+    var sentence: String {
+        let all: Int = seedsCount + findings.count
+        let sentence: VerdictSentence = VerdictSentence(
+            runs: all == 1 ? "a run" : "the runs of \(all.counting("seed"))",
+            faultsCount: max(faultsCount, tables.faultsCount))
+        guard findings.isEmpty else { return sentence.failed(with: violations) }
+        let work: String = options.subject == .cluster ? "acknowledged message" : "write"
+        return sentence.passed(with: acceptedCount.counting(work))
+    }
+
+    /// The first one of each seed that failed.
+    private var violations: [Violation] {
+        findings.map { Violation($0.checker, $0.lines.first ?? "") }
+    }
+
+    private func reportCoverage() {
+        var lines: [String] = []
         if !reached.isEmpty {
             let counts = GrowthCase.all.map { "\($0.name) \(reached[$0.name] ?? 0)" }
-            print("reached: " + counts.joined(separator: ", "))
+            lines.append("reached: " + counts.joined(separator: ", "))
         }
         let hasCorrespondents = CheckedCase.required.contains { checked[$0.rawValue] ?? 0 > 0 }
         let hasBucket = checked[CheckedCase.bucketRequests.rawValue] ?? 0 > 0
@@ -184,22 +209,24 @@ struct Supervisor {
             checked[$0.rawValue] ?? 0 > 0
                 || hasCorrespondents && CheckedCase.ofCorrespondents.contains($0)
                 || hasBucket && CheckedCase.ofBuckets.contains($0)
-        }
+        }.filter { !SimulationResult.casesInFindings.contains($0) }
         if !cases.isEmpty {
-            print(
+            lines.append(
                 "checked: "
                     + cases.map { "\($0) \(checked[$0.rawValue] ?? 0)" }.joined(separator: ", "))
         }
+        guard !lines.isEmpty else { return }
+        print("How often the seeds that passed met special situations. These are no failures:")
+        print(lines.joined(separator: "\n") + "\n")
+    }
+
+    private var effort: String {
         let seconds = max(0.001, Self.seconds(from: began, to: Self.now()))
-        let runs = options.isOnce ? "once" : "twice"
         let perMinute = Double(seedsCount) / seconds * 60
         let hours = Double(simulatedNanoseconds) * (options.isOnce ? 1 : 2) / 3.6e12
-        print(
-            "\(seedsCount) seeds passed (each \(runs)), \(findings.count) failed;"
-                + " \(faultsCount) faults, \(eventsCount) events, \(acceptedCount) writes accepted,"
-                + " \(coordinationCount) coordination requests answered;"
-                + " \(Int(perMinute)) seeds and \(Self.oneDigit(hours / seconds * 60))"
-                + " simulated hours a minute")
+        return "\(seedsCount.counting("seed")) passed with \(Int(eventsCount).counting("event")),"
+            + " at \(Int(perMinute)) seeds and \(Self.oneDigit(hours / seconds * 60))"
+            + " simulated hours a minute."
     }
 
     private static func oneDigit(_ number: Double) -> String {

@@ -31,6 +31,8 @@ struct Worker {
 
     private func run(seed: UInt64) -> Bool {
         let result = simulate(seed, options.isVerbose ? .everything : .hashOnly)
+        let lines: [String] = SearchReport.lines(of: result, seed: seed)
+        if !lines.isEmpty { report(lines.joined(separator: "\n")) }
         if !options.isOnce, result.violations.isEmpty {
             let again = simulate(seed, .hashOnly)
             if again.traceHash != result.traceHash {

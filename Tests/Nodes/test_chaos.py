@@ -97,7 +97,9 @@ class Chaos(unittest.TestCase):
     def test_a_zone_that_the_status_does_not_need_is_killed_at_the_end(self):
         steps = [{"at": 0, "do": "loseDomain", "on": 2, "value": 1, "seconds": 1}]
         keys = {"nodes": 4, "zones": 3, "faultSeconds": 1, "steps": steps}
-        self.expect(self.run_plan(keys), 0, "chats without zone z1")
+        result = self.run_plan(keys)
+        self.expect(result, 0, "chats without zone z1")
+        self.assertIn("the cluster can lose zone z1. Killing it", result.stderr)
         self.expect(chaos("check", self.into), 0, "chats without zone z1")
 
         history = self.into / "history.jsonl"

@@ -137,6 +137,11 @@ class FaultSuites(Checkout):
             self.assertIn("leave out --built", self.say(f"scripts/{suite} --built", 2))
             self.assertIn("leave out --quick", self.say(f"scripts/{suite} --quick --plant a", 2))
 
+    def test_chaos_without_arguments_waits_for_no_build(self):
+        self.assertIn("scripts/chaos --quick power_cuts", self.say("scripts/chaos", 2))
+        self.add_echo(".build-quick/debug/chaos")
+        self.assertIn(".build-quick/debug/chaos", self.say("scripts/chaos"))
+
     def test_the_flags_choose_the_build(self):
         self.add_echo("scripts/build")
         for folder in [".build/release", ".build-quick/debug", ".build-edit/debug", "other"]:

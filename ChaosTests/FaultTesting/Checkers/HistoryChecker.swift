@@ -9,13 +9,17 @@ public enum HistoryChecker {
     /// of the running cluster itself.
     ///
     /// - Parameter stepsMaximum: bounds the search for an order of one chat's operations.
+    /// - Returns: what each checker has looked at.
+    @discardableResult
     public static func check(
         _ history: History, stepsMaximum: Int = 5_000_000, into violations: inout [Violation]
-    ) {
-        for finding in afterwards(history, stepsMaximum) {
+    ) -> [Finding] {
+        let (ofChats, ofCalls) = (afterwards(history, stepsMaximum), Verdict.ofCalls(history))
+        for finding in ofChats {
             violations += finding.violations + finding.doubts.map { Violation(finding.checker, $0) }
         }
-        violations += Verdict.ofCalls(history).flatMap(\.violations)
+        violations += ofCalls.flatMap(\.violations)
+        return ofChats + live(history) + ofCalls
     }
 
     /// One finding for each checker, also for those that ran while the history grew.

@@ -6,15 +6,8 @@ extension FaultPlan {
             return [problem(with: "nodes", "\"holdLink\" needs three nodes or more")]
         }
         return held.compactMap { step in
-            let needs: String
-            if let on = step.on, on != on.group.map(PlanStep.Target.leader) {
-                needs = "a leader in \"on\", such as \"leader of g100\""
-            } else if !(0...1).contains(step.value ?? 0) {
-                needs = "a \"value\" of 0 or 1"
-            } else {
-                return nil
-            }
-            return PlanFailure.Problem(line: step.line, "\"holdLink\" needs \(needs)")
+            guard let on = step.on, on != on.group.map(PlanStep.Target.leader) else { return nil }
+            return step.mistake("needs a leader in \"on\", such as \"leader of g100\"")
         }
     }
 }

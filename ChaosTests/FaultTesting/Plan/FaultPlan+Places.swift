@@ -19,6 +19,7 @@ extension FaultPlan {
     /// The place of each node. Every host has a node and every zone a host, as far as there are
     /// enough. Without `hosts` each node has its own, and without `zones` each host has.
     public func places(_ chance: Chance) -> [NodePlace] {
+        if let shape { return shape.places }
         var random = chance.stream(.settings).stream(2)
         func deal(_ count: Int, into sets: Int) -> [Int] {
             (0..<count).map { index in

@@ -21,7 +21,10 @@ public struct FaultPlan: Sendable {
     /// Seconds in which the cluster must recover after the faults.
     public var healSeconds: Int64 = 30
     public var nodes = 3
-    /// How many of them are added to the configuration while the others serve.
+    /// The cluster that replaces the plan's own. It has set `nodes` and `shards`, and is not part
+    /// of the plan's text.
+    public internal(set) var shape: ClusterShape?
+    /// How many of the nodes are added to the configuration while the others serve.
     public var lateNodes = 0
     /// How many message groups the operator splits at most.
     public var splits = 0

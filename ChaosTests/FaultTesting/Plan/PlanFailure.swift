@@ -12,6 +12,8 @@ public struct PlanFailure: Error, Sendable, CustomStringConvertible {
 
     public let file: String
     public let problems: [Problem]
+    /// A last line that says how to go on.
+    public var advice: String?
 
     public init(file: String, _ problems: [Problem]) {
         self.file = file
@@ -19,8 +21,8 @@ public struct PlanFailure: Error, Sendable, CustomStringConvertible {
     }
 
     public var description: String {
-        problems.map { "\(file)\($0.line.map { ":\($0)" } ?? ""): \($0.message)" }
-            .joined(separator: "\n")
+        let lines = problems.map { "\(file)\($0.line.map { ":\($0)" } ?? ""): \($0.message)" }
+        return (lines + [advice].compactMap(\.self)).joined(separator: "\n")
     }
 }
 

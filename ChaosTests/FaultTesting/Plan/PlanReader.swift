@@ -7,19 +7,25 @@ extension FaultPlan {
 
     /// Reads a plan from a file or a pipe.
     ///
-    /// - Parameter file: what errors call it.
-    public init(name: String, at path: String, file: String) throws(PlanFailure) {
+    /// - Parameters:
+    ///   - file: what errors call it.
+    ///   - shape: replaces the plan's own cluster.
+    public init(name: String, at path: String, file: String, on shape: ClusterShape? = nil)
+        throws(PlanFailure)
+    {
         let bytes: [UInt8]
         do throws(FileAccess.Failure) {
             bytes = try FileAccess.read(path, bytesMaximum: Self.fileBytesMaximum)
         } catch {
             throw PlanFailure(file: file, [.init(line: nil, error.message)])
         }
-        try self.init(name: name, bytes, file: file)
+        try self.init(name: name, bytes, file: file, on: shape)
     }
 
     /// Parses a plan, which is JSON5. Missing keys keep their defaults; unknown keys are errors.
-    public init(name: String, _ bytes: [UInt8], file: String) throws(PlanFailure) {
+    public init(name: String, _ bytes: [UInt8], file: String, on shape: ClusterShape? = nil)
+        throws(PlanFailure)
+    {
         let value: LocatedValue
         do throws(JSON5Failure) {
             value = try JSON5Reader.read(bytes)
@@ -32,6 +38,7 @@ extension FaultPlan {
         var reader = PlanReader(
             plan: FaultPlan(name: name), root: ObjectReader(members, name: nil, line: value.line))
         for member in members { reader.plan.lines[member.key] = member.line }
+        reader.plan.shape = shape
         reader.read()
         let problems = reader.root.problems.map { PlanFailure.Problem(line: $0.line, $0.message) }
         guard problems.isEmpty else { throw PlanFailure(file: file, problems) }
@@ -53,6 +60,7 @@ private struct PlanReader {
     mutating func read() {
         plan.story = root.textIfAny("story") ?? ""
         for key in PlanKey.all { read(key) }
+        if let shape = plan.shape { adopt(shape) }
         if let probability = root.numberIfAny("smallLimitsProbability", 0...1) {
             plan.smallLimitsProbability = probability
         }
@@ -84,6 +92,16 @@ private struct PlanReader {
         if plan.hasReaders { checkReaders() }
         if plan.hasPhones { checkPhones() }
         if plan.hasPush, plan.scenes == 0 { refuse("push", "needs \"scenes\"") }
+    }
+
+    /// Steps and all rules are then checked against this cluster.
+    private mutating func adopt(_ shape: ClusterShape) {
+        if plan.lateNodes > 0 {
+            refuse("lateNodes", "adds nodes, which the cluster's file does not describe")
+        }
+        (plan.nodes, plan.lateNodes, plan.shards) = (shape.nodes.count, 0, shape.shardsCount)
+        plan.zones = plan.hasRegions && shape.zones.count == 3 ? 3 : 0
+        (plan.hosts, plan.isUneven) = (0, false)
     }
 
     /// The senders' tokens and ids must not expire. Other scripted users do not expect a check
@@ -213,9 +231,11 @@ private struct PlanReader {
     }
 
     private mutating func kind(named name: String, line: Int) -> NemesisKind? {
-        if let kind = NemesisKind(rawValue: name) { return kind }
-        let guess = NearestWord.guess(name, among: NemesisKind.allCases.map(\.rawValue))
-        let hint = guess.map { " (did you mean \"\($0)\"?)" } ?? "; see chaos --list"
+        if let kind = NemesisKind(spelled: name) { return kind }
+        let guesses: [String] = NemesisKind.guesses(for: name).map { "\"\($0)\"" }
+        let hint: String =
+            guesses.isEmpty
+            ? "; see chaos --list" : " (did you mean \(guesses.joined(separator: " or "))?)"
         root.report(line, "unknown nemesis \(JSONValue.text(name).json)\(hint)")
         return nil
     }
@@ -229,7 +249,7 @@ private struct PlanReader {
             }
             guard let kind = kind(named: name, line: element.line) else { continue }
             plan.nemeses?.append(kind)
-            plan.lines[name] = element.line
+            plan.lines[kind.rawValue] = element.line
         }
     }
 
@@ -306,21 +326,30 @@ private struct PlanReader {
         return words
     }
 
+    /// A node is `2`, `"2"` or `"n2"`.
+    private static func nodeNumber(_ element: LocatedValue) -> Int64? {
+        if case .integer(let number) = element.content { return number }
+        guard case .text(let text) = element.content else { return nil }
+        return Int64(text.lowercased().hasPrefix("n") ? text.dropFirst() : text[...])
+    }
+
     private func target(_ key: String, _ reader: inout ObjectReader) -> PlanStep.Target? {
         guard let member = reader.member(key) else { return nil }
         var elements = [member.value]
         if case .list(let list) = member.value.content { elements = list }
         let nodes = elements.compactMap { element -> NodeID? in
-            guard case .integer(let number) = element.content, 1...Int64(plan.nodes) ~= number
-            else { return nil }
+            guard let number = Self.nodeNumber(element), 1...Int64(plan.nodes) ~= number else {
+                return nil
+            }
             return NodeID(UInt16(number))
         }
         if !nodes.isEmpty, Set(nodes).count == elements.count { return .nodes(nodes) }
         guard case .text(let text) = member.value.content, let target = PlanStep.Target(text) else {
             reader.report(
                 member.line,
-                "\"\(key)\" must be a node of 1 to \(plan.nodes), a list of different ones,"
-                    + " \"leader of g100\", \"follower of g100\", \"minority\" or \"all\"")
+                "\"\(key)\" must be a node of 1 to \(plan.nodes), such as 1 or \"n1\", a list of"
+                    + " different ones, \"leader of g100\", \"follower of g100\", \"minority\" or"
+                    + " \"all\"")
             return nil
         }
         let followsSplit = plan.steps.contains { [.splitGroups, .splitAccounts].contains($0.kind) }

@@ -1,4 +1,5 @@
 public import Base
+import Placement
 
 /// One fault, or one step of an operator, at a fixed time.
 public struct PlanStep: Hashable, Sendable {
@@ -28,15 +29,19 @@ public struct PlanStep: Hashable, Sendable {
             }
         }
 
-        /// Parses all forms but the numbers of nodes.
+        /// Parses all forms but the nodes. `leader` and `follower` alone mean the first message
+        /// group.
         init?(_ text: String) {
-            let words = text.split(separator: " ")
+            let words = text.lowercased().split(separator: " ")
             let number = words.last.flatMap { UInt32($0.hasPrefix("g") ? $0.dropFirst() : $0) }
+            let first: ReplicaGroupID = GroupNumbers.messages(of: ShardID(0))
             switch (words.dropLast(), number.map(ReplicaGroupID.init(rawValue:))) {
             case (["leader", "of"], let group?): self = .leader(of: group)
             case (["follower", "of"], let group?): self = .follower(of: group)
-            case ([], nil) where text == "minority": self = .minority
-            case ([], nil) where text == "all": self = .all
+            case ([], nil) where words == ["leader"]: self = .leader(of: first)
+            case ([], nil) where words == ["follower"]: self = .follower(of: first)
+            case ([], nil) where words == ["minority"]: self = .minority
+            case ([], nil) where words == ["all"]: self = .all
             default: return nil
             }
         }

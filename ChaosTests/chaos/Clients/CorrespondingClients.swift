@@ -45,6 +45,6 @@ final class CorrespondingClients: RunPart {
             }
         }
         _ = run.history.begin(CorrespondentsRecord.call(users.checked, at: run.now))
-        run.say("the correspondents have ended")
+        run.say("the users who try expiry, threads and a sealed chat have finished")
     }
 }

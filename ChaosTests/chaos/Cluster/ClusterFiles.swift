@@ -1,4 +1,5 @@
 import Base
+import FaultTesting
 import Placement
 import SystemIO
 
@@ -28,6 +29,8 @@ struct ClusterFiles {
         var sections: [String] = []
         /// Sections that replace the draft's settings.
         var settings: String?
+        /// What the reader has in place of the plan's settings.
+        var ownSettings: [FaultPlan.Setting] = []
         /// Another number of message groups than the cluster has.
         var shardsCount: Int?
         /// The nodes through which the reader joins.
@@ -66,7 +69,8 @@ struct ClusterFiles {
             } else {
                 self.folder = try Folder.temporary(prefix: "rookery-chaos")
             }
-            ports = try FreePorts.find(draft.zones.count * 4, in: draft.ports)
+            ports = try FreePorts.find(
+                draft.zones.count * 4, in: draft.ports, except: draft.avoidedPorts)
             nodes = Self.nodes(on: ports, hosts: draft.hosts, in: self.folder)
             adminToken = try Self.createSecrets(in: Folder(self.folder.path(of: "secrets")))
         } catch {
@@ -86,7 +90,7 @@ struct ClusterFiles {
     /// Further free ports on loopback.
     mutating func takeAddresses(_ count: Int) throws(ChaosFailure) -> [SocketAddress] {
         let found = try system { [draft, ports] () throws(SystemCallFailure) in
-            try FreePorts.find(count, in: draft.ports, except: ports)
+            try FreePorts.find(count, in: draft.ports, except: ports + draft.avoidedPorts)
         }
         ports += found
         return found.map { Self.address($0) }
@@ -145,9 +149,11 @@ struct ClusterFiles {
 
     private func text(of node: Node, in configuration: Configuration) -> String {
         let zone = draft.zones[node.index]
-        let keys = [
+        let roles: [NodeRole]? = draft.roles.dropFirst(node.index).first
+        let keys: [String?] = [
             "id: \(node.id.digits)", "host: \"\(node.peers.host)\"",
-            zone.isEmpty ? nil : "zone: \"\(zone)\"",
+            zone.isEmpty ? nil : "zone: \(JSONValue.text(zone).json)",
+            roles.map { "roles: \($0.map(\.rawValue))" },
             "peerPort: \(configuration.peerPorts[node.id] ?? node.peers.port)",
             "clientPort: \(node.clients.port)", "adminPort: \(node.admins.port)",
             draft.servesCoordination ? "coordinationPort: \(node.coordination.port)" : nil,

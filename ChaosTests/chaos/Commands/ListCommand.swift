@@ -8,7 +8,10 @@ enum ListCommand {
         do {
             let sections = [
                 ("keys of a plan, with their defaults", keys),
-                ("nemeses, with the keys that their steps take beside `at` and `do`", nemeses),
+                (
+                    "nemeses, with the suite that has each, and the keys that their steps take"
+                        + " beside `at` and `do`", nemeses
+                ),
                 ("plans", try plans()),
             ]
             for (title, rows) in sections { print("\(title):\n\(TextTable.text(rows))") }
@@ -36,22 +39,34 @@ enum ListCommand {
         let known = RunParts.nemeses
         return NemesisKind.allCases.map { kind in
             guard let nemesis = known.first(where: { $0.kind == kind }) else {
-                return ("  \(kind)", "simulate")
+                return ("  \(kind)", "simulate  \(NemesisKind.onlySimulated[kind] ?? "") []")
             }
             let programs = NemesisKind.simulated.contains(kind) ? "both    " : "chaos   "
             let keys = nemesis.keys.map(\.rawValue).joined(separator: " ")
-            return ("  \(kind)", "\(programs)  \(nemesis.summary) [\(keys)]")
+            return ("  \(kind)", "\(programs)  \(nemesis.summary)\(reservation(kind)) [\(keys)]")
         }
+    }
+
+    /// What the simulator does not take in a step of a nemesis that both suites have.
+    private static func reservation(_ kind: NemesisKind) -> String {
+        let parts: [String] =
+            kind.keysOnlyInChaos.map { "`\($0)`" }
+            + (kind.valueOnlyInChaos.map { ["`value` \($0)"] } ?? [])
+        return parts.isEmpty ? "" : " (only in chaos: \(parts.joined(separator: ", ")))"
     }
 
     private static func plans() throws -> [TextTable.Row] {
         let own = try Folder.ofThisProgram()
-        let library = PlanLibrary(besides: own)
+        let library = try PlanLibrary(for: .chaos)
         let options = RunOptions(seed: 0, programs: own, earlierPrograms: own)
         return try library.names().map { name in
             let plan = try library.plan(name)
-            let problem = plan.problems(with: options).first
-            return ("  " + name, problem.map { "(not here: \($0.message))" } ?? plan.story)
+            guard let problem = plan.problems(with: options).first else {
+                return ("  " + name, plan.story)
+            }
+            let why: String =
+                plan.problemsInSimulator.isEmpty ? "simulate runs it" : problem.message
+            return ("  " + name, "(not here: \(why)) \(plan.story)")
         }
     }
 }

@@ -12,6 +12,8 @@ struct PlanArguments {
     /// Replaces `faultSeconds` of plans without steps.
     var seconds: Int64?
     var into: Folder?
+    /// The configuration file of the user's own cluster.
+    var config: String?
     var keepsData = false
 
     init(_ arguments: [String], options: RunOptions) throws(Mistake) {
@@ -26,7 +28,7 @@ struct PlanArguments {
                 plans.append(argument)
             }
         }
-        guard !plans.isEmpty else { throw Mistake(text: "a plan is missing") }
+        guard !plans.isEmpty else { throw Mistake(text: "a plan is missing, such as leader_kills") }
     }
 
     private mutating func set(_ option: String, to value: String) throws(Mistake) {
@@ -40,7 +42,15 @@ struct PlanArguments {
             guard !value.isEmpty else { throw Mistake(text: "\(option) needs a folder") }
             return Folder(PathResolver.current.resolve(value))
         }
+        func file() throws(Mistake) -> String {
+            guard !value.isEmpty else { throw Mistake(text: "\(option) needs a file") }
+            return value
+        }
         switch option {
+        case "--plan": plans.append(try file())
+        case "--config": config = try file()
+        case "--seeds":
+            throw Mistake(text: "only simulate has --seeds: use --seed N, and --minutes M for more")
         case "--seed": options.seed = try number(0...UInt64(Int64.max))
         case "--minutes": minutes = try number(1...100_000)
         case "--seconds": seconds = try number(1...86_400)

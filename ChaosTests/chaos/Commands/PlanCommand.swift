@@ -1,4 +1,5 @@
 import Base
+import Configuration
 import FaultTesting
 import Glibc
 import SystemIO
@@ -13,9 +14,13 @@ struct PlanCommand {
         do {
             let own = try Folder.ofThisProgram()
             let options = RunOptions(seed: SystemRandom.seed() >> 32, programs: own)
-            let command = PlanCommand(
-                arguments: try PlanArguments(words, options: options),
-                library: PlanLibrary(besides: own))
+            let library = try PlanLibrary(for: .chaos)
+            var arguments = try PlanArguments(words, options: options)
+            if let name = arguments.config {
+                let path: String = library.configuration(named: name)
+                arguments.options.clusterCopy = try ClusterCopy(at: path, file: name)
+            }
+            let command = PlanCommand(arguments: arguments, library: library)
             let plans = try command.plans()
             try DescriptorLimit.raise()
             return try command.run(plans).rawValue
@@ -38,24 +43,39 @@ struct PlanCommand {
         let isAll = arguments.plans == ["all"]
         var plans: [FaultPlan] = []
         for name in isAll ? try library.names() : arguments.plans {
-            var plan = try library.plan(name)
-            var problems = plan.problems(with: options)
-            if let seconds = arguments.seconds {
-                plan.faultSeconds = seconds
-                if !plan.steps.isEmpty {
-                    problems.append(plan.problem(with: "steps", "--seconds cannot move steps"))
+            do throws(PlanFailure) {
+                plans.append(try plan(name))
+            } catch {
+                if isAll {
+                    print("skipped \(name): \(error.problems[0].message)")
+                    continue
                 }
-            }
-            if problems.isEmpty {
-                plans.append(plan)
-            } else if isAll {
-                print("skipped \(name): \(problems[0].message)")
-            } else {
-                throw PlanFailure(file: name, problems)
+                guard let copy = options.clusterCopy else { throw error }
+                var failure: PlanFailure = error
+                failure.advice =
+                    "With --config, the plan must fit \(copy.file): \(copy.shapeInWords)."
+                throw failure
             }
         }
         guard !plans.isEmpty else { throw PlanArguments.Mistake(text: "there is no plan to run") }
         return plans
+    }
+
+    private func plan(_ name: String) throws(PlanFailure) -> FaultPlan {
+        let copy: ClusterCopy? = arguments.options.clusterCopy
+        var plan: FaultPlan = try library.plan(name, on: copy?.shape)
+        try copy?.apply(to: &plan)
+        var problems: [PlanFailure.Problem] = plan.problems(with: arguments.options)
+        if let seconds = arguments.seconds {
+            plan.faultSeconds = seconds
+            if !plan.steps.isEmpty {
+                problems.append(plan.problem(with: "steps", "--seconds cannot move steps"))
+            }
+        }
+        guard problems.isEmpty else {
+            throw FaultSuite.chaos.refusal(of: plan, file: name, problems)
+        }
+        return plan
     }
 
     private func run(_ plans: [FaultPlan]) throws -> Verdict.Outcome {
@@ -68,7 +88,9 @@ struct PlanCommand {
             let plan = plans[outcomes.count % plans.count]
             let own = isSeries ? Folder(folder.path(of: "\(plan.name)-\(options.seed)")) : folder
             try own.create()
-            StandardError.write("\(plan.name), seed \(options.seed): \(plan.story)\n")
+            StandardError.write(
+                "\(plan.name), seed \(options.seed)\(plan.story.isEmpty ? "" : ": ")\(plan.story)\n"
+            )
             let (report, isWhole) = try run(plan, options, in: own)
             let isBrief = isSeries && report.verdict.outcome == .passed
             print(isBrief ? "\(plan.name): \(report.sentence)\n" : report.text, terminator: "")
@@ -116,15 +138,17 @@ struct PlanCommand {
         throws(ChaosFailure) -> (RunRecord, isWhole: Bool)
     {
         let run = try PlanRun(plan.drawn(from: Chance(seed: options.seed)), options, in: folder)
+        if let copy = options.clusterCopy { StandardError.write(copy.description(for: run.plan)) }
         let own = try system { () throws(SystemCallFailure) in try Folder.ofThisProgram() }
         let flags = [
             "--seed \(options.seed)",
-            options.earlierPrograms.map { "--earlier \(quoted($0.path))" },
-            options.programs == own ? nil : "--programs \(quoted(options.programs.path))",
+            options.earlierPrograms.map { "--earlier \($0.path.shellWord)" },
+            options.programs == own ? nil : "--programs \(options.programs.path.shellWord)",
+            options.clusterCopy.map { "--config \($0.file.shellWord)" },
             options.planted.map { "--plant \($0)" },
         ]
         run.log.command =
-            ([Launcher.command ?? "chaos", quoted(folder.path(of: "plan.json5"))]
+            ([FaultSuite.chaos.command, folder.path(of: "plan.json5").shellWord]
             + flags.compactMap(\.self))
             .joined(separator: " ")
         let isWhole = run.run()
@@ -133,12 +157,6 @@ struct PlanCommand {
             try folder.replace("plan.json5", by: Bytes(text))
         }
         return (run.record, isWhole)
-    }
-
-    /// A path as one word of a shell.
-    private static func quoted(_ path: String) -> String {
-        if path.allSatisfy({ $0.isLetter || $0.isNumber || "/._-".contains($0) }) { return path }
-        return "'" + path.map { $0 == "'" ? "'\\''" : String($0) }.joined() + "'"
     }
 
     /// A run judges from its files, so that `chaos check` comes to the same verdict.

@@ -8,25 +8,29 @@ final class DiskFaults: RunPart {
     static let nemeses = [
         Nemesis(
             .powerOffOne, .lasting(0...1_500), keys: [.on, .value],
-            "SIGKILL, and `value` percent of the unsynced data are lost"),
+            "a node loses power, and `value` percent of its unsynced data"),
         Nemesis(
             .powerOffAll, .lasting(0...1_500), on: .all, keys: [.on, .value],
-            "the same for all nodes at once"),
+            "all nodes lose power, and `value` percent of their unsynced data"),
         Nemesis(
             .killMidWrite, .lasting(3_000...4_000), keys: [.on, .files, .value],
-            "SIGKILL before the `value`-th call that changes the disk"),
+            "kills a node before its `value`-th change to the disk"),
         Nemesis(
             .failSync, .lasting(3_000...4_000), keys: [.on, .files, .value],
-            "the `value`-th sync fails with EIO"),
+            "a node's `value`-th disk sync fails with EIO"),
         Nemesis(
             .slowDisk, .lasting(500...8_000), keys: [.on, .files, .value],
-            "each sync takes `value` milliseconds longer"),
-        Nemesis(.diskStall, .lasting(100...3_000), keys: [.on, .files], "no sync returns"),
-        Nemesis(.logStall, .lasting(100...2_000), "no sync of the write-ahead log returns"),
-        Nemesis(.readStall, .lasting(1_000...6_000), keys: [.on, .files], "no read returns"),
+            "each disk sync of a node takes `value` ms longer"),
+        Nemesis(
+            .diskStall, .lasting(100...3_000), keys: [.on, .files],
+            "a node's disk hangs: no sync returns"),
+        Nemesis(.logStall, .lasting(100...2_000), "a node's syncs of its write-ahead log hang"),
+        Nemesis(
+            .readStall, .lasting(1_000...6_000), keys: [.on, .files],
+            "a node's reads from its disk hang"),
         Nemesis(
             .readError, .lasting(1_000...4_000), keys: [.on, .files],
-            "reads of runs or parts fail with EIO"),
+            "a node's reads of old messages or attachments fail with EIO"),
         Nemesis(
             .diskFull, .lasting(1_500...5_000), keys: [.on, .files, .value],
             "no file can grow; `value` 0: the disk is full, 1: a quota is used up"),
@@ -45,13 +49,6 @@ final class DiskFaults: RunPart {
         Nemesis(
             .clockDrift, .lasting(1_000...10_000), keys: [.on, .value],
             "the monotonic clock runs fast by `value` parts per million"),
-    ]
-
-    private static let bounds: [NemesisKind: ClosedRange<Int64>] = [
-        .powerOffOne: 0...100, .powerOffAll: 0...100, .killMidWrite: 1...1_000_000,
-        .failSync: 1...1_000_000, .slowDisk: 1...60_000, .diskFull: 0...1, .smallDisk: 1...1_000,
-        .wallJump: -1_000_000_000...1_000_000_000, .clocksAhead: 1...10_000,
-        .oneClockAhead: 1...1_000_000_000, .clockDrift: 1...500,
     ]
 
     /// Syncs hang for this long before a power cut. Otherwise it would seldom meet unsynced data.
@@ -84,7 +81,7 @@ final class DiskFaults: RunPart {
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
         plan.steps.filter { step in nemeses.contains { $0.kind == step.kind } }.flatMap { step in
             // An unreadable log loses data, which only `damage` may do.
-            step.diskProblems(values: bounds[step.kind], onlyHistory: step.kind == .readError)
+            step.diskProblems(onlyHistory: step.kind == .readError)
         }
     }
 
@@ -193,7 +190,9 @@ final class DiskFaults: RunPart {
             // The process must not end later, when no fault explains it.
             if order.isFatal { try run[order.node].kill(for: fault) }
         }
-        if total > 0 || !fault.tookEffect { fault.detail = "it met \(total) calls" }
+        if total > 0 || !fault.tookEffect {
+            fault.detail = "it affected \(Int(total).counting("system call"))"
+        }
     }
 
     private func cutPower(_ fault: Fault) throws(ChaosFailure) {

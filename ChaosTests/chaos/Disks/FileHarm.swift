@@ -16,10 +16,11 @@ final class FileHarm: RunPart {
             "the node starts again with a copy of its data that is `seconds` old"),
         Nemesis(
             .damage, .operators, keys: [.on, .value],
-            "harm to the synced log; `value` 0: a bit flips, 1: zeros, 2: it is cut off"),
+            "damages a node's write-ahead log; `value` 0: a bit flips, 1: zeros, 2: cut off"),
         Nemesis(
             .harmRun, .operators, keys: [.on, .files, .value],
-            "the same for a run or a part, while the node runs"),
+            "damages a file of old messages or attachments;"
+                + " `value` 0: a bit flips, 1: zeros, 2: cut off"),
         Nemesis(
             .lyingSync, .operators, keys: [.on, .seconds, .value],
             "syncs do nothing for `seconds`; then a power cut loses `value` percent"),
@@ -40,9 +41,11 @@ final class FileHarm: RunPart {
             if plan.nodes < 3 {
                 found.append(plan.problem(with: "nodes", "\"\(kind)\" needs at least 3 nodes"))
             }
+            if plan.nodes >= 3, plan.shape?.votersMinimum ?? 3 < 3 {
+                found.append(plan.problem(of: kind, "loses data, so each group needs three voters"))
+            }
             for step in plan.steps where step.kind == kind {
-                let last = kind == .lyingSync ? 100 : Damage.truncation.rawValue
-                found += step.diskProblems(values: 0...last, onlyHistory: kind == .harmRun)
+                found += step.diskProblems(onlyHistory: kind == .harmRun)
                 guard let target = step.on, target.group == nil else { continue }
                 if case .nodes(let nodes) = target, nodes.count == 1 { continue }
                 let text = "\"\(kind)\" loses data, so \"on\" must be one node"

@@ -7,7 +7,8 @@ import SystemIO
 final class LogPipes: RunPart {
     static let nemeses = [
         Nemesis(
-            .blockedLog, .lasting(2_000...8_000), "the pipe of the log is full, and is not read")
+            .blockedLog, .lasting(2_000...8_000),
+            "the pipe that takes a node's log lines is full, and is not read")
     ]
 
     /// A class, because it owns a descriptor.

@@ -1,14 +1,11 @@
 import FaultTesting
 
 extension PlanStep {
-    /// What is wrong with `value` and `files`.
+    /// What is wrong with `files`.
     ///
     /// - Parameter onlyHistory: whether the step may concern only runs and parts.
-    func diskProblems(values: ClosedRange<Int64>?, onlyHistory: Bool) -> [PlanFailure.Problem] {
+    func diskProblems(onlyHistory: Bool) -> [PlanFailure.Problem] {
         var texts: [String] = []
-        if let value, let values, !values.contains(value) {
-            texts.append("a \"value\" of \(values.lowerBound) to \(values.upperBound)")
-        }
         if let files, onlyHistory, !["history-", "attachment-"].contains(where: files.hasPrefix) {
             texts.append("\"files\" that begin with \"history-\" or \"attachment-\"")
         } else if let files, files.utf8.count > DiskRule.filesBytesMaximum || files.contains("/") {

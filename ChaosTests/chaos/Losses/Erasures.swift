@@ -9,7 +9,7 @@ final class Erasures: RunPart {
     static let nemeses = [
         Nemesis(
             .erase, .operators, on: .nobody, keys: [.on],
-            "`user erase` and `storage purge` of marked texts; the nodes `on` are down meanwhile")
+            "an operator erases an account and its texts; the nodes `on` are down meanwhile")
     ]
 
     private unowned let run: PlanRun

@@ -24,10 +24,6 @@ final class Losses: RunPart {
                 PlanFailure.Problem(line: step.line, "\"\(step.kind)\" \($0)")
             }
         }
-        let simulated = [("nodeChanges", plan.nodeChanges), ("acquaintances", plan.acquaintances)]
-        for (key, count) in simulated where count > 0 {
-            found.append(plan.problem(with: key, "only the simulator has \"\(key)\": use steps"))
-        }
         if plan.goesBack, let obstacle = obstacle(in: plan) {
             found.append(plan.problem(with: "goesBack", "\"goesBack\" \(obstacle)"))
         }

@@ -10,7 +10,7 @@ extension LinkFaults {
     static let nemeses = [
         Nemesis(.partition, cut, on: .nobody, "cuts the nodes of `on` off from the others"),
         Nemesis(.isolate, cut, "cuts all links of a node"),
-        Nemesis(.isolateLeader, cut, on: .leader, "the same for a group's leader"),
+        Nemesis(.isolateLeader, cut, on: .leader, "cuts all links of a group's leader"),
         Nemesis(
             .refusingPartition, cut, on: .leader,
             "a leader's connections end, and new ones are refused"),
@@ -47,18 +47,18 @@ extension LinkFaults {
             "a node's open connections never pass anything again; new ones work"),
     ]
 
-    /// What a step may have as `value`, and from where a missing one is drawn.
-    static let values: [NemesisKind: (allowed: ClosedRange<Int64>, usual: ClosedRange<Int64>)] = [
-        .oneWay: (0...1, 0...1),
-        .flap: (50...60_000, 200...2_000),
-        .slowLinks: (1...10_000, 5...100),
-        .laggingLink: (1...LinkLag.peakMilliseconds.upperBound, LinkLag.peakMilliseconds),
-        .narrowLinks: (100...1_000_000_000, 1_000...10_000),
-        .noise: (1...50, 1...15),
-        .largeFramesLost: (100...65_535, 1_400...1_400),
-        .breakConnections: (1...100, 25...100),
-        .flippedByte: (1...100, 25...100),
-        .stallConnections: (1...100, 25...100),
+    /// From where a missing `value` is drawn.
+    static let usualValues: [NemesisKind: ClosedRange<Int64>] = [
+        .oneWay: 0...1,
+        .flap: 200...2_000,
+        .slowLinks: 5...100,
+        .laggingLink: LinkLag.peakMilliseconds,
+        .narrowLinks: 1_000...10_000,
+        .noise: 1...15,
+        .largeFramesLost: 1_400...1_400,
+        .breakConnections: 25...100,
+        .flippedByte: 25...100,
+        .stallConnections: 25...100,
     ]
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
@@ -78,9 +78,6 @@ extension LinkFaults {
     }
 
     private static func problem(of step: PlanStep, nodesCount: Int) -> String? {
-        if let value = step.value, let range = values[step.kind]?.allowed, !range.contains(value) {
-            return "needs a \"value\" of \(range.lowerBound) to \(range.upperBound)"
-        }
         var near: [NodeID] = []
         if case .nodes(let nodes)? = step.on { near = nodes }
         if case .nodes(let far)? = step.to, let both = far.first(where: near.contains) {

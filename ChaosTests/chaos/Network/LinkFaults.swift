@@ -122,7 +122,7 @@ final class LinkFaults: RunPart {
             fault.others = [other]
             fault.step.to = .nodes(fault.others)
         }
-        if fault.step.value == nil, let usual = Self.values[fault.kind]?.usual {
+        if fault.step.value == nil, let usual = Self.usualValues[fault.kind] {
             fault.step.value = fault.random.within(usual)
         }
     }

@@ -29,17 +29,3 @@ extension FaultPlan {
     /// The nodes that run from the beginning.
     var firstNodes: [NodeID] { (0..<nodes - lateNodes).map { NodeID(UInt16($0 + 1)) } }
 }
-
-extension PlanStep {
-    /// A problem at the step's line. `text` goes on from the name of the nemesis.
-    func mistake(_ text: String) -> PlanFailure.Problem {
-        PlanFailure.Problem(line: line, "\"\(kind)\" \(text)")
-    }
-}
-
-extension PlanStep.Target {
-    /// Nil if only the run can tell them.
-    var namedNodes: [NodeID]? { if case .nodes(let nodes) = self { nodes } else { nil } }
-
-    var isOneNode: Bool { group != nil || namedNodes?.count == 1 }
-}

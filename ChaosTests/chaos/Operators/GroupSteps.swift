@@ -8,7 +8,7 @@ final class GroupSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .transferLeader, .operators, on: .leader, keys: [.on, .to],
-            "clusterctl group transfer: `to` leads the group of `on`"),
+            "an operator makes `to` the leader of the group of `on`"),
         Nemesis(
             .changeMembers, .operators, on: .leader, keys: [.on, .to, .value],
             "`to` leaves the group of `on` (value 0), or becomes its learner (1) or voter (2)"),
@@ -25,16 +25,8 @@ final class GroupSteps: RunPart {
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
         let kinds = nemeses.map(\.kind)
-        return plan.steps.filter { kinds.contains($0.kind) }.compactMap { step in
-            if plan.nodes < 2 { return step.mistake("needs at least two nodes") }
-            if let on = step.on, on.group == nil {
-                return step.mistake("needs a group in \"on\", such as \"leader of g100\"")
-            }
-            if step.to?.isOneNode == false { return step.mistake("needs one node in \"to\"") }
-            guard step.kind == .changeMembers, let value = step.value,
-                Operator.Standing(rawValue: value) == nil
-            else { return nil }
-            return step.mistake("needs \"value\": 0 (no replica), 1 (learner) or 2 (voter)")
+        return plan.steps.filter { kinds.contains($0.kind) && plan.nodes < 2 }.map {
+            $0.mistake("needs at least two nodes")
         }
     }
 

@@ -20,7 +20,7 @@ final class GrowthSteps: RunPart {
             "splits until there are `value` membership groups; `to` is killed meanwhile"),
         Nemesis(
             .dismissNodes, .operators, on: .nobody, keys: [.on, .to],
-            "`node remove`, until the nodes have ended; `to` is killed meanwhile"),
+            "an operator removes the nodes `on` from the cluster; `to` is killed meanwhile"),
     ]
 
     /// One row of `clusterctl node list`.
@@ -241,7 +241,7 @@ final class GrowthSteps: RunPart {
 
     private func killVictims(of step: Fault) throws(ChaosFailure) {
         guard !step.others.isEmpty else { return }
-        run.say("killing \(step.others.map(\.description).joined(separator: " "))")
+        run.say("killing \(PlanStep.Target.nodes(step.others)) in the middle of \(step.kind)")
         try run.schedule.harm(step.others, during: step, as: .killOne) {
             inner throws(ChaosFailure) in
             inner.detail = "during \(step.kind)"

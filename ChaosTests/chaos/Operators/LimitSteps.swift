@@ -8,39 +8,32 @@ final class LimitSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .setLimit, .operators, on: .nobody, keys: [.value],
-            "clusterctl set chats.textScalarsMaximum `value`"),
+            "an operator limits the length of messages to `value` characters"),
         Nemesis(.otherLimits, .operators, "a node restarts with another limit in its file"),
     ]
 
     private static let key = "chats.textScalarsMaximum"
-    /// Most texts of the workload are shorter than the least of them.
-    private static let values = 500...Int64(Limits.textScalarsMaximum)
-    private static let usualValues: [Int64] = [500, 2_000, 20_000, values.upperBound]
+    private static let usualValues: [Int64] = [
+        500, 2_000, 20_000, Int64(Limits.textScalarsMaximum),
+    ]
     /// No `setLimit` has it, so a cluster that follows it has taken it from a file.
-    private static let valueInFiles = values.lowerBound - 1
+    private static let valueInFiles: Int64 = 499
 
     private unowned let run: PlanRun
     private var nodesWithOtherFiles: [NodeID] = []
-    private var lastValue = LimitSteps.values.upperBound
+    private var lastValue = Int64(Limits.textScalarsMaximum)
 
     init(_ run: PlanRun) { self.run = run }
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
-        var found = plan.steps.filter { $0.kind == .setLimit }.compactMap { step in
-            values.contains(step.value ?? values.lowerBound)
-                ? nil
-                : step.mistake("needs a \"value\" of \(values.lowerBound) to \(values.upperBound)")
-        }
-        if plan.has(.otherLimits), let own = plan.settings.first(where: \.isOfChats) {
-            let text = "\"otherLimits\" writes the section \"chats\" itself"
-            found.append(plan.problem(with: "chats.\(own.key.name)", text))
-        }
-        return found + plan.problemsOfRestarts(by: [.otherLimits])
+        plan.problemsOfRestarts(by: [.otherLimits])
     }
 
     func configure(_ configuration: inout ClusterFiles.Configuration) {
         guard let node = configuration.reader, nodesWithOtherFiles.contains(node) else { return }
-        configuration.sections.append("chats: { textScalarsMaximum: \(Self.valueInFiles) }")
+        configuration.ownSettings += SettingTable.keys.filter { $0.fullName == Self.key }.map {
+            FaultPlan.Setting($0, Self.valueInFiles)
+        }
     }
 
     func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {
@@ -75,8 +68,4 @@ final class LimitSteps: RunPart {
         (fault.tookEffect, fault.detail) = (true, "\(Self.key) is \(value)")
         return true
     }
-}
-
-extension FaultPlan.Setting {
-    fileprivate var isOfChats: Bool { key.section == "chats" }
 }

@@ -8,7 +8,8 @@ import SystemIO
 final class PlacementSteps: RunPart {
     static let nemeses = [
         Nemesis(
-            .setReplicas, .operators, on: .nobody, keys: [.value], "clusterctl set replicas `value`"
+            .setReplicas, .operators, on: .nobody, keys: [.value],
+            "an operator sets the number of replicas to `value`"
         ),
         Nemesis(
             .cancelMove, .operators, on: .leader,
@@ -33,8 +34,7 @@ final class PlacementSteps: RunPart {
             if step.kind == .setReplicas, let value = step.value, value < least || value > most {
                 return step.mistake("needs a \"value\" of \(least) to \(most) in this plan")
             }
-            return step.kind == .cancelMove && step.on != nil && step.on?.group == nil
-                ? step.mistake("needs a group in \"on\", such as \"leader of g100\"") : nil
+            return nil
         }
         let draws =
             plan.randomKinds.contains(.setReplicas)
@@ -112,9 +112,11 @@ final class PlacementSteps: RunPart {
     }
 
     /// Whether no two voters share a host or a zone. The controller leaves an operator's choice
-    /// alone for ten minutes, so a crowded one would outlast the run.
+    /// alone for ten minutes, so a crowded one would outlast the run. A host that has all nodes
+    /// does not count.
     private func isSpread(_ voters: [NodeID]) -> Bool {
-        let domains = voters.flatMap(run.files.domains)
-        return !run.plan.hasPlaces || Set(domains).count == domains.count
+        let count: Int = run.machines.count(where: \.isWanted)
+        let domains = voters.flatMap(run.files.domains).filter { run.nodes(in: $0).count < count }
+        return Set(domains).count == domains.count
     }
 }

@@ -7,7 +7,7 @@ final class PlanCommands: RunPart {
     static let nemeses = [
         Nemesis(
             .command, .lasting(0...0), on: .nobody, keys: [.on, .run],
-            "runs `run`; the nodes of `on` count as harmed for `seconds`")
+            "runs your own program `run`; the nodes `on` need not serve for `seconds`")
     ]
 
     private struct Running {

@@ -60,7 +60,7 @@ final class SecretRotation: RunPart {
             guard result.isSuccess,
                 result.output.text?.split(separator: "\"").contains(phase[...]) == true
             else { return acting.step.refuse("clusterctl secrets rotate: \(result.summary)") }
-            run.say("rotation: \(phase)")
+            run.say("the change of the secrets is \(phase); restarting the nodes one by one")
             for node in nodes {
                 guard try acting.restart(node) else { return false }
                 if phase == "switched", node == nodes[0] {

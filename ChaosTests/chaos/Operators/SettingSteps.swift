@@ -33,8 +33,8 @@ final class SettingSteps: RunPart {
     }
 
     func configure(_ configuration: inout ClusterFiles.Configuration) {
-        guard let node = configuration.reader, !own[node].isEmpty else { return }
-        configuration.settings = FaultPlan.text(of: run.plan.settings + own[node], indent: "  ")
+        guard let node = configuration.reader else { return }
+        configuration.ownSettings += own[node]
     }
 
     func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {

@@ -11,9 +11,14 @@ final class UpgradeSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .upgrade, .operators, on: .all,
-            "nodes begin with --earlier, and restart in turn with --programs"),
-        Nemesis(.downgrade, .operators, on: .all, "upgraded nodes restart in turn with --earlier"),
-        Nemesis(.finishUpgrade, .operators, on: .nobody, keys: [], "clusterctl upgrade finish"),
+            "nodes begin with the programs of --earlier,"
+                + " and restart in turn with those of --programs"),
+        Nemesis(
+            .downgrade, .operators, on: .all,
+            "upgraded nodes restart in turn with the programs of --earlier"),
+        Nemesis(
+            .finishUpgrade, .operators, on: .nobody, keys: [],
+            "ends an upgrade with `clusterctl upgrade finish`"),
     ]
 
     private unowned let run: PlanRun

@@ -19,11 +19,7 @@ final class PlaceFaults: RunPart {
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
         var found = plan.steps.compactMap { step -> PlanFailure.Problem? in
-            guard nemeses.contains(where: { $0.kind == step.kind }) else { return nil }
-            if !(0...1).contains(step.value ?? 0) {
-                return step.mistake("needs a \"value\" of 0 or 1")
-            }
-            return step.kind == .loseDomain && step.value == 1 && plan.zones == 0
+            step.kind == .loseDomain && step.value == 1 && !plan.hasZones
                 ? step.mistake("needs \"zones\" for the \"value\" 1") : nil
         }
         if plan.has(.loseDomain), !plan.hasPlaces {
@@ -42,7 +38,7 @@ final class PlaceFaults: RunPart {
         guard fault.record.isPlanned || run.watch.isReady() else {
             return fault.refuse("another node is away")
         }
-        let value = fault.step.value ?? (run.plan.zones > 0 ? fault.random.within(0...1) : 0)
+        let value = fault.step.value ?? (run.plan.hasZones ? fault.random.within(0...1) : 0)
         let domains = Set(fault.nodes.flatMap(run.files.domains)).sorted()
             .filter { $0.kind == (value == 0 ? .host : .zone) }
         let nodes = domains.flatMap(run.nodes(in:)).sorted()

@@ -42,7 +42,9 @@ final class SurvivalTrial: RunPart {
             FaultLog.Fault(
                 PlanStep(.loseDomain, atMilliseconds: 0), isPlanned: false, began: run.now),
             random: run.chance.stream(.nemesis))
-        run.say("killing \(domain), which the status does not need")
+        run.say(
+            "last check: clusterctl status says that the cluster can lose \(domain)."
+                + " Killing it; all chats must still work")
         for node in victims { try run[node].kill(for: hold) }
         let (failure, now) = (try failure(of: requests), run.now)
         run.history.calls[call].complete(

@@ -4,16 +4,10 @@ import FaultTesting
 
 /// What the keys of a plan mean for real processes.
 extension FaultPlan {
-    /// One machine must run them all, beside the clients.
-    private static let nodesMaximum = 9
+    var hasZones: Bool { shape?.hasZones ?? (zones > 0) }
 
-    /// Whether the plan names the nemesis, as a step or among the random ones.
-    func has(_ kind: NemesisKind) -> Bool {
-        steps.contains { $0.kind == kind } || nemeses?.contains(kind) == true
-    }
-
-    /// Whether the nodes have several addresses. Otherwise all are on 127.0.0.1.
-    var hasPlaces: Bool { zones > 0 || hosts > 0 }
+    /// Whether the nodes have several addresses or zones. Otherwise all are on 127.0.0.1.
+    var hasPlaces: Bool { hasZones || hosts > 0 || shape?.hostsCount ?? 1 > 1 }
 
     /// The kinds from which random faults are drawn.
     var randomKinds: [NemesisKind] {
@@ -24,34 +18,8 @@ extension FaultPlan {
     /// Why `chaos` cannot run the plan as it is.
     func problems(with options: RunOptions) -> [PlanFailure.Problem] {
         let known = RunParts.nemeses
-        var found = problems(for: "chaos", having: known.map(\.kind))
-        if nodes > Self.nodesMaximum {
-            found.append(problem(with: "nodes", "chaos runs at most \(Self.nodesMaximum) nodes"))
-        }
-        if scenes > 0 { found.append(problem(with: "scenes", "chaos does not have \"scenes\"")) }
-        if hasDeletions {
-            found.append(problem(with: "deletions", "chaos does not have \"deletions\""))
-        }
-        if hasBucket { found.append(problem(with: "bucket", "chaos does not have \"bucket\"")) }
-        if hasCheck { found.append(problem(with: "check", "chaos does not have \"check\"")) }
-        if hasThefts { found.append(problem(with: "thefts", "chaos does not have \"thefts\"")) }
-        if hasRevocations {
-            found.append(problem(with: "revocations", "chaos does not have \"revocations\""))
-        }
-        if hasPhones { found.append(problem(with: "phones", "chaos does not have \"phones\"")) }
-        if hasReaders { found.append(problem(with: "readers", "chaos does not have \"readers\"")) }
-        if hasIdleLocks {
-            found.append(problem(with: "idleLocks", "chaos does not have \"idleLocks\""))
-        }
-        if hasDeadNode {
-            found.append(problem(with: "deadNode", "chaos does not have \"deadNode\""))
-        }
-        if leavesLastCopies {
-            found.append(problem(with: "lastCopies", "chaos does not have \"lastCopies\""))
-        }
-        if replacesMachines {
-            found.append(problem(with: "newMachines", "chaos does not have \"newMachines\""))
-        }
+        var found =
+            problems(for: "chaos", having: known.map(\.kind)) + gapsOfChaos + problemsOfSteps
         for nemesis in known {
             for (index, step) in steps.enumerated() where step.kind == nemesis.kind {
                 found += step.problems(for: nemesis, isLast: index == steps.count - 1)
@@ -65,19 +33,28 @@ extension FaultPlan {
         return found + RunParts.all.flatMap { $0.problems(of: self, options) }
     }
 
-    /// The plan with all settings of a run: those that other keys imply, and those of the seed.
-    func drawn(from chance: Chance) -> FaultPlan {
-        var values: [String: Int64] = [
-            "accounts.passwordHashCost": 1, "gateway.messagesPerSecond": 0,
-            "gateway.heartbeatMilliseconds": 5_000, "log.segmentBytes": 1 << 20,
-            "log.batchBytesMaximum": 512 << 10,
-        ]
+    /// What a run has unless its plan says otherwise: cheap log-ins, and small files for the log.
+    static let usualSettings: [String: Int64] = [
+        "accounts.passwordHashCost": 1, "gateway.messagesPerSecond": 0,
+        "gateway.heartbeatMilliseconds": 5_000, "log.segmentBytes": 1 << 20,
+        "log.batchBytesMaximum": 512 << 10,
+    ]
+
+    /// The settings that other keys of the plan imply.
+    var impliedSettings: [String: Int64] {
+        var values: [String: Int64] = [:]
         if replicaGraceSeconds > 0 {
             values["controller.replicaGraceMilliseconds"] = replicaGraceSeconds * 1_000
         }
         // A restore ends with a search for edited texts, which an earlier purge would have removed.
         if amendPercent > 0, !has(.restore), !goesBack { values["history.purgeDelaySeconds"] = 10 }
         if hasCorrespondents { values["history.purgeDelaySeconds"] = 2 }
+        return values
+    }
+
+    /// The plan with all settings of a run: those that other keys imply, and those of the seed.
+    func drawn(from chance: Chance) -> FaultPlan {
+        var values = Self.usualSettings.merging(impliedSettings) { $1 }
         var random = chance.stream(.settings)
         if random.chance(smallLimitsProbability) {
             values["history.sealBytes"] = random.choice(of: [4 << 10, 32 << 10])
@@ -116,13 +93,17 @@ extension FaultPlan {
         return plan
     }
 
-    func draft(ports: ClosedRange<Int>, _ chance: Chance) -> ClusterDraft {
+    func draft(_ options: RunOptions, _ chance: Chance) -> ClusterDraft {
         let places = places(chance)
         var draft = ClusterDraft(
             zones: places.map { zones > 0 ? "z\($0.zone + 1)" : "" }, shardsCount: shards,
             replicas: 3, settings: Self.text(of: settings, indent: "  "))
         if hasPlaces { draft.hosts = places.map { $0.host + 1 } }
-        draft.ports = ports
+        if let shape {
+            (draft.zones, draft.roles) = (shape.nodes.map(\.zone), shape.nodes.map(\.roles))
+            draft.replicas = shape.replicas
+        }
+        (draft.ports, draft.avoidedPorts) = (options.ports, options.clusterCopy?.ports ?? [])
         draft.servesCoordination = coordinationClients > 0
         return draft
     }
@@ -130,24 +111,10 @@ extension FaultPlan {
 
 extension PlanStep {
     fileprivate func problems(for nemesis: Nemesis, isLast: Bool) -> [PlanFailure.Problem] {
-        let known = nemesis.keys.map { "\"\($0)\"" }.joined(separator: ", ")
-        var texts = Nemesis.Key.allCases.filter { has($0) && !nemesis.keys.contains($0) }.map {
-            "\"\(kind)\" takes no \"\($0)\"" + (known.isEmpty ? "" : ", only \(known)")
-        }
+        var found = problems(unlessKeysAre: nemesis.keys)
         if case .ending = nemesis.manner, !isLast {
-            texts.append("\"\(kind)\" loses data, so it must be the last step")
+            found.append(mistake("loses data, so it must be the last step"))
         }
-        return texts.map { PlanFailure.Problem(line: line, $0) }
-    }
-
-    private func has(_ key: Nemesis.Key) -> Bool {
-        switch key {
-        case .on: on != nil
-        case .to: to != nil
-        case .seconds: milliseconds != nil
-        case .files: files != nil
-        case .value: value != nil
-        case .run: run != nil
-        }
+        return found
     }
 }

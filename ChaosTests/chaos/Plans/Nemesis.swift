@@ -15,8 +15,7 @@ struct Nemesis {
     /// The nodes of a step without `on`.
     enum Victim { case anyNode, leader, several, all, nobody }
 
-    /// A key of a step, beyond `at` and `do`.
-    enum Key: String, CaseIterable { case on, to, seconds, files, value, run }
+    typealias Key = PlanStep.Key
 
     let kind: NemesisKind
     let manner: Manner

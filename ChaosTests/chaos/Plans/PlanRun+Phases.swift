@@ -46,7 +46,7 @@ extension PlanRun {
                 end.node, how: "it does not start; see \(files[end.node].observations)")
         }
         guard watch.isReady() else { throw .timedOut("all nodes are ready") }
-        say("\(members.count) nodes are ready")
+        say("the cluster of \(members.count.counting("node")) is ready; clients begin to chat")
         (hasLoad, log.loadBegan) = (true, now)
         clients.take(.begin)
         try turns.wait(for: "all users have logged in") { clients.workload.hasAllUsers }
@@ -63,13 +63,14 @@ extension PlanRun {
         }
         try schedule.endAll()
         log.faultsEnded = now
-        say("all faults have ended")
+        say("all faults have ended; waiting for the cluster to recover")
     }
 
     private func settle() throws(ChaosFailure) {
         try heal()
         while parts.contains(where: \.needsLoad) { try turns.pause(.milliseconds(200)) }
         hasLoad = false
+        say("each client writes once more, and reads all its chats")
         clients.workload.finishOperations()
         try complete("complete all operations")
         // Before anybody writes again: a later message would make up for a missing push.

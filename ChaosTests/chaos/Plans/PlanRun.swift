@@ -37,7 +37,7 @@ final class PlanRun: TurnTaker {
         self.options = options
         chance = Chance(seed: options.seed)
         turns = try Turns()
-        files = try ClusterFiles(plan.draft(ports: options.ports, chance), in: folder)
+        files = try ClusterFiles(plan.draft(options, chance), in: folder)
         members = files.nodes.dropLast(plan.lateNodes).map(\.id)
         operatorsPrograms =
             plan.has(.upgrade) ? options.earlierPrograms ?? options.programs : options.programs
@@ -124,6 +124,8 @@ final class PlanRun: TurnTaker {
         var configuration = ClusterFiles.Configuration(reader: reader, members: members)
         configuration.otherState = otherState
         for part in parts { part.configure(&configuration) }
+        configuration.settings = FaultPlan.text(
+            of: plan.settings + configuration.ownSettings, indent: "  ")
         return try files.write(configuration)
     }
 

@@ -8,6 +8,8 @@ struct RunOptions {
     /// Those with which the nodes begin in a plan with `upgrade`.
     var earlierPrograms: Folder?
     var ports = FreePorts.usual
+    /// The user's own cluster, on a copy of which the plans run.
+    var clusterCopy: ClusterCopy?
     /// The name of a fault to plant, which the run must find.
     var planted: String?
 

@@ -78,11 +78,6 @@ struct RunFigures {
         if tenths < 100 { return "\(tenths / 10).\(tenths % 10) ms" }
         return tenths < 10_000 ? "\(tenths / 10) ms" : Nanoseconds.inSeconds(nanoseconds)
     }
-
-    /// Such as `1 fault` or `1,200 faults`.
-    static func text(_ count: Int, _ noun: String) -> String {
-        "\(count.groupedDigits) \(noun)\(count == 1 ? "" : "s")"
-    }
 }
 
 extension FaultLog {

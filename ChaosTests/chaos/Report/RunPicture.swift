@@ -59,9 +59,9 @@ private struct RunPicture {
 
     mutating func draw() -> String {
         let facts = [
-            RunFigures.text(record.plan.nodes, "node"),
-            RunFigures.text(record.log.faults.count(where: \.tookEffect), "fault"),
-            RunFigures.text(report.figures.acknowledged.count, "acknowledged message"),
+            record.plan.nodes.counting("node"),
+            record.log.faults.count(where: \.tookEffect).counting("fault"),
+            report.figures.acknowledged.count.counting("acknowledged message"),
             "\(report.counts.first { $0.name == "lost" }?.count ?? 0) lost",
             "seed \(record.log.seed)",
         ]

@@ -53,7 +53,7 @@ extension RunReport {
         }
         let rest = verdict.violations.count - shown.count
         return "<h2>Violations</h2>\n" + articles.joined()
-            + (rest > 0 ? "<p>And \(RunFigures.text(rest, "more violation")).</p>\n" : "")
+            + (rest > 0 ? "<p>And \(rest.counting("more violation")).</p>\n" : "")
     }
 
     private var faultsSection: String {
@@ -63,7 +63,7 @@ extension RunReport {
         let each = table(of: shown, withDetails: shown.contains { !$0.detail.isEmpty }).html
         let title = shown.count < faults.count ? "The first \(shown.count) faults" : "Each fault"
         let tables =
-            faults.count > Self.singleFaultsMaximum
+            faults.count > ReportTable.singleFaultsMaximum
             ? "\(faultsByKind.html)<details><summary>\(title)</summary>\n\(each)</details>\n" : each
         return """
             <h2>Faults</h2>

@@ -3,10 +3,7 @@ import FaultTesting
 import SystemIO
 
 extension RunReport {
-    /// With more faults, a report sums them up by kind.
-    static let singleFaultsMaximum = 12
-
-    /// For the terminal.
+    /// For the terminal: the faults, the checks, and last the verdict, which so stays in view.
     public var text: String {
         let facts = facts.map {
             "\($0.name)\(String(repeating: " ", count: 9 - $0.name.count))\($0.text)\n"
@@ -15,18 +12,19 @@ extension RunReport {
         let messages = ReportTable(
             columns: totals.map { .init(name: $0.name, isNumber: true) },
             rows: [.init(totals.map(\.text))])
-        var blocks = [sentence + "\n", facts.joined(), checkers.text, messages.text]
+        var blocks = [facts.joined()]
         let faults = record.log.faults
         if !faults.isEmpty {
             blocks.append(
-                faults.count > Self.singleFaultsMaximum ? faultsByKind.text : table(of: faults).text
+                faults.count > ReportTable.singleFaultsMaximum
+                    ? faultsByKind.text : table(of: faults).text
             )
         }
-        blocks += violationBlocks
+        blocks += [checkers.text, messages.text] + violationBlocks
         if !doubts.isEmpty { blocks.append(Self.list("Doubts:", doubts, indent: "")) }
         let repetition = command.isEmpty ? "" : "Repeat:  \(command)\n"
         blocks.append(
-            "Report:  \(folder.path(of: Self.names.page).printable(limit: 5_000))\n"
+            "\(sentence)\nReport:  \(folder.path(of: Self.names.page).printable(limit: 5_000))\n"
                 + (verdict.outcome == .passed ? "" : repetition))
         return blocks.joined(separator: "\n")
     }
@@ -37,7 +35,7 @@ extension RunReport {
         return shown.map {
             "\($0.checker): \($0.detail)\n" + Self.list("Operations:", $0.operations)
                 + Self.list("Faults of that time:", $0.faults)
-        } + (rest > 0 ? ["And \(RunFigures.text(rest, "more violation")).\n"] : [])
+        } + (rest > 0 ? ["And \(rest.counting("more violation")).\n"] : [])
     }
 
     private static func list(_ title: String, _ lines: [String], indent: String = "  ") -> String {

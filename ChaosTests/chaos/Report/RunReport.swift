@@ -46,18 +46,13 @@ public struct RunReport {
 
     /// The verdict in one sentence.
     public var sentence: String {
-        let count = record.log.faults.count(where: \.tookEffect)
-        let faults = count == 0 ? "no faults" : RunFigures.text(count, "fault")
+        let sentence = VerdictSentence(
+            runs: "a run", faultsCount: record.log.faults.count(where: \.tookEffect))
         switch verdict.outcome {
         case .passed:
-            let messages = RunFigures.text(figures.acknowledged.count, "acknowledged message")
-            return
-                "Passed: no guarantee was broken in a run with \(faults) and \(messages)."
-        case .violated:
-            let checkers = violationsByChecker.map { $0[0].checker.printable(limit: 60) }
-            return "Failed: \(RunFigures.text(verdict.violations.count, "violation")) of"
-                + " \(Self.bounded(checkers, to: 3).joined(separator: ", "))"
-                + " in a run with \(faults)."
+            return sentence.passed(
+                with: figures.acknowledged.count.counting("acknowledged message"))
+        case .violated: return sentence.failed(with: verdict.violations)
         case .provesNothing:
             return "This run proves nothing: \((verdict.doubts.first ?? "").printable())."
         }
@@ -66,15 +61,11 @@ public struct RunReport {
     /// The plan, the seed and the programs, each with its label.
     var facts: [(name: String, text: String)] {
         let plan = record.plan
-        let cluster = [
-            RunFigures.text(plan.nodes, "node"), RunFigures.text(plan.shards, "message group"),
-            RunFigures.text(plan.clients + plan.steadyClients, "client"),
-        ]
         let stalled = record.log.stalls.reduce(0) { min($0 + $1.nanoseconds, 1 << 60) }
         let facts =
             [
                 ("plan", plan.name + (plan.story.isEmpty ? "" : ": \(plan.story)")),
-                ("seed", "\(record.log.seed)"), ("cluster", cluster.joined(separator: ", ")),
+                ("seed", "\(record.log.seed)"), ("cluster", plan.clusterInWords),
             ] + record.log.versions.prefix(4).map { ("program", $0) }
             + (stalled < Nanoseconds.second
                 ? []
@@ -123,19 +114,7 @@ public struct RunReport {
 
     // MARK: Tables
 
-    var checkers: ReportTable {
-        ReportTable(
-            columns: [.init(name: "checker"), .init(name: "result"), .init(name: "looked at")],
-            rows: verdict.findings.map { finding in
-                let isBad = !finding.violations.isEmpty
-                let agreement = finding.isExercised ? "ok" : "not exercised"
-                let result =
-                    isBad
-                    ? RunFigures.text(finding.violations.count, "violation")
-                    : finding.doubts.isEmpty ? agreement : "undecided"
-                return .init([finding.checker, result, finding.lookedAt], isBad: isBad)
-            })
-    }
+    var checkers: ReportTable { ReportTable(verdict.findings) }
 
     /// What became of the workload's messages. The last three count violations.
     var counts: [(name: String, count: Int, isBad: Bool)] {

@@ -10,7 +10,7 @@ final class ElectionFaults: RunPart {
     static let nemeses = [
         Nemesis(
             .killVoter, .lasting(3_000...8_000), on: .nobody, keys: [],
-            "SIGKILL to the next node that becomes a candidate within `seconds`"),
+            "kills the next node that takes part in an election within `seconds`"),
         Nemesis(
             .isolateNextLeader, .lasting(3_000...8_000), on: .nobody, keys: [],
             "cuts all links of the next node that becomes a leader within `seconds`"),
@@ -52,7 +52,7 @@ final class ElectionFaults: RunPart {
         (waiting, nextDeadline) = (nil, nil)
         // The node was sound while the fault waited.
         fault.began = run.now
-        fault.detail = "it met \(machine.id)"
+        fault.detail = "it struck \(machine.id)"
         fault.endsAt = run.now.advanced(by: fault.random.within(length) * Nanoseconds.millisecond)
     }
 

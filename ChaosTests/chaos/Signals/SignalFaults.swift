@@ -4,17 +4,31 @@ import FaultTesting
 /// Faults by signals: processes are killed, stopped and paused.
 final class SignalFaults: RunPart {
     static let nemeses = [
-        Nemesis(.killOne, .lasting(0...1_500), "SIGKILL; the node stays down for `seconds`"),
-        Nemesis(.killLeader, .lasting(0...1_500), on: .leader, "the same for a group's leader"),
-        Nemesis(.killSeveral, .lasting(0...1_500), on: .several, "the same for two or more nodes"),
-        Nemesis(.killAll, .lasting(0...1_500), on: .all, "the same for all nodes at once"),
-        Nemesis(.stayAway, .lasting(10_000...25_000), "the same for a long time"),
+        Nemesis(
+            .killOne, .lasting(0...1_500),
+            "kills a node with SIGKILL; it stays down for `seconds`"),
+        Nemesis(
+            .killLeader, .lasting(0...1_500), on: .leader,
+            "kills a group's leader; it stays down for `seconds`"),
+        Nemesis(
+            .killSeveral, .lasting(0...1_500), on: .several,
+            "kills two or more nodes at once; they stay down for `seconds`"),
+        Nemesis(
+            .killAll, .lasting(0...1_500), on: .all,
+            "kills all nodes at once; they stay down for `seconds`"),
+        Nemesis(
+            .stayAway, .lasting(10_000...25_000),
+            "kills a node, and keeps it down for 10 to 25 s, or for `seconds`"),
         Nemesis(
             .killInRecovery, .lasting(1_000...2_500),
-            "SIGKILL, and again within 100 ms of each start"),
-        Nemesis(.gracefulRestart, .lasting(0...1_500), "SIGTERM; the node then starts again"),
+            "kills a node, and for `seconds` again during each of its starts"),
+        Nemesis(
+            .gracefulRestart, .lasting(0...1_500),
+            "stops a node with SIGTERM, and starts it again after `seconds`"),
         // Most for longer than an election, so that a leader wakes up deposed.
-        Nemesis(.pause, .lasting(700...3_000), on: .leader, "SIGSTOP, and SIGCONT after `seconds`"),
+        Nemesis(
+            .pause, .lasting(700...3_000), on: .leader,
+            "freezes a node with SIGSTOP for `seconds`"),
     ]
 
     private unowned let run: PlanRun

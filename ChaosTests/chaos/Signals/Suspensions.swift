@@ -7,7 +7,7 @@ final class Suspensions: RunPart {
     static let nemeses: [Nemesis] = [
         Nemesis(
             .suspend, .lasting(700...3_000), on: .leader,
-            "a pause during which the monotonic clock stands still")
+            "freezes a node and its monotonic clock, as in a suspended machine")
     ]
 
     private unowned let run: PlanRun

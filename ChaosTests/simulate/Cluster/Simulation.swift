@@ -31,6 +31,8 @@ public struct Simulation: Sendable {
     private var checked: [CheckedCase: Int] = [:]
     /// What the checkers have seen. A restore may follow, after which clients go on.
     private(set) var checkedHistory: History?
+    /// What the checkers of that history have looked at.
+    private var findings: [Finding] = []
     private var phaseBegan = WorldTime.start
     private var sweeps = 0
     private var eventsCount = 0
@@ -127,7 +129,8 @@ public struct Simulation: Sendable {
     /// The endings in which nodes or their disks are lost.
     private mutating func loseMachines() {
         if !hasViolations, !cluster.isRestored { perform(DomainLoss(self)) }
-        if plan.has(.cancelMove), !hasViolations { perform(StuckMove(self)) }
+        // The stuck move needs three nodes beside a group's voters.
+        if plan.has(.cancelMove), plan.nodes >= 6, !hasViolations { perform(StuckMove(self)) }
         if plan.replacesMachines, !hasViolations { perform(NewMachines(self)) }
         guard !hasViolations else { return }
         if plan.hasDeadNode {
@@ -387,9 +390,10 @@ public struct Simulation: Sendable {
         workload.finishSessions()
         workload.history.hook = cluster.hook.record
         checkedHistory = workload.history
-        HistoryChecker.check(workload.history, into: &violations)
+        findings = HistoryChecker.check(workload.history, into: &violations)
         if let finding = stage.finding(calls: cluster.receivers.calls) {
             cluster.transcript.note(cluster.now, "\(finding.checker) saw \(finding.lookedAt)")
+            findings.append(finding)
             violations += finding.violations + finding.doubts.map { Violation(finding.checker, $0) }
         }
         cluster.violations += violations
@@ -406,6 +410,7 @@ public struct Simulation: Sendable {
             simulated: cluster.now, eventsCount: eventsCount,
             acceptedCount: history.sends.count { $0.acceptedAt != nil },
             shownCount: history.showings.count, faultsCount: nemesis.count,
+            faults: nemesis.faults, findings: findings,
             electionsCount: electionsCount ?? cluster.raft.elections.electionsCount,
             coordination: coordination.counts, growth: cluster.growth.cases,
             checked: checked.merging(cluster.safety.counts, uniquingKeysWith: +),
@@ -425,6 +430,9 @@ public struct SimulationResult: Sendable {
     public let acceptedCount: Int
     public let shownCount: Int
     public let faultsCount: Int
+    let faults: [(at: WorldTime, step: PlanStep)]
+    /// Those of the clients' history; none if the run ended before it was checked.
+    let findings: [Finding]
     public let electionsCount: Int
     public let coordination: CoordinationCounters
     public let growth: [GrowthCase]

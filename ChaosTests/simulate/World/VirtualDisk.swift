@@ -106,6 +106,14 @@ public struct VirtualDisk: Sendable {
         losePower(random.choice(of: PowerLossOutcome.drawn), random: &random)
     }
 
+    /// A power cut that loses this share of the writes and names that were not synced.
+    public mutating func losePower(lostPercent: Int64, random: inout SeededRandom) {
+        let share: Double = Double(lostPercent) / 100
+        for number in files.keys.sorted() { files[number]?.loseWrites(share, random: &random) }
+        unsynchronizedNames = unsynchronizedNames.filter { _ in !random.chance(share) }
+        losePower(.everythingKept, random: &random)
+    }
+
     mutating func losePower(_ outcome: PowerLossOutcome, random: inout SeededRandom) {
         for number in files.keys.sorted() { files[number]?.losePower(outcome, random: &random) }
         var survivors = durableNames
@@ -167,6 +175,16 @@ public struct VirtualDisk: Sendable {
         guard let number = names[name], let count = files[number]?.durableBytes.count, count > 0
         else { return }
         files[number]?.flipBit(at: random.below(count), bit: UInt8(random.below(8)))
+    }
+
+    /// Cuts a file off within its first half, or writes zeros from there on.
+    mutating func spoilEnd(of name: FileName, keepingSize: Bool, random: inout SeededRandom) {
+        guard let number = names[name], let bytes = files[number]?.contents else { return }
+        var file: VirtualFile = VirtualFile(zeroFilledBytes: keepingSize ? bytes.count : 0)
+        let kept: Int = random.below(bytes.count / 2 + 1)
+        if kept > 0 { file.write(bytes.slice(0..<kept), at: 0) }
+        file.synchronize()
+        files[number] = file
     }
 
     private mutating func create(_ name: FileName, zeroFilledBytes count: Int) {

@@ -100,6 +100,10 @@ struct VirtualFile: Sendable {
         failedWrites = []
     }
 
+    mutating func loseWrites(_ share: Double, random: inout SeededRandom) {
+        unsynchronized = unsynchronized.filter { _ in !random.chance(share) }
+    }
+
     /// The file is reused, so its earlier data no longer matters.
     mutating func beginNewUse() { syncedRanges = [] }
 

@@ -34,7 +34,7 @@ struct ClusterBlueprint: Sendable {
             settings.limits.threadPositionsMaximum = Readers.threadPositionsMaximum
         }
         // Only a scrub finds the harm to a file that nobody reads on its node.
-        if !hasSmallLimits, plan.nemeses?.contains(.harmRun) == true {
+        if !hasSmallLimits, plan.has(.harmRun) {
             settings.history.scrubInterval = .seconds(10)
         }
         if plan.coordinationClients > 0 { Self.hurryCoordination(&settings, chance) }

@@ -36,7 +36,7 @@ struct BadDay: Sendable {
 
 extension Nemesis {
     /// A link with a wrong MTU passes frames up to this size.
-    private static let smallFrameBytes = 1_400
+    static let smallFrameBytes = 1_400
 
     mutating func beginBadDay(_ kind: NemesisKind, on node: Int, _ cluster: inout SimulatedCluster)
     {

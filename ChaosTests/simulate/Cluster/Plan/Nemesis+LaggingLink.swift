@@ -11,15 +11,16 @@ struct LagLedger: Sendable {
 
 extension Nemesis {
     /// One link lags at a time. It has caught up when the faults end.
-    mutating func lagLink(_ node: Int, _ cluster: inout SimulatedCluster) {
+    mutating func lagLink(_ node: Int, to other: Int? = nil, _ cluster: inout SimulatedCluster) {
         guard cluster.nodes.count > 1, cluster.lag.lagsUntil <= cluster.now, cluster.now < endsAt
         else { return }
-        let (near, far): (Int, Int) = drawLaggingLink(node, cluster)
+        let (near, far): (Int, Int) = other.map { (node, $0) } ?? drawLaggingLink(node, cluster)
         let usual: Int64 = random.within(LinkLag.lengthMilliseconds) * Nanoseconds.millisecond
         let ends: WorldTime = min(endsAt, cluster.now.advanced(by: stepLength ?? usual))
-        let peak: Int64 =
+        let drawn: Int64 =
             random.chance(0.5)
             ? LinkLag.peakMilliseconds.upperBound : random.within(LinkLag.peakMilliseconds)
+        let peak: Int64 = step?.value ?? drawn
         let lag: LinkLag = LinkLag(peakMilliseconds: peak, during: cluster.now...ends)
         let direction: SlowSpell.Direction = random.choice(of: SlowSpell.Direction.allCases)
         cluster.network.changePaths { from, to, path in

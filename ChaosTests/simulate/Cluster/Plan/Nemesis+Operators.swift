@@ -10,15 +10,24 @@ import LogStorage
 /// Operators' requests through the admin port, during all other faults.
 extension Nemesis {
     mutating func requestChange(_ action: GroupChange.Action, _ cluster: inout SimulatedCluster) {
-        // Skip configurations in which a node has just lost its data: the others may not know yet.
-        guard cluster.now >= cluster.noChangesBefore || action == .transfer else { return }
+        guard cluster.allows(action) else { return }
         let group = random.choice(of: cluster.growth.groups).id
-        let node = random.below(cluster.nodes.count)
-        let leader = cluster.nodes.indices.first { cluster.leads($0, group) } ?? node
-        let change = GroupChange(action, cluster.plans[node].node)
-        cluster.transcript.note(
-            cluster.now, "n\(leader + 1): operator requests \(change) for \(group)")
-        cluster.sendAdminRequest(AdminRoutes.changeGroup(group, change), to: leader)
+        cluster.request(action, of: random.below(cluster.nodes.count), in: group)
+    }
+}
+
+extension SimulatedCluster {
+    /// No configuration changes when a node has just lost its data: the others may not know yet.
+    fileprivate func allows(_ action: GroupChange.Action) -> Bool {
+        now >= noChangesBefore || action == .transfer
+    }
+
+    mutating func request(_ action: GroupChange.Action, of node: Int, in group: ReplicaGroupID) {
+        guard allows(action) else { return }
+        let leader = nodes.indices.first { leads($0, group) } ?? node
+        let change = GroupChange(action, plans[node].node)
+        transcript.note(now, "n\(leader + 1): operator requests \(change) for \(group)")
+        sendAdminRequest(AdminRoutes.changeGroup(group, change), to: leader)
     }
 }
 
@@ -42,7 +51,7 @@ extension Nemesis {
     }
 
     mutating func setLimit(_ node: Int, _ cluster: inout SimulatedCluster) {
-        let value = random.choice(of: Self.textLimits)
+        let value = step?.value.map(Int.init) ?? random.choice(of: Self.textLimits)
         let setting = SettingsStatus.Setting(
             key: "chats.textScalarsMaximum", value: Int64(value))
         cluster.transcript.note(

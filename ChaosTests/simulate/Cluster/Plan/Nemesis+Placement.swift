@@ -13,7 +13,7 @@ extension Nemesis {
             return
         }
         let own = cluster.plans[node].own
-        let isZone = !own.zone.isEmpty && random.chance(0.6)
+        let isZone = !own.zone.isEmpty && (step?.value.map { $0 == 1 } ?? random.chance(0.6))
         let span = stepLength ?? random.within(1...16 as ClosedRange<Int64>) * Nanoseconds.second
         for other in cluster.nodes.indices {
             let place = cluster.plans[other].own
@@ -26,19 +26,22 @@ extension Nemesis {
     /// The disk is low, or has no room for a further replica, or has room for one.
     mutating func shrinkDisk(_ node: Int, _ cluster: inout SimulatedCluster) {
         let segment = cluster.plans[node].settings.log.segmentBytes
-        let free = random.choice(of: [3 * segment, 7 * segment, 7 * segment + (3 << 19)])
+        let usual: [Int] = [3 * segment, 7 * segment, 7 * segment + (3 << 19)]
+        let free: Int = step?.value.map { Int($0) << 20 } ?? random.choice(of: usual)
         cluster.nodes[node].capacityBytes = cluster.nodes[node].disk.usedBytes + free
         cluster.measureDisk(node)
         endLater(.fullDisk(node: node), milliseconds: 2_000...16_000, &cluster)
     }
 
     mutating func setReplicas(_ node: Int, _ cluster: inout SimulatedCluster) {
-        cluster.orderReplicas(random.choice(of: [1, 2, 3, 3, 3, 4, 5]), at: node)
+        let count: Int = step?.value.map(Int.init) ?? random.choice(of: [1, 2, 3, 3, 3, 4, 5])
+        cluster.orderReplicas(count, at: node)
     }
 
     /// The target's disk is slow, so that the cancellation meets each step of the move.
     mutating func moveAndCancel(_ node: Int, _ cluster: inout SimulatedCluster) {
-        let group = random.choice(of: cluster.growth.groups)
+        let named = cluster.growth.groups.first { $0.id == step?.on?.group }
+        let group = named ?? random.choice(of: cluster.growth.groups)
         let others = cluster.plans.map(\.node).filter { !group.voters.contains($0) }
         guard !others.isEmpty else { return }
         let move = ReplicaMove(from: random.choice(of: group.voters), to: random.choice(of: others))
@@ -50,12 +53,15 @@ extension Nemesis {
 
     /// One node, or all of them, start again at new addresses. In a plan with `uneven`, the one
     /// node also gets another zone or host.
-    mutating func changeAddresses(of node: Int, _ cluster: inout SimulatedCluster) {
+    mutating func changeAddresses(
+        of node: Int, with named: [Int]? = nil, _ cluster: inout SimulatedCluster
+    ) {
         // The first node has no seeds. Nobody could find it if it moved with an outdated roster.
         guard !cluster.plan.joinsFromSeeds || cluster.isSound && cluster.isRosterCurrent else {
             return
         }
-        let movers = step?.on == nil && random.chance(0.4) ? Array(cluster.nodes.indices) : [node]
+        let movers: [Int] =
+            named ?? (step?.on == nil && random.chance(0.4) ? Array(cluster.nodes.indices) : [node])
         for mover in movers {
             var moved = cluster.plans[mover].own
             if random.chance(0.5) { cluster.addresses.hanging.insert(moved.peerAddress) }

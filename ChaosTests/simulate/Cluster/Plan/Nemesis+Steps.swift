@@ -1,7 +1,6 @@
 import Settings
 import Base
 import ClusterNode
-import Configuration
 import FaultTesting
 import Raft
 
@@ -12,53 +11,9 @@ extension Nemesis {
         .killOne, .killLeader, .killSeveral, .killAll, .stayAway, .powerOffOne, .powerOffAll,
         .gracefulRestart,
     ]
-    private static let lastingOnNodes: [NemesisKind] = [
-        .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .slowLinks,
-        .clockDrift, .wallJump, .diskStall, .logStall, .slowDisk, .diskFull, .rollBack,
-        .loseDomain, .smallDisk, .refusingPartition, .laggingLink, .suspend, .holdLink,
-        .loseReplies,
-    ]
-    private static let instantOnNodes: [NemesisKind] = [
-        .killMidWrite, .killInRecovery, .failSync, .wipe, .damage, .harmRun, .otherLimits,
-        .otherShards, .addresses, .otherTimeouts, .otherSettings,
-    ]
 
     /// In nanoseconds; nil unless a step with `seconds` is being taken.
     var stepLength: Int64? { step?.milliseconds.map { $0 * Nanoseconds.millisecond } }
-
-    /// Names all that the plan asks for and the simulator does not have.
-    static func problems(of plan: FaultPlan) -> [PlanFailure.Problem] {
-        var found = plan.problems(for: "the simulator", having: NemesisKind.simulated)
-        if plan.usesTLS { found.append(plan.problem(with: "tls", "the simulator has no TLS")) }
-        if plan.steadyClients > 0 {
-            found.append(plan.problem(with: "steadyClients", "the simulator has no steady clients"))
-        }
-        found += plan.problemsOfHeldLinks
-        if plan.has(.slowReader), plan.coordinationClients == 0 {
-            found.append(
-                plan.problem(with: "slowReader", "\"slowReader\" needs \"coordinationClients\""))
-        }
-        found += plan.problemsOfCorrespondents
-        found += plan.problemsOfRecordingCallers
-        for key in ["pauseSecondsMaximum", "accounts.passwordHashCost"] where plan.lines[key] != nil
-        {
-            found.append(plan.problem(with: key, "only chaos has \"\(key)\""))
-        }
-        for step in plan.steps where NemesisKind.simulated.contains(step.kind) {
-            let lasts = (ends + lastingOnNodes).contains(step.kind)
-            let refused = [
-                "on": step.on != nil && !lasts && !instantOnNodes.contains(step.kind),
-                "to": step.to != nil && step.kind != .partialPartition,
-                "seconds": step.milliseconds != nil && !lasts,
-                "files": step.files != nil && (step.kind, step.files) != (.diskStall, "wal-"),
-                "value": step.value != nil && step.kind != .holdLink, "run": step.run != nil,
-            ]
-            found += refused.filter(\.value).keys.sorted().map {
-                .init(line: step.line, "the simulator's \"\(step.kind)\" cannot honour \"\($0)\"")
-            }
-        }
-        return found
-    }
 
     /// - Returns: false if the step's nodes do not exist now, such as the leader of a group.
     mutating func take(_ planned: PlanStep, _ cluster: inout SimulatedCluster) -> Bool {
@@ -67,17 +22,19 @@ extension Nemesis {
         step = planned
         defer { step = nil }
         count += 1
+        faults.append((cluster.now, planned))
         cluster.transcript.note(cluster.now, "step: \(planned.summary)")
-        let kind = planned.files == nil ? planned.kind : .logStall
-        let victims = named ?? drawVictims(of: kind, cluster)
+        let kind = planned.isLogStall ? .logStall : planned.kind
+        let victims = named ?? drawVictims(of: kind, sparing: others ?? [], cluster)
         if Self.ends.contains(kind) {
             for node in victims { end(node, by: kind, &cluster) }
         } else if kind == .partition, named != nil {
             cut(victims, from: cluster.nodes.indices.filter { !victims.contains($0) }, &cluster)
-        } else if let others {
+        } else if kind == .partialPartition, let others {
             cut(victims, from: others, &cluster)
-        } else {
+        } else if !follow(planned, on: victims, to: others, &cluster) {
             for node in victims { inject(kind, on: node, &cluster) }
+            limitWaiting(of: kind, on: victims, &cluster)
         }
         return true
     }
@@ -87,6 +44,11 @@ extension Nemesis {
         let usual = kind == .stayAway ? 10 * Nanoseconds.second : 0
         cluster.nodes[node].awayUntil = cluster.now.advanced(by: stepLength ?? usual)
         if kind == .gracefulRestart { return cluster.notify(node, .shutdownRequested) }
+        if let percent = step?.value, cluster.nodes[node].isUp {
+            cluster.end(node, by: .kill)
+            cluster.note("n\(node + 1) loses \(percent) % of its unsynced data")
+            return cluster.nodes[node].disk.losePower(lostPercent: percent, random: &random)
+        }
         cluster.end(node, by: kind == .powerOffOne || kind == .powerOffAll ? .powerLoss : .kill)
     }
 
@@ -99,8 +61,10 @@ extension Nemesis {
         }
     }
 
-    private mutating func drawVictims(of kind: NemesisKind, _ cluster: SimulatedCluster) -> [Int] {
-        let order = random.shuffled(Array(cluster.nodes.indices))
+    private mutating func drawVictims(
+        of kind: NemesisKind, sparing others: [Int], _ cluster: SimulatedCluster
+    ) -> [Int] {
+        let order = random.shuffled(Array(cluster.nodes.indices)).filter { !others.contains($0) }
         if kind == .killAll || kind == .powerOffAll { return order }
         if kind == .killLeader, let leader = order.first(where: cluster.leaders.contains) {
             return [leader]

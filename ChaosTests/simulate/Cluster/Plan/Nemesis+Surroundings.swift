@@ -86,13 +86,13 @@ extension Nemesis {
     }
 
     mutating func drift(_ node: Int, _ cluster: inout SimulatedCluster) {
-        let drift = random.within(-500...500 as ClosedRange<Int64>)
+        let drift = step?.value ?? random.within(-500...500 as ClosedRange<Int64>)
         cluster.nodes[node].clock.setDrift(partsPerMillion: drift, at: cluster.now)
         endLater(.drift(node: node), milliseconds: 1_000...10_000, &cluster)
     }
 
     mutating func jump(_ node: Int, _ cluster: inout SimulatedCluster) {
-        let jump = random.within(-3_600_000...3_600_000 as ClosedRange<Int64>)
+        let jump: Int64 = step?.value.map { $0 * 1_000 } ?? random.within(-3_600_000...3_600_000)
         cluster.nodes[node].clock.setWall(offsetMilliseconds: weekOffset + jump)
         endLater(.wall(node: node), milliseconds: 500...5_000, &cluster)
     }
@@ -107,10 +107,10 @@ extension Nemesis {
     }
 
     /// Moves up to all wall clocks one to eight weeks ahead, for a while.
-    mutating func moveClocksAhead(_ cluster: inout SimulatedCluster) {
-        let days = random.within(7...56 as ClosedRange<Int64>)
+    mutating func moveClocksAhead(of named: [Int]? = nil, _ cluster: inout SimulatedCluster) {
+        let days = step?.value ?? random.within(7...56 as ClosedRange<Int64>)
         let count = random.within(1...cluster.nodes.count)
-        for node in random.shuffled(Array(cluster.nodes.indices)).prefix(count) {
+        for node in named ?? Array(random.shuffled(Array(cluster.nodes.indices)).prefix(count)) {
             cluster.nodes[node].clock.setWall(offsetMilliseconds: weekOffset + days * 86_400_000)
             endLater(.wall(node: node), milliseconds: 1_000...4_000, &cluster)
         }
@@ -124,7 +124,7 @@ extension Nemesis {
         let leader = order.first { node in groups.contains { cluster.leads(node, $0) } }
         let node = wrongClockNode ?? leader ?? order[0]
         wrongClockNode = node
-        let seconds: Int64 = random.choice(of: [4, 40, 600, 3_600, 3 * 86_400])
+        let seconds: Int64 = step?.value ?? random.choice(of: [4, 40, 600, 3_600, 3 * 86_400])
         cluster.transcript.note(cluster.now, "n\(node + 1): the clock is \(seconds) s ahead")
         cluster.nodes[node].clock.setWall(offsetMilliseconds: weekOffset + seconds * 1_000)
         endLater(.wall(node: node), milliseconds: 500...8_000, &cluster)
@@ -159,7 +159,7 @@ extension Nemesis {
     }
 
     mutating func slowDisk(_ node: Int, _ cluster: inout SimulatedCluster) {
-        let mean = random.within(2...60 as ClosedRange<Int64>) * Nanoseconds.millisecond
+        let mean: Int64 = (step?.value ?? random.within(2...60)) * Nanoseconds.millisecond
         cluster.nodes[node].syncMean = mean
         endLater(.slowDisk(node: node), milliseconds: 500...8_000, &cluster)
     }

@@ -17,6 +17,8 @@ struct Nemesis: Sendable {
         case image(node: Int)
         case drift(node: Int)
         case wall(node: Int)
+        case waiting(NemesisKind, node: Int)
+        case promotion(ReplicaGroupID, node: Int)
         case secondProcess
         case move(ReplicaGroupID, orderedAt: Int)
     }
@@ -40,6 +42,8 @@ struct Nemesis: Sendable {
     var wrongClockNode: Int?
     var ownSettings: OwnSettings
     var count = 0
+    /// For the report. A random fault is a step without keys.
+    var faults: [(at: WorldTime, step: PlanStep)] = []
     /// The step of the plan that is being taken.
     var step: PlanStep?
 
@@ -68,6 +72,7 @@ struct Nemesis: Sendable {
         guard cluster.quietUntil <= cluster.now else { return nil }
         let kind = random.choice(of: kinds)
         count += 1
+        faults.append((cluster.now, PlanStep(kind, atMilliseconds: 0)))
         cluster.raft.electionRate.faultBegan(at: cluster.now)
         cluster.transcript.note(cluster.now, "nemesis: \(kind.rawValue)")
         cluster.transcript.mix(0x4E4D, UInt64(kinds.firstIndex(of: kind) ?? 0))
@@ -88,7 +93,8 @@ struct Nemesis: Sendable {
         case .powerOffAll:
             for victim in cluster.nodes.indices { cluster.end(victim, by: .powerLoss) }
         case .killMidWrite where !cluster.nodes[node].isUp: break
-        case .killMidWrite: cluster.nodes[node].killAfterDirectives = random.below(6)
+        case .killMidWrite:
+            cluster.nodes[node].killAfterDirectives = earlierCalls ?? random.below(6)
         case .killVoter: killNextVoter(&cluster)
         case .killInRecovery: killInRecovery(node, &cluster)
         case .crashTwice: cluster.triggeredFaults.append(.snapshotRecord)
@@ -100,7 +106,7 @@ struct Nemesis: Sendable {
         case .pause: pause(node, &cluster)
         case .suspend: suspend(someLeader(cluster) ?? node, &cluster)
         case .damage: damage(node, &cluster)
-        case .harmRun: cluster.harmRun(on: node, random: &random)
+        case .harmRun: cluster.harmRun(on: node, as: step?.value, random: &random)
         case .wipe: if cluster.canLoseDisk(node) { cluster.wipe(node) }
         case .rollBack: rollBackLater(node, &cluster)
         case .changeMembers: requestChange(random.choice(of: Self.memberChanges), &cluster)
@@ -122,7 +128,7 @@ struct Nemesis: Sendable {
         case .diskStall: stallDisk(node, &cluster)
         case .logStall: stallLog(node, &cluster)
         case .slowDisk: slowDisk(node, &cluster)
-        case .failSync: cluster.nodes[node].failsNextSync = true
+        case .failSync: failSync(node, &cluster)
         case .diskFull: fillDisk(node, &cluster)
         case .slowReader: cluster.slowReaders.insert(random.below(cluster.plan.coordinationClients))
         case .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
@@ -177,6 +183,8 @@ struct Nemesis: Sendable {
     mutating func endFault(_ index: Int, _ cluster: inout SimulatedCluster) {
         switch activeFaults[index] {
         case .paused(let node): cluster.resume(node)
+        case .waiting(let kind, let node): stopWaiting(of: kind, on: node, &cluster)
+        case .promotion(let group, let node): cluster.request(.promote, of: node, in: group)
         case .heldLink: cluster.note("the held link delivers")
         case .links: clearLinks(&cluster)
         case .secondProcess: cluster.endSecondProcess()
@@ -245,6 +253,14 @@ struct Nemesis: Sendable {
 
     // MARK: Processes
 
+    /// How many calls pass before the one that the step's `value` numbers.
+    private var earlierCalls: Int? { step?.value.map { Int($0) - 1 } }
+
+    private func failSync(_ node: Int, _ cluster: inout SimulatedCluster) {
+        cluster.nodes[node].failsNextSync = true
+        cluster.nodes[node].syncsBeforeFailure = earlierCalls ?? 0
+    }
+
     private mutating func killNextVoter(_ cluster: inout SimulatedCluster) {
         cluster.triggeredFaults.append(.voter(random.chance(0.5) ? .kill : .powerLoss))
     }
@@ -252,6 +268,8 @@ struct Nemesis: Sendable {
     private mutating func killInRecovery(_ node: Int, _ cluster: inout SimulatedCluster) {
         cluster.end(node, by: random.chance(0.5) ? .kill : .powerLoss)
         cluster.nodes[node].killAfterDirectives = random.below(8)
+        guard let stepLength else { return }
+        cluster.nodes[node].startsFailUntil = min(endsAt, cluster.now.advanced(by: stepLength))
     }
 
     private mutating func pause(_ node: Int, _ cluster: inout SimulatedCluster) {
@@ -320,7 +338,8 @@ struct Nemesis: Sendable {
         guard cluster.nodes[node].status == .down else { return }
         // The others need time to learn of the damage after the node has started and reported it.
         cluster.noChangesBefore = cluster.now.advanced(by: 8 * Nanoseconds.second)
-        let kind = random.choice(of: DiskDamage.allCases)
+        let named: DiskDamage? = step?.value.map { $0 == 0 ? .flippedBit : .zeroedSector }
+        let kind = named ?? random.choice(of: DiskDamage.allCases)
         let place = cluster.nodes[node].disk.damage(
             kind, lastFileStartingWith: "wal-", sparing: 2, random: &random)
         cluster.nodes[node].damage = place

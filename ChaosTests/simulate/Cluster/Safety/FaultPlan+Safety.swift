@@ -10,11 +10,6 @@ extension NemesisKind {
 }
 
 extension FaultPlan {
-    /// Whether the plan names this nemesis, among the random ones or in a step.
-    func has(_ kind: NemesisKind) -> Bool {
-        nemeses?.contains(kind) == true || steps.contains { $0.kind == kind }
-    }
-
     var disturbsPlacement: Bool { NemesisKind.ofPlacement.contains(where: has) }
 
     /// Whether the files of the late nodes name only themselves and seeds.

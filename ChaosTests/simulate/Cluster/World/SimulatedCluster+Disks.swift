@@ -123,7 +123,10 @@ extension SimulatedCluster {
                 .disk(node: node, processNumber: processNumber, lane),
                 at: nodes[node].lanes[index].stalledUntil)
         }
-        if nodes[node].failsNextSync { return failSync(node, index) }
+        if nodes[node].failsNextSync {
+            guard nodes[node].syncsBeforeFailure > 0 else { return failSync(node, index) }
+            nodes[node].syncsBeforeFailure -= 1
+        }
         if lane == .log, triggeredFaults.contains(.snapshotRecord), syncsSnapshotRecord(node) {
             return crashTwice(node)
         }

@@ -23,6 +23,9 @@ extension SimulatedCluster {
             return events.schedule(.start(node: node), at: nodes[node].awayUntil)
         }
         if nodes[node].damage != nil { _ = correctPlan(of: node) }
+        if now < nodes[node].startsFailUntil {
+            nodes[node].killAfterDirectives = processRandom.below(8)
+        }
         nodes[node].processNumber += 1
         nodes[node].inbox = []
         nodes[node].turnAt = nil

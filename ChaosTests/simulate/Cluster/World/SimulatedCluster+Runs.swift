@@ -19,7 +19,9 @@ struct RunLedger: Sendable {
 /// Faults and checks of the runs.
 extension SimulatedCluster {
     /// Flips a bit in a run or a part or removes it, also while the node runs.
-    mutating func harmRun(on node: Int, random: inout SeededRandom) {
+    ///
+    /// - Parameter value: that of a step: 0 flips a bit, 1 writes zeros, 2 cuts the file off.
+    mutating func harmRun(on node: Int, as value: Int64? = nil, random: inout SeededRandom) {
         let victim = runs.victim ?? node
         let names = nodes[victim].disk.contents.keys.filter {
             RunName($0) != nil || AttachmentPart($0) != nil
@@ -34,7 +36,11 @@ extension SimulatedCluster {
         else { return }
         runs.victim = victim
         runs.harmed.append(name)
-        if random.chance(0.7) {
+        if let value, value > 0 {
+            transcript.note(
+                now, "n\(victim + 1): the end of \(name) is \(value == 1 ? "zeros" : "lost")")
+            nodes[victim].disk.spoilEnd(of: name, keepingSize: value == 1, random: &random)
+        } else if value == 0 || random.chance(0.7) {
             transcript.note(now, "n\(victim + 1): a bit flips in \(name)")
             nodes[victim].disk.flipBit(in: name, random: &random)
         } else {

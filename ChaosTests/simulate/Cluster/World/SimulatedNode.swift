@@ -67,6 +67,8 @@ struct SimulatedNode: Sendable {
     var awayUntil = WorldTime.start
     /// Kills the process after this number of further storage directives.
     var killAfterDirectives: Int?
+    /// Each process that starts before this time is killed during its recovery.
+    var startsFailUntil: WorldTime = .start
     /// The size of the disk; nil if it is never full.
     var capacityBytes: Int?
     /// Its inodes; nil if there is no limit.
@@ -84,6 +86,8 @@ struct SimulatedNode: Sendable {
     /// A copy of the data directory, which is put back at the end of the run.
     var backup: VirtualDisk?
     var failsNextSync = false
+    /// So many syncs still succeed before that one.
+    var syncsBeforeFailure: Int = 0
     /// What to start with after the present plan, which names another number of shards.
     var rightPlan: NodePlan?
     /// No sync of the log completes before this time, also for later processes.

@@ -92,7 +92,7 @@ struct PlanTests {
             ("steps: [{ at: NaN, do: 'pause' }]", "a number of 0"),
             ("steps: [{ at: 1, do: 'pause', on: 4 }]", "a node of 1 to 3"),
             ("steps: [{ at: 1, do: 'pause', on: [1, 1] }]", "different ones"),
-            ("steps: [{ at: 1, do: 'pause', on: 'leader' }]", "leader of g100"),
+            ("steps: [{ at: 1, do: 'pause', on: 'boss' }]", "leader of g100"),
             ("steps: [{ at: 1, do: 'pause', on: 'leader of g102' }]", "no group g102"),
             ("steps: [{ at: 1, do: 'pause', on: 'leader of g2000' }]", "no group g2000"),
             ("steps: [{ at: 15, do: 'pause', seconds: 6 }]", "raise \"faultSeconds\""),

@@ -36,7 +36,7 @@ import Testing
         let plan = ChurnPlan(seed: 9, departuresPerSecond: 500, admissionsPerSecond: 2_000)
         #expect(
             plan.reproduction
-                == "REPRODUCE  scripts/chaos ring --seed 9 --connections 3000 --rate 400 --pace 500"
+                == "REPRODUCE  chaos ring --seed 9 --connections 3000 --rate 400 --pace 500"
         )
     }
 }

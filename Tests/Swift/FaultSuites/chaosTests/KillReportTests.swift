@@ -70,10 +70,10 @@ import Testing
 
     @Test func `A plan names the command that repeats it`() {
         var plan = KillPlan(seed: 9)
-        #expect(plan.reproduction == "REPRODUCE  scripts/chaos kills --seed 9")
+        #expect(plan.reproduction == "REPRODUCE  chaos kills --seed 9")
         plan.way = .stop
         plan.killsCount = 50
         #expect(
-            plan.reproduction == "REPRODUCE  scripts/chaos kills --seed 9 --how stop --kills 50")
+            plan.reproduction == "REPRODUCE  chaos kills --seed 9 --how stop --kills 50")
     }
 }

@@ -67,7 +67,8 @@ struct RunReportTests {
         violation.operations = (1...1_000).map { "operation \($0)" }
         record.history.violations = [violation]
         let report = Self.report(record)
-        #expect(report.text.hasPrefix("Failed: 1 violation of AcceptedIsNeverLost in a run with 6"))
+        let verdict = report.text.split(separator: "\n").dropLast(2).last
+        #expect(verdict == "Failed: 1 violation of AcceptedIsNeverLost in a run with 6 faults.")
         for form in [report.text, report.page] {
             #expect(form.contains("operation 1") && !form.contains("operation 99"))
             #expect(form.contains("from 5.0 s to 6.0 s") && !form.contains("from 10.0 s"))

@@ -93,6 +93,25 @@ struct SimulationTests {
         #expect(result.checked[effect] != nil)
     }
 
+    @Test(
+        "the value of a step changes the run", .needsOptimizer,
+        arguments: [
+            (.oneWay, 0, 1), (.slowLinks, 1, 200), (.noise, 1, 50), (.breakConnections, 1, 100),
+            (.slowDisk, 1, 200), (.failSync, 1, 20), (.killMidWrite, 1, 40),
+        ] as [(NemesisKind, Int64, Int64)])
+    func values(kind: NemesisKind, one: Int64, other: Int64) {
+        let results = [one, other].map { value in
+            Self.run(1) { plan in
+                var step = PlanStep(kind, atMilliseconds: 4_000)
+                (step.on, step.milliseconds) = (.leader(of: ReplicaGroupID(100)), 2_000)
+                step.value = value
+                (plan.shards, plan.faultSeconds, plan.steps) = (1, 7, [step])
+            }
+        }
+        #expect(results.flatMap(\.violations) == [])
+        #expect(results[0].traceHash != results[1].traceHash)
+    }
+
     @Test("a user undoes commands whose replies are lost", .needsOptimizer)
     func lostReplies() {
         let result = Self.run(1) { plan in

@@ -35,6 +35,19 @@ struct VirtualDiskTests {
         #expect(file(disk, name) == Bytes("abcd"))
     }
 
+    @Test(arguments: [(0, "ab"), (100, "a")] as [(Int64, String)])
+    func `a step's power cut loses its share of the unsynced data`(percent: Int64, left: String) {
+        var disk = VirtualDisk()
+        var random = SeededRandom(seed: 1)
+        disk.perform(.create(name, zeroFilledBytes: 0))
+        disk.perform(write("a"))
+        disk.perform(.synchronize(name))
+        disk.perform(.synchronizeDirectory)
+        disk.perform(write("b", at: 1))
+        disk.losePower(lostPercent: percent, random: &random)
+        #expect(file(disk, name) == Bytes(left))
+    }
+
     @Test("a power cut loses, keeps or tears data that was not synced, by sectors")
     func unsynced() {
         var (lost, kept, torn) = (0, 0, 0)

@@ -2,7 +2,7 @@
 extension String {
     /// At most `limit` scalars, of which none steers a terminal, turns the direction of writing,
     /// or is forbidden in XML.
-    func printable(limit: Int = 400) -> String {
+    public func printable(limit: Int = 400) -> String {
         var result = ""
         for scalar in unicodeScalars.prefix(limit) {
             switch scalar.value {
@@ -15,16 +15,9 @@ extension String {
         return unicodeScalars.dropFirst(limit).isEmpty ? result : result + "..."
     }
 
-    /// A printable text as the content of an element of HTML or SVG.
-    var markup: String {
-        var result = ""
-        for scalar in unicodeScalars {
-            if "&<>\"'".unicodeScalars.contains(scalar) {
-                result += "&#\(scalar.value);"
-            } else {
-                result.unicodeScalars.append(scalar)
-            }
-        }
-        return result
+    /// The text as one word of a shell.
+    public var shellWord: String {
+        if allSatisfy({ $0.isLetter || $0.isNumber || "/._-".contains($0) }) { return self }
+        return "'" + replacing("'", with: "'\\''") + "'"
     }
 }
