@@ -35,7 +35,7 @@ extension NemesisKind {
         ),
         ([.on, .seconds], [.diskStall, .logStall]),
         ([.on, .value, .seconds], [.powerOffOne, .powerOffAll, .killMidWrite, .loseDomain]),
-        ([.on, .value, .seconds], [.failSync, .slowDisk, .diskFull, .smallDisk]),
+        ([.on, .value, .seconds], [.failSync, .slowDisk, .slowDiskReads, .diskFull, .smallDisk]),
         ([.on, .value, .seconds], [.clockDrift, .wallJump, .clocksAhead, .holdLink, .addresses]),
         ([.on, .to], [.transferLeader]),
         ([.on, .to, .value], [.changeMembers]),
@@ -57,7 +57,7 @@ extension NemesisKind {
     public var keysOnlyInChaos: [PlanStep.Key] {
         let keys: [NemesisKind: [PlanStep.Key]] = [
             .killMidWrite: [.files], .diskStall: [.files], .slowDisk: [.files],
-            .failSync: [.files], .diskFull: [.files], .harmRun: [.files],
+            .slowDiskReads: [.files], .failSync: [.files], .diskFull: [.files], .harmRun: [.files],
             .otherShards: [.seconds], .otherLife: [.on, .seconds], .wipeGroup: [.on],
         ]
         return keys[self] ?? []
@@ -72,7 +72,7 @@ extension NemesisKind {
     private static let ranges: [NemesisKind: ClosedRange<Int64>] = [
         .powerOffOne: 0...100, .powerOffAll: 0...100, .lyingSync: 0...100,
         .killMidWrite: 1...1_000_000, .failSync: 1...1_000_000,
-        .slowDisk: 1...60_000, .diskFull: 0...1, .smallDisk: 1...1_000,
+        .slowDisk: 1...60_000, .slowDiskReads: 1...60_000, .diskFull: 0...1, .smallDisk: 1...1_000,
         .damage: 0...2, .harmRun: 0...2,
         .wallJump: -1_000_000_000...1_000_000_000, .clocksAhead: 1...10_000,
         .oneClockAhead: 1...1_000_000_000, .clockDrift: 1...500,

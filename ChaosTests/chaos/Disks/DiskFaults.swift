@@ -22,6 +22,9 @@ final class DiskFaults: RunPart {
             .slowDisk, .lasting(500...8_000), keys: [.on, .files, .value],
             "each disk sync of a node takes `value` ms longer"),
         Nemesis(
+            .slowDiskReads, .lasting(30_000...40_000), keys: [.on, .files, .value],
+            "each read from a node's disk takes `value` ms longer"),
+        Nemesis(
             .diskStall, .lasting(100...3_000), keys: [.on, .files],
             "a node's disk hangs: no sync returns"),
         Nemesis(.logStall, .lasting(100...2_000), "a node's syncs of its write-ahead log hang"),
@@ -124,6 +127,7 @@ final class DiskFaults: RunPart {
         }
         let usual: [NemesisKind: ClosedRange<Int64>] = [
             .failSync: 1...3, .slowDisk: 2...60, .diskFull: 0...0, .wallJump: -3_600...3_600,
+            .slowDiskReads: 1_000...2_000,
             .clocksAhead: 7...56, .smallDisk: 1...16, .clockDrift: 1...500,
         ]
         return usual[fault.kind].map { fault.random.within($0) }
@@ -139,6 +143,7 @@ final class DiskFaults: RunPart {
             .killMidWrite: DiskRule(.die, [.write, .sync, .name], value: value, files: files),
             .failSync: DiskRule(.failOnce, .sync, value: value, files: files),
             .slowDisk: DiskRule(.delay, .sync, value: value, files: files),
+            .slowDiskReads: DiskRule(.delay, .read, value: value, files: files),
             .diskStall: DiskRule(.hold, .sync, files: files),
             .logStall: DiskRule(.hold, .sync, files: "wal-"),
             .readStall: DiskRule(.hold, .read, files: files),

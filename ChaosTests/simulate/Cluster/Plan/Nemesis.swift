@@ -128,6 +128,7 @@ struct Nemesis: Sendable {
         case .diskStall: stallDisk(node, &cluster)
         case .logStall: stallLog(node, &cluster)
         case .slowDisk: slowDisk(node, &cluster)
+        case .slowDiskReads: slowDiskReads(on: node, &cluster)
         case .failSync: failSync(node, &cluster)
         case .diskFull: fillDisk(node, &cluster)
         case .slowReader: cluster.slowReaders.insert(random.below(cluster.plan.coordinationClients))
