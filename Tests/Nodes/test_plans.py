@@ -101,6 +101,11 @@ class BothSuites(InOwnFolder):
         self.assertNotIn("notGreen", output)
         self.assertIn("2 plans passed, 0 failed.", self.say("simulate", plan, plan, "--once"))
 
+    def test_a_step_without_keys_is_a_bad_day_in_the_simulator(self):
+        steps = [{"at": 6, "do": "linksStick"}]
+        plan = self.write("my.json5", SMALL | {"faultSeconds": 47, "shards": 1, "steps": steps})
+        self.assertIn("has a bad day", self.say("simulate", plan, "--once", "--verbose"))
+
     def test_each_nemesis_has_a_description_that_stands_alone(self):
         for name, _, text, _ in self.nemeses():
             self.assertGreaterEqual(len(text.split()), 5, name)

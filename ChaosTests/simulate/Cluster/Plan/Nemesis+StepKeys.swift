@@ -11,14 +11,18 @@ extension Nemesis {
         .killMidWrite, .failSync, .killVoter, .isolateNextLeader,
     ]
 
+    /// At random, these choose their own links. So does a step without keys.
+    private static let linkKinds: [NemesisKind] = [
+        .linksStick, .largeFramesLost, .noise, .breakConnections, .stallConnections,
+    ]
+
     /// - Returns: false if the step is like a random fault on each of its nodes.
     mutating func follow(
         _ step: PlanStep, on victims: [Int], to others: [Int]?, _ cluster: inout SimulatedCluster
     ) -> Bool {
         let (kind, hasKeys): (NemesisKind, Bool) = (step.kind, !step.keys.isEmpty)
         let all: [Int] = Array(cluster.nodes.indices)
-        if [.linksStick, .largeFramesLost].contains(kind)
-            || [.noise, .breakConnections, .stallConnections].contains(kind) && hasKeys
+        if Self.linkKinds.contains(kind) && hasKeys
             || [.oneWay, .slowLinks].contains(kind) && (others != nil || step.value != nil)
         {
             let near: [Int] = kind == .noise && step.on == nil ? all : victims

@@ -64,7 +64,9 @@ extension Nemesis {
     private mutating func drawVictims(
         of kind: NemesisKind, sparing others: [Int], _ cluster: SimulatedCluster
     ) -> [Int] {
-        let order = random.shuffled(Array(cluster.nodes.indices)).filter { !others.contains($0) }
+        let all: [Int] = random.shuffled(Array(cluster.nodes.indices))
+        // With "all" in `to`, no node can be spared.
+        let order: [Int] = all.filter { !others.contains($0) } + all.filter(others.contains)
         if kind == .killAll || kind == .powerOffAll { return order }
         if kind == .killLeader, let leader = order.first(where: cluster.leaders.contains) {
             return [leader]
