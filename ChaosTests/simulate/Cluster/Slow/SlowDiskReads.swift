@@ -16,7 +16,7 @@ extension Nemesis {
         let last: FaultLog.Fault? = cluster.slowReadLog.faults.last
         if last?.began != cluster.now || last?.ended != end {
             var drawn: PlanStep = step ?? PlanStep(.slowDiskReads, atMilliseconds: 0)
-            drawn.value = random.within(1_000...2_000 as ClosedRange<Int64>)
+            drawn.value = step?.value ?? random.within(1_000...2_000 as ClosedRange<Int64>)
             var fault = FaultLog.Fault(drawn, isPlanned: step != nil, began: cluster.now)
             fault.ended = end
             cluster.slowReadLog.faults.append(fault)
