@@ -40,7 +40,8 @@ extension SimulatedCluster {
         // `clusterctl` has the places from the roster, which learns of a move when the node starts.
         guard isRosterCurrent else { return }
         count(standing.redundancy.isComplete && standing.mustNotFail.isEmpty ? .green : .notGreen)
-        for (domain, lost) in standing.leftOut {
+        for (domain, lost) in standing.leftOut where lost.contains(where: standing.running.contains)
+        {
             guard let group = standing.groups(needing: lost).first else { continue }
             let voters = standing.configurations[group].map { "\($0)" } ?? ""
             return violations.append(

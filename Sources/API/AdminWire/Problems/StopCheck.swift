@@ -28,7 +28,8 @@ public struct StopCheck {
     }
 
     /// The nodes, hosts and zones without which somebody would not be served, ascending. Zones
-    /// count only if a node names one.
+    /// count only if a node names one. A domain whose nodes are all silent has failed already, and
+    /// is left out.
     public var mustNotFail: [NeededDomain] {
         let hasZones = places.contains { !$0.zone.isEmpty }
         var domains = SortedMap<FailureDomain, [NodeID]>()
@@ -39,6 +40,7 @@ public struct StopCheck {
             }
         }
         return domains.compactMap { domain, nodes in
+            guard !nodes.allSatisfy(survey.silent.contains) else { return nil }
             let needing = groups.filter { group in
                 group.members.contains { $0.standing != .learner && nodes.contains($0.node) }
                     && obstacle(in: group, without: nodes) != nil
