@@ -1,4 +1,7 @@
-"""Every command of clusterctl has an example in its help, and every example works."""
+"""Every command of clusterctl has an example in its help, and every example works.
+
+The help also explains each column that an example prints.
+"""
 
 import os
 import re
@@ -55,6 +58,15 @@ def examples() -> dict[str, list[str]]:
     return found
 
 
+def unexplained_columns(name: str, output: str) -> list[str]:
+    """The headings in a command's output that its help does not explain."""
+    lines = re.findall(r"^[A-Z][A-Z0-9%/ -]*  [A-Z0-9%/ -]*$", output, re.MULTILINE)
+    # A heading of `import` is the name of the export's service.
+    titles = re.split(r" {2,}", "  ".join(lines).replace("WHATSAPP", "SERVICE")) if lines else []
+    section = printed("help", *name.split()).partition("\ncolumns:")[2].partition("\n\n")[0]
+    return [title for title in titles if f"\n  {title}  " not in section]
+
+
 class Examples(unittest.TestCase):
     def setUp(self) -> None:
         self.bucket = self.enterContext(MockBucket())
@@ -94,6 +106,7 @@ class Examples(unittest.TestCase):
             if name == "problems" and result.returncode == 1 and result.stdout:
                 continue
             self.assertEqual(result.returncode, 0, f"{line}\n{result.stdout}{result.stderr}")
+            self.assertEqual(unexplained_columns(name, result.stdout), [], line)
 
     def test_help_lists_each_command_once_or_names_the_one_that_covers_it(self) -> None:
         self.assertEqual(len(listed()), len(set(listed())))

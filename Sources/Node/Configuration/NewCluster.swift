@@ -5,6 +5,8 @@ public struct NewCluster: Sendable {
     public static let fileName = "cluster.json5"
     /// Where the systemd unit looks for the file.
     public static let installedFolder = "/etc/rookery"
+    /// Where the packages, the image and the chart keep the nodes' data.
+    public static let installedStateDirectory = "/var/lib/rookery"
     /// Client connections of a node. The unit's limits of time and descriptors allow so many.
     public static let connectionsMaximum = 100_000
 
@@ -33,7 +35,7 @@ public struct NewCluster: Sendable {
             // Every machine has the same file. reference.json5 explains all keys.
             {
               cluster: \(Self.quoted(name)),
-              stateDirectory: "/var/lib/rookery",
+              stateDirectory: "\(Self.installedStateDirectory)",
               secretDirectory: "secrets",
               // Message groups at the first start. "clusterctl group split" makes more.
               shards: \(shardsCount),

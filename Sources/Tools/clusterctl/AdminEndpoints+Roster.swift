@@ -72,6 +72,12 @@ extension AdminEndpoints {
         }
     }
 
+    /// The nodes that vote in a group, whether they answer or not.
+    func voters(of group: ReplicaGroupID) -> [NodeID] {
+        guard let roster else { return configuration.groups.first { $0.id == group }?.voters ?? [] }
+        return roster[group].map { $0.voters.isEmpty ? $0.assigned : $0.voters } ?? []
+    }
+
     private func isQueried(oneOf voters: [NodeID]) -> Bool {
         nodes.contains { voters.contains($0.id) }
     }

@@ -17,6 +17,8 @@ struct AdminEndpoints {
     private(set) var roster: RosterStatus?
     /// The id of the node that has given the roster. Nodes whose id does not fit count as silent.
     private(set) var clusterID = ClusterID.unknown
+    /// The path of the configuration; nil if an address stands in for it.
+    let file: String?
     private let addressCheck = AddressCheck()
     /// Default time for a request that a node answers on its own.
     static let nodeTimeout = Duration.seconds(5)
@@ -35,6 +37,7 @@ struct AdminEndpoints {
     init(_ access: ClusterAccess, only node: NodeID?, timeout: Duration?) throws(ControlFailure) {
         (configuration, token, trust) = (access.configuration, try access.token(), access.trust)
         (chosen, allNodes, self.timeout) = (node, configuration.nodes, timeout)
+        file = access.hasFile ? access.file : nil
         let named = configuration.nodes.filter { $0.id == node }
         nodes = named.isEmpty ? configuration.nodes : named
         guard let addresses = access.addresses else {

@@ -107,7 +107,8 @@ public struct ArgumentParser: Sendable {
             throw failure("\(needed[operands.count].name) is missing")
         }
         if operands.count > command.operands.count, command.operands.last?.isRepeated != true {
-            throw failure("unexpected argument \"\(operands[command.operands.count])\"")
+            let hint = CommandHints.hint(forOperands: operands, after: path)
+            throw failure("unexpected argument \"\(operands[command.operands.count])\"" + hint)
         }
         return .run(CommandArguments(path: path, operands: operands, options: options))
     }

@@ -29,6 +29,12 @@ enum Checkout {
         return realPath("cluster-configs/\(name).json5") == file ? name : nil
     }
 
+    /// The shortest way to name the file to `--config` or `scripts/cluster`; nil for the default.
+    static func operand(for path: String) -> String? {
+        guard let sample = sampleName(of: path) else { return path }
+        return sample == sampleName(of: defaultSample) ? nil : sample
+    }
+
     /// Names the clusters that run in place of the default one; nil if there are none.
     static func hint(for command: String) -> String? {
         guard let usual = realPath(defaultSample), let root = realPath(".") else { return nil }

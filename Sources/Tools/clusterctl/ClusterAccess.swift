@@ -11,7 +11,7 @@ struct ClusterAccess {
     /// Nil for plain text.
     let trust: TLSTrust?
     let hasFile: Bool
-    private let file: String
+    let file: String
     private let tokenFile: String?
     private let tokenInEnvironment: String?
 

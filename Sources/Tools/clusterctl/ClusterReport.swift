@@ -36,7 +36,7 @@ struct ClusterReport {
         survey.unreported = down.map(\.node).filter { !survey.silent.contains($0) }
         self.survey = survey
         groups = survey.groups
-        diagnosis = Diagnosis.problems(in: survey)
+        diagnosis = endpoints.fitAdvice(of: Diagnosis.problems(in: survey))
         redundancy = Redundancy(diagnosis)
         let isWhole = endpoints.nodes.count == endpoints.allNodes.count && !survey.reports.isEmpty
         places = isWhole ? endpoints.places : nil
@@ -89,11 +89,44 @@ struct ClusterReport {
             + " \(withLeader) of \(groups.count) groups have a leader\n"
             + (clusterID.map { "cluster id \($0)\n" } ?? "")
             + bucketLine
-        let needed = (mustNotFail ?? []).map { "must not fail: \(Table.printable("\($0)"))\n" }
-        return [line, NodeTable.table(nodes, zones: zones).text, GroupSummary.table(groups).text]
-            .joined(separator: "\n") + GroupSummary.remarks(groups)
-            + (needed.isEmpty ? "" : "\n" + needed.joined())
-            + (diagnosis.isEmpty ? "" : "\n" + diagnosis.text)
+        let tables = [
+            NodeTable.table(nodes, zones: zones), GroupSummary.table(groups, down: responses.down),
+        ]
+        let paragraphs = [neededText, diagnosis.text, verdict].filter { !$0.isEmpty }
+        return line + tables.map { "\n" + $0.text }.joined() + GroupSummary.remarks(groups)
+            + paragraphs.map { "\n" + $0 }.joined()
+    }
+
+    /// The nodes of a cluster that is well and has only one machine; otherwise empty.
+    private var placesOnOneMachine: [NodeDescription] {
+        guard status == .good, let places, Set(places.map(\.host)).count == 1 else { return [] }
+        return places
+    }
+
+    /// On one machine, the verdict stands for each domain that has all nodes.
+    private var neededText: String {
+        let around = placesOnOneMachine.map {
+            FailureDomain.around($0.id, host: $0.host, zone: $0.zone)
+        }
+        return (mustNotFail ?? []).filter { needed in
+            around.isEmpty || !around.allSatisfy { $0.contains(needed.domain) }
+        }.map { "must not fail: \(Table.printable("\($0)"))\n" }.joined()
+    }
+
+    /// The last line, if the whole cluster was queried and the exit status is 0.
+    private var verdict: String {
+        guard status == .good, places != nil else { return "" }
+        let hasWarnings = diagnosis.contains {
+            !$0.isPending && $0.severity != ProblemCode.Severity.notice.rawValue
+        }
+        let health = "The cluster is healthy" + (hasWarnings ? ", except for the above." : ".")
+        let remark =
+            switch placesOnOneMachine.count {
+            case 0: ""
+            case 1: " It has only one node, and stops if that fails."
+            default: " All nodes share one machine, so it stops if that machine fails."
+            }
+        return health + remark + "\n"
     }
 
     var json: String {

@@ -53,16 +53,19 @@ public struct CommandDescription: Hashable, Sendable {
     public let isWatchable: Bool
     /// Further help, after the summary.
     public let details: String
+    /// Of all tables that the command prints.
+    public let columns: [Table.Column]
 
     public init(
         path: [String], summary: String, operands: [Operand] = [], options: [Option] = [],
-        isWatchable: Bool = false, details: String = ""
+        isWatchable: Bool = false, columns: [Table.Column] = [], details: String = ""
     ) {
         self.path = path
         self.summary = summary
         self.operands = operands
         self.options = options
         self.isWatchable = isWatchable
+        self.columns = columns
         self.details = details
     }
 

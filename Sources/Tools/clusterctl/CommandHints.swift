@@ -5,7 +5,12 @@ enum CommandHints {
     /// Words from other cluster tools, and the command that answers the same question.
     private static let synonyms: [(command: String, words: [String])] = [
         ("status", ["health", "healthy", "info", "state", "ping", "endpoint", "quorum"]),
-        ("groups", ["leader", "leaders", "raft", "replicas", "partitions"]),
+        ("groups", ["leader", "leaders", "term", "terms", "election", "elections", "raft"]),
+        ("groups", ["lag", "lags", "behind", "replica", "replicas", "replication", "partitions"]),
+        ("groups", ["follower", "followers", "voters", "learners", "commit", "consensus"]),
+        ("ring", ["hash", "hashring", "hash-ring", "arc", "arcs", "slots"]),
+        ("ring owner", ["where", "whereis", "which", "home", "node", "locate", "lookup", "find"]),
+        ("znode ls", ["zk", "zookeeper", "tree"]),
         ("node list", ["member", "members", "peers", "servers", "hosts"]),
         ("problems", ["alarm", "alarms", "alerts", "errors", "doctor"]),
         ("events", ["log", "logs"]),
@@ -19,6 +24,10 @@ enum CommandHints {
         ("page", ["ui", "dashboard"]),
     ]
 
+    private static let processWords = ["start", "stop", "restart", "kill", "up", "down"]
+    /// Two edits turn a shorter word into almost any other, such as "lag" into "page".
+    private static let shortWordCountMaximum = 4
+
     /// The end of the error message for `word`, which follows the known words `path`.
     ///
     /// - Parameter expected: the words that may follow `path`.
@@ -26,16 +35,37 @@ enum CommandHints {
         for word: String, after path: [String], expected: [String],
         among commands: [CommandDescription]
     ) -> String {
-        let synonym = synonyms.first { $0.words.contains(word.lowercased()) }?.command
+        if processWords.contains(word) {
+            return ": clusterctl neither starts nor stops nodes; scripts/cluster, systemctl,"
+                + " docker or kubectl does"
+        }
+        let synonym = synonym(of: word)
         // Such as "drain" for "node drain", or "cluster status" for "status".
         let related = commands.filter {
             $0.name == synonym || (path.isEmpty ? $0.path.last == word : $0.name == word)
         }.map(\.name)
-        let misspelt = NearestWord.guess(word, among: expected).map { [$0] } ?? []
+        let candidates = expected.filter {
+            word.count > shortWordCountMaximum || $0.first == word.lowercased().first
+        }
+        let misspelt = NearestWord.guess(word, among: candidates).map { [$0] } ?? []
         let guesses = related.isEmpty ? misspelt : related
         guard !guesses.isEmpty else {
             return path.isEmpty ? "" : ", use one of: \(expected.joined(separator: ", "))"
         }
-        return ", did you mean " + guesses.map { "\"\($0)\"" }.joined(separator: " or ") + "?"
+        return question(guesses)
+    }
+
+    /// The end of the error message for a command with too many operands, such as `ring anna`.
+    static func hint(forOperands operands: [String], after path: [String]) -> String {
+        let meant = operands.lazy.compactMap(synonym).first
+        return (meant ?? (path == ["ring"] ? "ring owner" : nil)).map { question([$0]) } ?? ""
+    }
+
+    private static func synonym(of word: String) -> String? {
+        synonyms.first { $0.words.contains(word.lowercased()) }?.command
+    }
+
+    private static func question(_ guesses: [String]) -> String {
+        ", did you mean " + guesses.map { "\"\($0)\"" }.joined(separator: " or ") + "?"
     }
 }

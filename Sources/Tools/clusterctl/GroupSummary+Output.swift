@@ -2,6 +2,9 @@ import AdminWire
 import Base
 
 extension GroupSummary {
+    /// Every node has a replica of the coordination group, so its list could be very long.
+    private static let laggingNamesMaximum = 3
+
     func write(into json: inout JSONWriter) {
         json.beginObject()
         json.member("group", UInt64(group.rawValue))
@@ -39,25 +42,55 @@ extension GroupSummary {
         json.endArray()
     }
 
-    static func table(_ summaries: [GroupSummary]) -> Table {
-        var table = Table(columns: [
-            .init("GROUP"), .init("KIND"), .init("LEADER"), .init("LEASE"), .init("PREFERRED"),
-            .init("TERM", .right), .init("COMMIT", .right), .init("APPLIED", .right),
-            .init("VOTERS"), .init("LEARNERS"), .init("REPLICAS"), .init("PARTITIONS"),
-            .init("ACCOUNTS", .right),
-        ])
+    static let columns: [Table.Column] = [
+        .group,
+        .kind,
+        .leader,
+        .term,
+        .commit,
+        .init("VOTERS", means: "the replicas that vote; \"old -> new\" while they change"),
+        .init("LEARNERS", means: "the replicas that get the log but do not vote"),
+        .init("REPLICAS", means: "the nodes that have answered with a replica"),
+        .init(
+            "LAG",
+            means: "0, or each replica that is down or behind, with the log entries that it lacks"),
+        .init(
+            "PARTITIONS",
+            means: "its range of the 1,024 partitions into which chats and accounts are hashed"),
+        .init("ACCOUNTS", .right, means: "how many a membership group has"),
+    ]
+
+    /// - Parameter down: the nodes that were queried and have not answered.
+    static func table(_ summaries: [GroupSummary], down: [NodeID]) -> Table {
+        var table = Table(columns: columns)
         for group in summaries {
             table.append([
                 "\(group.group)", group.kind.rawValue,
-                group.leader.map { "\($0)" } ?? Table.nothing,
-                group.holdsLease ? "held" : Table.nothing,
-                group.preferred.map { "\($0)" } ?? Table.nothing, group.term.digits,
-                group.commit.digits, group.applied.digits, group.votersText,
-                list(group.nodes(.learner)), list(group.replicas.map(\.node)), group.partitionsText,
+                group.leader.map { "\($0)" } ?? Table.nothing, group.term.digits,
+                group.commit.digits, group.votersText, list(group.nodes(.learner)),
+                list(group.replicas.map(\.node)), group.lagText(down: down), group.partitionsText,
                 group.accounts.map { "\($0)" } ?? Table.nothing,
             ])
         }
         return table
+    }
+
+    /// How many entries of the leader's log the replica lacks. Only the leader knows it.
+    func lag(of member: GroupMember) -> UInt64? {
+        member.match.map { last.rawValue - min($0, last).rawValue }
+    }
+
+    /// A replica that is down is named also without lag, which an idle group would never show.
+    private func lagText(down: [NodeID]) -> String {
+        guard replicas.contains(where: { $0.role == .leader }) else { return Table.nothing }
+        let behind = members.map { (node: $0.node, lag: lag(of: $0) ?? 0) }
+            .filter { $0.lag > 0 || down.contains($0.node) }.sorted { $0.lag > $1.lag }
+        guard !behind.isEmpty else { return "0" }
+        let named = behind.prefix(Self.laggingNamesMaximum).map { node, lag in
+            "\(node): \(lag)" + (down.contains(node) ? " (down)" : "")
+        }
+        let rest = behind.count - named.count
+        return named.joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
     }
 
     /// A line for each group that is not bootstrapped yet or whose configuration is joint.

@@ -49,6 +49,7 @@ struct HelpText {
             parts.append("The list of commands has \"clusterctl \(other)\" in its place.\n")
         }
         if !command.details.isEmpty { parts.append("\(command.details)\n") }
+        if !command.columns.isEmpty { parts.append(Self.columnList(command.columns)) }
         if !others.isEmpty { parts.append("see also:\n\(listed(others))") }
         let operands = command.operands.map { ($0.name, $0.help) }
         if !operands.isEmpty { parts.append("arguments:\n" + Self.aligned(operands)) }
@@ -67,6 +68,13 @@ struct HelpText {
             })
     }
 
+    /// A column that several tables have is explained once.
+    private static func columnList(_ columns: [Table.Column]) -> String {
+        var seen: Set<Table.Column> = []
+        let rows = columns.filter { seen.insert($0).inserted }.map { ($0.title, $0.meaning) }
+        return "columns:\n" + aligned(rows)
+    }
+
     private static func optionList(
         _ title: String, _ options: [CommandDescription.Option]
     ) -> String {
@@ -74,9 +82,7 @@ struct HelpText {
     }
 
     private static func aligned(_ rows: [(String, String)]) -> String {
-        var table = Table(columns: [.init(""), .init("")], showsHeader: false)
-        for (left, right) in rows { table.append(["  " + left, right]) }
-        return table.text
+        Table.facts(rows.map { ("  " + $0, $1) }).text
     }
 }
 

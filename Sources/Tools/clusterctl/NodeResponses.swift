@@ -27,6 +27,8 @@ struct NodeResponses<Value> {
         self.failed = failed
     }
 
+    var down: [NodeID] { failed.map(\.node.id) }
+
     /// Prints why nodes did not answer.
     func writeErrors(to console: inout some Console) {
         for (node, failure) in failed { console.writeError("node \(node.id.digits): \(failure)") }

@@ -8,14 +8,35 @@ public struct Table: Hashable, Sendable {
         case right
     }
 
+    /// A command lists its columns in its description, so that its help explains them.
     public struct Column: Hashable, Sendable {
         public let title: String
         public let alignment: Alignment
+        /// One line of help.
+        public let meaning: String
 
-        public init(_ title: String, _ alignment: Alignment = .left) {
+        public init(_ title: String, _ alignment: Alignment = .left, means meaning: String) {
             self.title = title
             self.alignment = alignment
+            self.meaning = meaning
         }
+
+        static let node = Column("NODE", means: "the node's id")
+        static let group = Column("GROUP", means: "the Raft group's id")
+        static let kind = Column(
+            "KIND", means: "what it keeps: coordination (the ring), membership (accounts), messages"
+        )
+        static let leader = Column("LEADER", means: "the node that leads the group")
+        static let term = Column(
+            "TERM", .right,
+            means: "Raft's term, which each election raises; after a restart it may jump")
+        static let commit = Column(
+            "COMMIT", .right, means: "the last log index that a majority of the voters has on disk")
+        static let zone = Column("ZONE", means: "the node's rack or data centre")
+        static let url = Column("URL", means: "where clients reach the node")
+        static let time = Column("TIME", means: "when it happened, in UTC")
+        static let device = Column("DEVICE", means: "the device's id")
+        static let app = Column("APP", means: "the name that the client gave at its log-in")
     }
 
     private static let gap = "  "
@@ -33,7 +54,8 @@ public struct Table: Hashable, Sendable {
 
     /// Two columns without titles: names and values.
     public static func facts(_ facts: [(String, String)]) -> Table {
-        var table = Table(columns: [Column(""), Column("")], showsHeader: false)
+        let untitled = Column("", means: "")
+        var table = Table(columns: [untitled, untitled], showsHeader: false)
         for (name, value) in facts { table.append([name, value]) }
         return table
     }

@@ -471,7 +471,7 @@ public struct Diagnosis {
             since: seconds.map {
                 WallTime(milliseconds: max(0, survey.time.milliseconds - Int64($0) * 1_000))
             }, isPending: seconds ?? 0 < code.delaySeconds, node: node, what: what,
-            means: code.means, todo: code.todo, command: code.command(on: node))
+            means: code.means, todo: code.todo, command: code.command)
     }
 
     public static func names(_ ids: [some Identifier]) -> String {
@@ -482,22 +482,23 @@ public struct Diagnosis {
 }
 
 extension ProblemCode {
-    fileprivate func command(on node: NodeID?) -> String? {
+    /// A node does not know how the others were started, so this names no tool that starts them.
+    /// `clusterctl` puts in such a command where it knows one.
+    fileprivate var command: String? {
         switch self {
-        case .nodeSilent, .memoryFullSoon: node.map { "systemctl status rookery@\($0.digits)" }
-        case .replicaDamaged, .nodeNotReady: node.map { "journalctl -u rookery@\($0.digits)" }
+        case .replicaDamaged, .nodeNotReady: "clusterctl events --level warn"
         case .groupLost, .groupLeaderless, .nodeFenced, .replicaBehind, .votersMissing:
             "clusterctl groups"
-        case .badlyPlaced, .singlePoint: "clusterctl status"
+        case .nodeSilent, .badlyPlaced, .singlePoint: "clusterctl status"
         case .replicasDiffer: "clusterctl groups --digests"
         case .changeStuck, .nodeDraining: "clusterctl node list"
         case .diskFull, .diskFullSoon: "df -h; df -i"
-        case .diskStalled: "journalctl -k"
+        case .diskStalled: "dmesg"
         case .linkSlow: "ss -ti; uptime"
         case .historyUnreadable, .historyKept: "clusterctl storage"
         case .bucketFailing: "clusterctl bucket check"
-        case .restartBlocked: "clusterctl config check"
-        case .diskSlow, .clientsRefused: "clusterctl top"
+        case .restartBlocked: "clusterctl config check FILE"
+        case .diskSlow, .memoryFullSoon, .clientsRefused: "clusterctl top"
         case .clockOff, .purgeWaits: "timedatectl"
         case .versionsMixed, .nodeUnreported: "clusterctl upgrade"
         case .hookParked, .pushFailing, .mailFailing, .checkFailing, .linkBroken, .otherCluster:

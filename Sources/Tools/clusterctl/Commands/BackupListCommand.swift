@@ -6,6 +6,7 @@ struct BackupListCommand: Command {
     static let description = CommandDescription(
         path: ["backups"], summary: "Lists the backups in a bucket.",
         operands: [.init("BUCKET", help: "s3://BUCKET/PREFIX")],
+        columns: columns,
         details: """
             Lists the oldest first, each with the address that "restore" takes. It looks whether all
             files are there, and exits with 1 if one is missing; "restore --check" also reads them.
@@ -14,6 +15,14 @@ struct BackupListCommand: Command {
             It also names each series that belongs to a restored cluster, such as that of a drill.
             JSON: a list of {address, series, cluster, time, bytes, missing_files, series_restored_at}.
             """)
+
+    private static let columns: [Table.Column] = [
+        .init("TIME", means: "when the backup was made, in UTC"),
+        .init("CLUSTER", means: "the name of its cluster"),
+        .init("SIZE", .right, means: "of all its files"),
+        .init("FILES", means: "complete, or how many are missing"),
+        .init("ADDRESS", means: "for \"clusterctl restore\""),
+    ]
 
     private struct Row {
         let address: String
@@ -86,10 +95,7 @@ struct BackupListCommand: Command {
 
     private func text(_ rows: [Row]) -> String {
         guard !rows.isEmpty else { return "\(address) has no backup\n" }
-        var table = Table(columns: [
-            .init("TIME"), .init("CLUSTER"), .init("SIZE", .right), .init("FILES"),
-            .init("ADDRESS"),
-        ])
+        var table = Table(columns: Self.columns)
         for row in rows {
             table.append([
                 row.time.iso8601, row.cluster, Quantity.bytes(UInt64(clamping: row.bytes)),

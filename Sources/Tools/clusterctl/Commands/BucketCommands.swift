@@ -6,15 +6,21 @@ struct BucketShowCommand: Command {
     static let description = CommandDescription(
         path: ["bucket"], summary: "Shows how much of the attachments is in the bucket.",
         isWatchable: true,
+        columns: columns,
         details: """
             This bucket has the only copy of old attachments. For backups, see "clusterctl backups".
-              COLD       attachments in the bucket
-              LOCAL      attachments on the disk of each replica
-              WAITING    the local ones that are old enough for the bucket
-              DELETIONS  objects of deleted attachments that are still there
             JSON: {state, address, cold_bytes, local_bytes, waiting_bytes, deletions, due_by, groups}.
             The state is off, on, leaving, or partial if "bucket on" or "bucket off" must be repeated.
             """)
+
+    private static let columns: [Table.Column] = [
+        .group,
+        .init("STATE", means: "off, on, or leaving while the nodes fetch the files back"),
+        .init("COLD", .right, means: "attachments in the bucket"),
+        .init("LOCAL", .right, means: "attachments on the disk of each replica"),
+        .init("WAITING", .right, means: "the local ones that are old enough for the bucket"),
+        .init("DELETIONS", .right, means: "objects of deleted attachments that are still there"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -24,9 +30,7 @@ struct BucketShowCommand: Command {
         let status = try BucketCalls(options).status()
         console.write(options.printsJSON ? status.encoded().line : status.line + "\n")
         guard !options.printsJSON, status.state != .off else { return .good }
-        let titles = ["COLD", "LOCAL", "WAITING", "DELETIONS"]
-        var table = Table(
-            columns: [.init("GROUP"), .init("STATE")] + titles.map { .init($0, .right) })
+        var table = Table(columns: Self.columns)
         for group in status.groups {
             table.append([
                 "\(group.group)", group.state.rawValue, Quantity.bytes(group.coldBytes),

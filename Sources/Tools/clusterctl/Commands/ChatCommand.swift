@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ChatTypes
+import Configuration
 
 /// `clusterctl chat`
 struct ChatCommand: Command {
@@ -9,10 +10,23 @@ struct ChatCommand: Command {
     static let description = CommandDescription(
         path: ["chat"], summary: "Shows a chat's replicas and whether they agree.",
         operands: [operand],
+        columns: columns,
         details: """
             Queries every node. Exits with 1 if replicas at the same head differ, or no node has the
             chat. If replicas are at different heads, queries again for up to half a second.
             """)
+
+    private static let columns: [Table.Column] = [
+        .node,
+        .init("HEAD", .right, means: "the seq of the chat's last entry on that replica"),
+        .init(
+            "MESSAGES", .right,
+            means: "how many entries are messages (ord), and not edits, joins and the like"),
+        .init("MEMBERS VERSION", .right, means: "rises with each change of the members"),
+        .init(
+            "DIGEST",
+            means: "a hash of all entries up to HEAD; replicas at the same HEAD must agree"),
+    ]
 
     private static let pollsMaximum = 6
     private static let pollInterval = Duration.milliseconds(100)
@@ -38,8 +52,11 @@ struct ChatCommand: Command {
             guard responses.status == .good else { return responses.status }
             throw .bad("no node that answers has chat \(chat.digits)")
         }
+        let verdict = comparison.verdict(
+            voters: endpoints.voters(of: first.group), answering: responses.answered.map(\.node.id))
         console.write(
-            options.printsJSON ? Self.json(comparison) : Self.text(comparison, first))
+            options.printsJSON
+                ? Self.json(comparison) : Self.text(comparison, first) + "\n\(verdict)\n")
         return comparison.differing.isEmpty ? .good : .bad
     }
 
@@ -73,10 +90,7 @@ struct ChatCommand: Command {
         if let external = comparison.replicas.compactMap(\.external).first {
             facts.append(["external", external])
         }
-        var table = Table(columns: [
-            .init("NODE"), .init("HEAD", .right), .init("ORD", .right),
-            .init("MEMBERS VERSION", .right), .init("DIGEST"),
-        ])
+        var table = Table(columns: Self.columns)
         for replica in comparison.replicas {
             table.append([
                 "\(replica.node)", replica.head.digits, String(replica.ord),
@@ -84,7 +98,7 @@ struct ChatCommand: Command {
                 HexDigits.encode(replica.digest),
             ])
         }
-        return [facts.text, table.text, comparison.verdict + "\n"].joined(separator: "\n")
+        return facts.text + "\n" + table.text
     }
 
     private static func json(_ comparison: ChatComparison) -> String {
@@ -123,14 +137,26 @@ struct ChatComparison {
     }
 
     /// The result as a sentence.
-    var verdict: String {
-        if !differing.isEmpty {
-            let nodes = differing.map { "\($0.node)" }.joined(separator: ", ")
-            return "the replicas on \(nodes) differ"
+    ///
+    /// - Parameters:
+    ///   - voters: the nodes that should have a replica.
+    ///   - answering: the nodes that have answered, with the chat or without it.
+    func verdict(voters: [NodeID], answering: [NodeID]) -> String {
+        guard differing.isEmpty else {
+            return "the replicas on \(Diagnosis.names(differing.map(\.node))) differ"
         }
-        if replicas.count == 1 { return "only one replica answers: there is nothing to compare" }
-        return isAtOneHead
-            ? "all \(replicas.count) replicas agree"
-            : "replicas at the same head agree; others are still catching up"
+        let missing = voters.filter { !replicas.map(\.node).contains($0) }
+        let verb = missing.contains(where: answering.contains) ? "had the chat" : "answered"
+        let share = "\(replicas.count) of \(replicas.count + missing.count) replicas \(verb)"
+        if replicas.count == 1 {
+            return (missing.isEmpty ? "the chat has one replica" : share)
+                + ": there is nothing to compare"
+        }
+        if isAtOneHead {
+            return missing.isEmpty ? "all \(replicas.count) replicas agree" : "\(share), and agree"
+        }
+        let behind = replicas.filter { one in replicas.contains { one.head < $0.head } }
+        return (missing.isEmpty ? "" : "\(share); ") + Diagnosis.names(behind.map(\.node))
+            + " \(behind.count == 1 ? "is" : "are") behind, and replicas at the same head agree"
     }
 }

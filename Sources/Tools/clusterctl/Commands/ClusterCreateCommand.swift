@@ -16,6 +16,7 @@ struct ClusterCreateCommand: Command {
         details: """
             Writes a configuration and new secrets. All machines get the same files. Never replaces
             a file. HOST@ZONE names a node's rack or data centre; give one for all nodes or for none.
+            The files are for installed nodes. For scripts/cluster, copy one in cluster-configs.
             JSON: {file, secretDirectory}.
             """)
 

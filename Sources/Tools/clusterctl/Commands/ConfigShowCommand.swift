@@ -10,6 +10,7 @@ struct ConfigShowCommand: Command {
                 "KEY", isOptional: true,
                 help: "print only this value")
         ],
+        columns: columns,
         details: """
             Keys: \(keys.joined(separator: ", ")).
             For scripts, "config show nodes" prints a line for each node, with tabs between the
@@ -17,6 +18,18 @@ struct ConfigShowCommand: Command {
             directory. The other keys print one line with the value. stopSeconds is how long a node
             with the most clients may take to stop.
             """)
+
+    private static let columns: [Table.Column] = [
+        .node,
+        .url,
+        .init("PEERS", means: "where other nodes reach it"),
+        .init("ADMIN", means: "where clusterctl reaches it"),
+        .zone,
+        .init(
+            "ROLES",
+            means: "gateway serves clients, storage keeps replicas, coordination may vote in g0"),
+        .init("DATA DIRECTORY", means: "where it keeps its log and files"),
+    ]
 
     private static let keys = [
         "cluster", "stateDirectory", "secretDirectory", "shards", "replicas", "nodes",
@@ -68,10 +81,7 @@ struct ConfigShowCommand: Command {
     }
 
     private static func table(_ nodes: [NodeConfiguration]) -> Table {
-        var table = Table(columns: [
-            .init("NODE"), .init("URL"), .init("PEERS"), .init("ADMIN"), .init("ZONE"),
-            .init("ROLES"), .init("DATA DIRECTORY"),
-        ])
+        var table = Table(columns: Self.columns)
         for node in nodes {
             table.append([
                 "\(node.id)", node.clientURL, node.peerAddress,

@@ -10,7 +10,15 @@ struct EventsCommand: Command {
             .init("--limit", "COUNT", help: "how many, up to 1000 (default: 40)"),
         ],
         isWatchable: true,
+        columns: columns,
         details: "JSON: {events, missing}; missing lists the nodes that sent none.")
+
+    private static let columns: [Table.Column] = [
+        .time,
+        .init("LEVEL", means: "debug, info, warn or error"),
+        .node,
+        .init("EVENT", means: "the line of that node's log"),
+    ]
 
     private var filter = EventFilter()
 
@@ -31,7 +39,7 @@ struct EventsCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let list = try options.endpoints().read(AdminRoutes.events(filter))
-        var table = Table(columns: [.init("TIME"), .init("LEVEL"), .init("NODE"), .init("EVENT")])
+        var table = Table(columns: Self.columns)
         for event in list.events {
             table.append([event.time.iso8601, event.level, "\(event.node)", event.text])
         }

@@ -6,15 +6,31 @@ import Configuration
 struct GroupListCommand: Command {
     static let description = CommandDescription(
         path: ["group", "list"],
-        summary: "Lists the voters and learners of each group.",
+        summary: "Adds to \"groups\" a line for each replica, with its match index.",
         options: GroupsCommand.description.options, isWatchable: true,
+        columns: columns + GroupsCommand.digestColumns,
         details: """
-            Prints what the group's leader reports: a line for each replica with its id, its role,
-            up to where its log matches the leader's, and how many entries it lags. While a
-            configuration is joint, incoming replicas vote only in the new one, outgoing ones only
-            in the old one.
+            Prints what the group's leader reports. While a group changes its voters, incoming
+            replicas vote only in the new configuration, and outgoing ones only in the old one.
 
-            """ + GroupsCommand.description.details)
+            """ + GroupsCommand.digestsAndJSON)
+
+    private static let columns: [Table.Column] = [
+        .group,
+        .kind,
+        .node,
+        .init(
+            "ROLE", means: "voter, learner (gets the log but does not vote), incoming or outgoing"),
+        .init(
+            "LEADS",
+            means: "yes for the leader; preferred for one that should lead but does not"),
+        .init(
+            "MATCH INDEX", .right, means: "up to this index its log matches the leader's"),
+        .init("LAG", .right, means: "how many entries of the leader's log it lacks"),
+        .init(
+            "REPLICA ID",
+            means: "drawn when the replica is created; a rebuilt one gets a new id"),
+    ]
 
     /// Runs in place of this command with `--digests`.
     private let digests: GroupsCommand?
@@ -47,24 +63,17 @@ struct GroupListCommand: Command {
     }
 
     private static func table(_ groups: [GroupSummary]) -> Table {
-        var table = Table(columns: [
-            .init("GROUP"), .init("KIND"), .init("NODE"), .init("REPLICA"), .init("ROLE"),
-            .init("LEADS"), .init("MATCH", .right), .init("LAG", .right),
-        ])
+        var table = Table(columns: columns)
         for group in groups {
             for member in group.members {
                 let leads =
                     group.leader == member.node
                     ? (group.holdsLease ? "with lease" : "yes")
                     : group.preferred == member.node ? "preferred" : Table.nothing
-                let lag = member.match.map { match in
-                    group.last.rawValue > match.rawValue
-                        ? group.last.rawValue - match.rawValue : 0
-                }
                 table.append([
-                    "\(group.group)", group.kind.rawValue, "\(member.node)", "\(member.replica)",
+                    "\(group.group)", group.kind.rawValue, "\(member.node)",
                     member.standing.rawValue, leads, member.match?.digits ?? Table.nothing,
-                    lag.map { "\($0)" } ?? Table.nothing,
+                    group.lag(of: member).map { "\($0)" } ?? Table.nothing, "\(member.replica)",
                 ])
             }
             if group.members.isEmpty {

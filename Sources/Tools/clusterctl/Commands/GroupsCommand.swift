@@ -5,19 +5,42 @@ import Configuration
 /// `clusterctl groups`
 struct GroupsCommand: Command {
     static let description = CommandDescription(
-        path: ["groups"], summary: "Lists the replica groups as their leaders see them.",
+        path: ["groups"], summary: "Shows each Raft group's leader, term, replicas and lag.",
         options: [
             .init("--digests", help: "show each replica with the digest of its state")
         ],
-        isWatchable: true,
+        isWatchable: true, columns: GroupSummary.columns + digestColumns,
         details: """
-            With --digests, exits with 1 if replicas with the same applied index have different
-            digests. Every node then reads the whole state of its replicas.
-            JSON: a list of {group, kind, leader, term, commit, applied, copies}; leader is null
-            for a group without a leader. Message groups and membership groups also have
-            partitions: [first, last], and ended: true from their split until they are retired. A
-            membership group has accounts, their number.
-            """)
+            A line is what the group's leader reports, or the most advanced replica if none leads.
+            Three other views add to it:
+              group list  a line for each replica, with its match index and its id
+              shards      how many chats and entries each message group has
+              placement   the voters and the leader that each group should have
+
+            """ + digestsAndJSON)
+
+    /// The help that `group list` shares.
+    static let digestsAndJSON = """
+        With --digests, exits with 1 if replicas with the same applied index have different
+        digests. Every node then reads the whole state of its replicas.
+        JSON: a list of {group, kind, leader, term, commit, applied, members, copies}; leader is
+        null for a group without a leader. Message groups and membership groups also have
+        partitions: [first, last], and ended: true from their split until they are retired. A
+        membership group has accounts, their number.
+        """
+
+    static let digestColumns: [Table.Column] = [
+        .group,
+        .kind,
+        .node,
+        .init("ROLE", means: "with --digests: leader, follower, candidate or learner"),
+        .term,
+        .commit,
+        .init(
+            "APPLIED", .right,
+            means: "with --digests: the last log index that the replica has applied"),
+        .init("DIGEST", means: "with --digests: a hash of its whole state at that index"),
+    ]
 
     private let showsDigests: Bool
 
@@ -34,7 +57,7 @@ struct GroupsCommand: Command {
         let groups = GroupSummary.summarize(
             responses.answered.flatMap(\.value), planned: endpoints.plannedGroups,
             queried: endpoints.nodes.map(\.id).sorted())
-        console.write(text(groups, options))
+        console.write(text(groups, down: responses.down, options))
         responses.writeErrors(to: &console)
         let differing = groups.filter { !$0.differing.isEmpty }
         for group in differing {
@@ -44,20 +67,20 @@ struct GroupsCommand: Command {
         return differing.isEmpty ? responses.status : .bad
     }
 
-    private func text(_ groups: [GroupSummary], _ options: GlobalOptions) -> String {
+    private func text(_ groups: [GroupSummary], down: [NodeID], _ options: GlobalOptions) -> String
+    {
         if options.printsJSON {
             var json = JSONWriter(reserving: 4_096)
             GroupSummary.write(groups, into: &json)
             return json.take().line
         }
-        return (showsDigests ? replicas(groups) : GroupSummary.table(groups)).text
+        return showsDigests
+            ? replicas(groups).text
+            : GroupSummary.table(groups, down: down).text + GroupSummary.remarks(groups)
     }
 
     private func replicas(_ groups: [GroupSummary]) -> Table {
-        var table = Table(columns: [
-            .init("GROUP"), .init("KIND"), .init("NODE"), .init("ROLE"), .init("TERM", .right),
-            .init("COMMIT", .right), .init("APPLIED", .right), .init("DIGEST"),
-        ])
+        var table = Table(columns: Self.digestColumns)
         for replica in groups.flatMap(\.replicas) {
             table.append([
                 "\(replica.group)", replica.kind.rawValue, "\(replica.node)",

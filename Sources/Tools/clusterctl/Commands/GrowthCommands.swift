@@ -6,12 +6,27 @@ struct NodeListCommand: Command {
     static let description = CommandDescription(
         path: ["node", "list"], summary: "Lists the roster, and what still has to move.",
         isWatchable: true,
+        columns: columns,
         details: """
-            A node is active, draining, leaving or gone. Before format 3 the list has the nodes of
-            the configuration. Exits with 1 if only fenced nodes answer.
+            Before format 3 the list has the nodes of the configuration. Exits with 1 if only fenced
+            nodes answer.
             JSON: a list of {node, state, alive, arcs, replicas, leads, waits_for}, with the node's
             addresses. replicas and leads are lists of groups.
             """)
+
+    /// Released Helm charts read this table, so its columns must stay.
+    static let columns: [Table.Column] = [
+        .node,
+        .init("STATE", means: "active, draining, leaving or gone"),
+        .init("ALIVE", means: "whether it is registered in the coordination group"),
+        .init(
+            "ARCS", .right,
+            means: "how many of the ring's 16,384 arcs it owns, and so its share of the users"),
+        .init("REPLICAS", .right, means: "in how many groups it votes"),
+        .init("LEADS", .right, means: "how many groups it leads"),
+        .zone,
+        .init("PEER", means: "where other nodes reach it"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -180,10 +195,7 @@ extension GroupChanged.Outcome {
 extension [RosterNode] {
     /// A table, and below it what each node waits for.
     var text: String {
-        var table = Table(columns: [
-            .init("NODE"), .init("STATE"), .init("ALIVE"), .init("ARCS", .right),
-            .init("REPLICAS", .right), .init("LEADS", .right), .init("ZONE"), .init("PEER"),
-        ])
+        var table = Table(columns: NodeListCommand.columns)
         for row in self {
             table.append([
                 "\(row.node)", row.state.rawValue, row.isAlive ? "yes" : "no", String(row.arcs),

@@ -21,6 +21,7 @@ struct ImportCommand: Command {
             .init("--skip-refused-files", help: "leave out files that exceed the cluster's limits"),
             .init("--lines", help: "print the export as JSON lines, without a cluster"),
         ],
+        columns: ImportSummary.columns,
         details: """
             Takes an export of Slack, Telegram, WhatsApp, Mattermost or Discord, or JSON lines. It
             checks all of it first. Nothing is imported twice: run it again to continue, or with a

@@ -51,7 +51,16 @@ struct KeyCreateCommand: Command {
 struct KeyListCommand: Command {
     static let description = CommandDescription(
         path: ["key", "list"], summary: "Lists the valid server keys.",
+        columns: columns,
         details: "JSON: {keys: [{key, name, user, may, created}]}.")
+
+    private static let columns: [Table.Column] = [
+        .init("KEY", means: "the key's id, for \"clusterctl key revoke --key\""),
+        .init("NAME", means: "the name of its bot"),
+        .init("BOT", means: "the id of the bot's account"),
+        .init("MAY", means: "its rights"),
+        .init("CREATED", means: "when it was created, in UTC"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -59,8 +68,7 @@ struct KeyListCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let list = try UserOperand.ask(AdminRoutes.keys(), options)
-        var table = Table(
-            columns: [.init("KEY"), .init("NAME"), .init("BOT"), .init("MAY"), .init("CREATED")])
+        var table = Table(columns: Self.columns)
         for key in list.keys {
             let rights = key.rights.map(\.jsonName).joined(separator: ",")
             table.append([

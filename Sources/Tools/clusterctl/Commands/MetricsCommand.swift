@@ -9,7 +9,15 @@ struct MetricsCommand: Command {
             .init("--alerts", help: "print alerting rules for Prometheus"),
             .init("--dashboard", help: "print a dashboard for Grafana"),
         ],
+        columns: columns,
         details: "Needs no cluster. JSON: a list of {name, type, labels, help}.")
+
+    private static let columns: [Table.Column] = [
+        .init("NAME", means: "the metric's name"),
+        .init("TYPE", means: "its type in Prometheus"),
+        .init("LABELS", means: "the labels of its series"),
+        .init("HELP", means: "what it measures"),
+    ]
 
     private let printsAlerts: Bool
     private let printsDashboard: Bool
@@ -34,7 +42,7 @@ struct MetricsCommand: Command {
     }
 
     private var table: Table {
-        var table = Table(columns: [.init("NAME"), .init("TYPE"), .init("LABELS"), .init("HELP")])
+        var table = Table(columns: Self.columns)
         for metric in Metric.allCases {
             let labels = metric.labels.joined(separator: ",")
             table.append([metric.name, metric.kind.rawValue, labels, metric.help])

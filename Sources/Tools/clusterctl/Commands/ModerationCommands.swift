@@ -8,11 +8,24 @@ struct ReportsCommand: Command {
         path: ["reports"], summary: "Lists what users have reported, the newest first.",
         options: PageQuery.options,
         isWatchable: true,
+        columns: columns,
         details: """
             The table shows the beginning of texts. A page of long reports ends before its limit.
             JSON: {reports: [{report, time, from, user, reason, text, entry, closed}]}; entry is the
             copy of a reported message, and closed is when an operator closed the report.
             """)
+
+    private static let columns: [Table.Column] = [
+        .init("NUMBER", means: "the report's number, for \"clusterctl reports close\""),
+        .time,
+        .init("STATE", means: "open, or closed by an operator"),
+        .init("FROM", means: "the user who reported"),
+        .init("USER", means: "the user who is reported"),
+        .init("REASON", means: "the reason that was given"),
+        .init("TEXT", means: "the comment that came with it"),
+        .init("ENTRY", means: "the reported message, as chat:seq"),
+        .init("MESSAGE", means: "the text of that message"),
+    ]
 
     private static let shownScalarsMaximum = 40
 
@@ -31,10 +44,7 @@ struct ReportsCommand: Command {
     }
 
     private static func table(_ list: ReportList) -> Table {
-        let titles = [
-            "NUMBER", "TIME", "STATE", "FROM", "USER", "REASON", "TEXT", "ENTRY", "MESSAGE",
-        ]
-        var table = Table(columns: titles.map { Table.Column($0) })
+        var table = Table(columns: Self.columns)
         for report in list.reports {
             let place = report.entry.map { entry in
                 "c\(entry["chat"]?.string ?? ""):\(entry["seq"]?.integer ?? 0)"
@@ -46,7 +56,7 @@ struct ReportsCommand: Command {
                 short(report.entry?["text"]?.string ?? ""),
             ])
             for text in report.entry?["earlier_texts"]?.array ?? [] {
-                let blanks = [String](repeating: "", count: titles.count - 2)
+                let blanks = [String](repeating: "", count: columns.count - 2)
                 table.append(blanks + ["before an edit", short(text.string ?? "")])
             }
         }
@@ -94,10 +104,20 @@ struct AuditCommand: Command {
         options: [.init("--actor", "KIND", help: "only operator, key or moderator")]
             + PageQuery.options,
         isWatchable: true,
+        columns: columns,
         details: """
             The cluster keeps the last 10,000 entries of each kind of actor.
             JSON: {entries: [{number, time, actor, key, user, action, result}]}.
             """)
+
+    private static let columns: [Table.Column] = [
+        .init("NUMBER", means: "the entry's number, for --before"),
+        .time,
+        .init("ACTOR", means: "an operator, a server key or a moderator"),
+        .init("AS", means: "the account as which it acted"),
+        .init("ACTION", means: "the call or command"),
+        .init("RESULT", means: "what came of it"),
+    ]
 
     private let page: PageQuery
     private let actor: AuditActor?
@@ -115,8 +135,7 @@ struct AuditCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let list = try UserOperand.ask(AdminRoutes.audit(AuditQuery(page, of: actor)), options)
-        let titles = ["NUMBER", "TIME", "ACTOR", "AS", "ACTION", "RESULT"]
-        var table = Table(columns: titles.map { Table.Column($0) })
+        var table = Table(columns: Self.columns)
         for entry in list.entries {
             table.append([
                 String(entry.number), entry.time.iso8601,

@@ -32,6 +32,7 @@ extension NodeChangeCommand {
             path: ["node", action.rawValue], summary: summary,
             operands: [.init("NODE", help: "the node's number, such as 4 or n4")],
             options: until.map { [GrowthWait.option(until: $0)] } ?? [],
+            columns: NodeListCommand.columns,
             details: details + "\nJSON: the node's row of \"clusterctl node list\".")
     }
 
@@ -139,6 +140,7 @@ struct NodeRemoveCommand: NodeChangeCommand {
             GrowthWait.option(until: "they are gone"),
             .init("--accept-loss", help: "let them go even with the last copy of some history"),
         ],
+        columns: NodeListCommand.columns,
         details: """
             A node is drained, and other nodes take its replicas. Then it exits, and its number is
             never used again. Until then "clusterctl node undrain" ends the removal. Refused if too few

@@ -7,8 +7,9 @@ struct NodesCommand: Command {
     static let description = CommandDescription(
         path: ["nodes"], summary: "Lists the nodes with their state, load and memory.",
         isWatchable: true,
+        columns: NodeTable.columns,
         details: """
-            A node that does not answer is shown as down. Exits with 3 if none answers.
+            Exits with 3 if no node answers.
             JSON: a list of {node, pid, url, state, ...}; pid is 0 for a node that is down.
             """)
 
@@ -34,16 +35,25 @@ struct NodesCommand: Command {
 
 /// A table with one row for each node.
 enum NodeTable {
+    static let columns: [Table.Column] = [
+        .node,
+        .init("STATE", means: "starting, ready, stopping, or down if it does not answer"),
+        .init("PID", .right, means: "its process id"),
+        .init("UPTIME", .right, means: "the time since its start"),
+        .init("CPU", .right, means: "the processor time that it has used"),
+        .init("MEMORY", .right, means: "resident memory"),
+        .init("CLIENTS", .right, means: "open connections of clients"),
+        .init(
+            "MAX LOOP TIME", .right,
+            means: "the longest pass of its event loop, during which all else had to wait"),
+        .url,
+    ]
+
     /// - Parameter zones: without any, the table has no such column.
     static func table(
         _ nodes: [NodeStatus], zones: SortedMap<NodeID, String> = SortedMap()
     ) -> Table {
-        let columns: [Table.Column] = [
-            .init("NODE"), .init("STATE"), .init("PID", .right), .init("UPTIME", .right),
-            .init("CPU", .right), .init("MEMORY", .right), .init("CLIENTS", .right),
-            .init("LONGEST TURN", .right), .init("URL"),
-        ]
-        var table = Table(columns: columns + (zones.isEmpty ? [] : [.init("ZONE")]))
+        var table = Table(columns: columns + (zones.isEmpty ? [] : [.zone]))
         for node in nodes {
             table.append(row(of: node) + (zones.isEmpty ? [] : [zones[node.node] ?? Table.nothing]))
         }

@@ -6,17 +6,32 @@ import Configuration
 struct PlacementCommand: Command {
     static let description = CommandDescription(
         path: ["placement"],
-        summary: "Shows each group's assigned voters and leader, and the actual ones.",
+        summary: "Adds to \"groups\" the voters and leader that each should have.",
         isWatchable: true,
+        columns: columns,
         details: """
-            ASSIGNED and PREFERRED are what the coordination tree demands, VOTERS and LEADER what
-            the group has. STATE is "in place", "moving" (the voters differ), "led elsewhere",
-            "no leader" or "unassigned" (nothing in the tree yet). Queries all nodes and shows the
+            The controller assigns them in the coordination tree. Queries all nodes and shows the
             newest answer of a node that is not fenced. Exits with 1 if only fenced nodes answer, or
             a table in the tree cannot be decoded.
             JSON: {node, fenced, partitions_epoch, groups: [{group, kind, shard, partitions,
             assignment: {epoch, voters, preferred}, voters, leader}], undecodable}.
             """)
+
+    private static let columns: [Table.Column] = [
+        .group,
+        .kind,
+        .init(
+            "PARTITIONS", .right,
+            means: "how many of the 1,024 partitions of chats a message group has"),
+        .init("EPOCH", .right, means: "the version of the group's assignment"),
+        .init("ASSIGNED", means: "the voters that it should have"),
+        .init("VOTERS", means: "the voters that it has"),
+        .init("PREFERRED", means: "the node that should lead it"),
+        .leader,
+        .init(
+            "STATE",
+            means: "in place, moving (the voters differ), led elsewhere, no leader or unassigned"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -45,11 +60,7 @@ struct PlacementCommand: Command {
     }
 
     private static func table(_ placement: PlacementStatus) -> Table {
-        var table = Table(columns: [
-            .init("GROUP"), .init("KIND"), .init("PARTITIONS", .right),
-            .init("EPOCH", .right), .init("ASSIGNED"), .init("VOTERS"), .init("PREFERRED"),
-            .init("LEADER"), .init("STATE"),
-        ])
+        var table = Table(columns: Self.columns)
         for group in placement.groups {
             let assigned = group.assignment
             table.append([

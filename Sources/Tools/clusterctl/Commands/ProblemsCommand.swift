@@ -16,8 +16,7 @@ struct ProblemsCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
-        let overview = try options.endpoints().read(AdminRoutes.overview())
-        let problems = overview.problems
+        let problems = try options.endpoints().overview().problems
         let text = problems.isEmpty ? "no problems\n" : problems.text
         console.write(options.printsJSON ? Problem.encodeList(problems).line : text)
         let notice = ProblemCode.Severity.notice.rawValue

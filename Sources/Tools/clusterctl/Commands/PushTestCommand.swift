@@ -7,6 +7,7 @@ struct PushTestCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["push", "test"], summary: "Sends a test notification to a user's devices.",
         operands: [UserOperand.operand], options: [UserOperand.option],
+        columns: columns,
         details: """
             One node sends it, once, to each device with a push token, also if the user is present.
             With --node you try that node's keys and network. Waits up to 50 seconds. Outcomes:
@@ -20,6 +21,13 @@ struct PushTestCommand: AccountCommand {
             JSON: {user, node, devices: [{device, provider, outcome, reason}]}. A device also has
             the options of its token: environment, bundle_id, data_only and channel.
             """)
+
+    private static let columns: [Table.Column] = [
+        .device,
+        .init("PROVIDER", means: "the push service, and the options of the token"),
+        .init("OUTCOME", means: "one of the words above"),
+        .init("REASON", means: "why it was not delivered"),
+    ]
 
     /// The node gives each of its two look-ups 10 s, and the services about 25 s.
     private static let timeout = Duration.seconds(50)
@@ -42,9 +50,7 @@ struct PushTestCommand: AccountCommand {
             return "\(report.user) has no device with a push token: turn notifications on in the"
                 + " app first\n"
         }
-        var table = Table(columns: [
-            .init("DEVICE"), .init("PROVIDER"), .init("OUTCOME"), .init("REASON"),
-        ])
+        var table = Table(columns: Self.columns)
         for row in report.devices {
             table.append(["\(row.device)", provider(of: row), row.outcome, row.reason])
         }

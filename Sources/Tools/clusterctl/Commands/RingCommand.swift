@@ -5,17 +5,45 @@ import Configuration
 /// `clusterctl ring`
 struct RingCommand: Command {
     static let description = CommandDescription(
-        path: ["ring"], summary: "Shows how many users have their home on each node.",
+        path: ["ring"], summary: "Shows the hash ring: each node's arcs, and its share of them.",
         options: [.init("--arcs", help: "show the owner of each arc, too")],
         isWatchable: true,
+        columns: nodeColumns + arcColumns,
         details: """
-            Each user belongs to one of 16,384 arcs, and each arc to one node. Queries all nodes and
-            shows the newest answer of a node that is not fenced. Exits with 1 if only fenced nodes
-            answer, or the ring in the coordination tree cannot be decoded.
-            STATE is registered, draining, away (not registered), fenced or silent (did not answer).
+            The hash of a user's id selects one of 16,384 arcs. The arc's owner is the user's home
+            node, to which the user's devices are sent. Each change of the ring raises its epoch.
+            "clusterctl top" counts the users who are connected to each node.
+            Queries all nodes and shows the newest answer of a node that is not fenced. Exits with 1
+            if only fenced nodes answer, or the ring in the coordination tree cannot be decoded.
             JSON: {node, fenced, epoch, arcs, nodes: [{node, arcs, share, weight, host, zone, url,
             registered, draining}], runs: [{first, count, owner}], undecodable}; runs with --arcs.
             """)
+
+    private static let nodeColumns: [Table.Column] = [
+        .node,
+        arcs,
+        .init(
+            "SHARE", .right,
+            means: "the same in per cent: about so many of all users have their home there"),
+        .init(
+            "WEIGHT", .right,
+            means: "shares are in proportion to it: 100, or 0 without the role gateway"
+        ),
+        .zone,
+        .init(
+            "STATE",
+            means:
+                "registered, draining, away (not registered), fenced (cut off) or silent (no answer)"
+        ),
+        .url,
+    ]
+    private static let arcColumns: [Table.Column] = [
+        .init("FIRST", .right, means: "with --arcs: the first arc of a range"),
+        .init("LAST", .right, means: "its last arc"),
+        arcs,
+        .init("OWNER", means: "the home node of the users in that range"),
+    ]
+    private static let arcs = Table.Column("ARCS", .right, means: "how many arcs the node owns")
 
     private let showsArcs: Bool
 
@@ -39,8 +67,8 @@ struct RingCommand: Command {
     ) -> String {
         let owners = ring.nodes.count { $0.arcs > 0 }
         let head =
-            "ring \(ring.epoch) as reported by \(ring.node): \(Limits.arcsCount) arcs,"
-            + " \(owners) \(owners == 1 ? "owner" : "owners")\n"
+            "ring at epoch \(ring.epoch.digits), as reported by \(ring.node):"
+            + " \(Limits.arcsCount) arcs, \(owners) \(owners == 1 ? "owner" : "owners")\n"
         let parts =
             [head, table(ring, responses).text] + (ring.runs.map { [table($0).text] } ?? [])
         return parts.joined(separator: "\n")
@@ -49,10 +77,7 @@ struct RingCommand: Command {
     private static func table(
         _ ring: RingStatus, _ responses: NodeResponses<RingStatus>
     ) -> Table {
-        var table = Table(columns: [
-            .init("NODE"), .init("ARCS", .right), .init("SHARE", .right), .init("WEIGHT", .right),
-            .init("ZONE"), .init("STATE"), .init("URL"),
-        ])
+        var table = Table(columns: nodeColumns)
         for node in ring.nodes {
             table.append([
                 "\(node.node)", "\(node.arcs)/\(Limits.arcsCount)", Quantity.percent(node.share),
@@ -64,9 +89,7 @@ struct RingCommand: Command {
     }
 
     private static func table(_ runs: [RingRun]) -> Table {
-        var table = Table(columns: [
-            .init("FIRST", .right), .init("LAST", .right), .init("ARCS", .right), .init("OWNER"),
-        ])
+        var table = Table(columns: arcColumns)
         for run in runs {
             let last = Int(run.first.rawValue) + Int(run.count) - 1
             table.append([

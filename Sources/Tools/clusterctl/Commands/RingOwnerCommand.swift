@@ -5,13 +5,16 @@ import Configuration
 /// `clusterctl ring owner`
 struct RingOwnerCommand: Command {
     static let description = CommandDescription(
-        path: ["ring", "owner"], summary: "Shows a user's home node.",
+        path: ["ring", "owner"],
+        summary: "Shows a user's home node, to which their devices are sent.",
         operands: [.init("USER", help: "the account's number, such as 17, or its name")],
         options: [
             .init("--id", help: "read USER as a number, such as 17 or u17"),
             .init("--name", help: "read USER as a name"),
         ],
         details: """
+            The hash of the user's id selects an arc of the ring, and the arc's owner is the home
+            node. The epoch is the version of the ring.
             Every number has a home node, even without an account; a name is looked up. The answer
             is that of a node with the newest ring that is not fenced.
             JSON: {user, arc, owner, url, epoch, node, fenced}; node is the node that answered.
@@ -60,8 +63,8 @@ struct RingOwnerCommand: Command {
 
     private static func table(_ found: RingOwnerStatus) -> Table {
         .facts([
-            ("user", "\(found.user)"), ("arc", "\(found.arc)"), ("owner", "\(found.owner)"),
-            ("url", found.url.isEmpty ? Table.nothing : found.url), ("epoch", "\(found.epoch)"),
+            ("user", "\(found.user)"), ("arc", found.arc.digits), ("home node", "\(found.owner)"),
+            ("url", found.url.isEmpty ? Table.nothing : found.url), ("epoch", found.epoch.digits),
             ("reported by", "\(found.node)"),
         ])
     }

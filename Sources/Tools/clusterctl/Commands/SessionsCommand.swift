@@ -6,12 +6,21 @@ struct SessionsCommand: Command {
     static let description = CommandDescription(
         path: ["sessions"], summary: "Lists the sessions of the coordination service.",
         isWatchable: true,
+        columns: columns,
         details: """
-            A line for each session: the node that its client is or was last connected to, its
-            timeout, its number of ephemeral znodes, and its age.
             JSON: {through, now, count, sessions: [{session, node, timeout_milliseconds, opened_at,
             ephemerals, closing}]}; times are Unix milliseconds.
             """)
+
+    private static let columns: [Table.Column] = [
+        .init("SESSION", means: "the ZooKeeper session's id; each node has one for itself"),
+        .init("NODE", means: "the node that its client is or was last connected to"),
+        .init("TIMEOUT", .right, means: "it ends if its client is silent for so long"),
+        .init("EPHEMERALS", .right, means: "the znodes that end with it"),
+        .init("OPEN FOR", .right, means: "its age"),
+        .init("SINCE", means: "when it began, in UTC"),
+        .init("STATE", means: "open or closing"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -31,10 +40,7 @@ struct SessionsCommand: Command {
     }
 
     private static func table(_ report: SessionsReport) -> Table {
-        var table = Table(columns: [
-            .init("SESSION"), .init("NODE"), .init("TIMEOUT", .right), .init("EPHEMERALS", .right),
-            .init("OPEN FOR", .right), .init("SINCE"), .init("STATE"),
-        ])
+        var table = Table(columns: Self.columns)
         for session in report.sessions {
             let age = report.now.milliseconds - session.openedAt.milliseconds
             table.append([

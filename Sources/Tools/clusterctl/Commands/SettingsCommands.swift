@@ -8,12 +8,18 @@ struct SettingsCommand: Command {
     static let description = CommandDescription(
         path: ["settings"], summary: "Shows the limits that all groups follow.",
         isWatchable: true,
+        columns: columns,
         details: """
             These count instead of the values in the configuration files; "clusterctl status" names
             files that differ. Change them with "clusterctl set". All nodes are asked; the newest
             answer of a node that is not fenced is shown. Exits with 1 if only fenced nodes answer.
             JSON: {node, fenced, revision, settings: [{key, value}]}.
             """)
+
+    static let columns: [Table.Column] = [
+        .init("SETTING", means: "the key for \"clusterctl set\""),
+        .init("VALUE", .right, means: "the value in force"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -37,6 +43,7 @@ struct SetCommand: Command {
             .init("KEY", help: keys.joined(separator: ", ")),
             .init("VALUE", help: "a number"),
         ],
+        columns: SettingsCommand.columns,
         details: """
             Every group follows the new value from one position of its log on, the same on all
             replicas. What was accepted before stays, except that chats.retentionSeconds hides all
@@ -117,7 +124,7 @@ extension SettingsStatus: TableResponse {
     var undecodable: [String] { [] }
 
     fileprivate var table: String {
-        var table = Table(columns: [.init("SETTING"), .init("VALUE", .right)])
+        var table = Table(columns: SettingsCommand.columns)
         for setting in settings { table.append([setting.key, String(setting.value)]) }
         return table.text
     }

@@ -5,12 +5,28 @@ import Configuration
 /// `clusterctl shards`
 struct ShardsCommand: Command {
     static let description = CommandDescription(
-        path: ["shards"], summary: "Lists the message groups and what they hold.",
+        path: ["shards"],
+        summary: "Adds to \"groups\" the chats and entries of each message group.",
         isWatchable: true,
+        columns: columns,
         details: """
             Prints what the group's leader reports, or the replica with most entries if none leads.
             JSON: a list of {shard, group, ...}; shard 4 is group 104.
             """)
+
+    private static let columns: [Table.Column] = [
+        .group,
+        .leader,
+        .init("REPLICAS", means: "the nodes that have a replica"),
+        .init(
+            "PARTITIONS", .right,
+            means: "how many it has of the 1,024 partitions into which chats are hashed"),
+        .init("CHATS", .right, means: "how many chats it has"),
+        .init("ENTRIES", .right, means: "the messages and other entries of all its chats"),
+        .init(
+            "DEDUP IDS", .right,
+            means: "ids of recent messages, which it keeps to store a repeated send only once"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -47,11 +63,7 @@ struct ShardsCommand: Command {
     }
 
     private static func table(_ shards: [ShardStatus]) -> Table {
-        var table = Table(columns: [
-            .init("GROUP"), .init("LEADER"), .init("REPLICAS"),
-            .init("PARTITIONS", .right), .init("CHATS", .right), .init("ENTRIES", .right),
-            .init("REMEMBERED", .right),
-        ])
+        var table = Table(columns: Self.columns)
         for shard in shards {
             table.append([
                 "\(shard.group)",

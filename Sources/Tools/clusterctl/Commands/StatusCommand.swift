@@ -18,13 +18,15 @@ struct StatusCommand: Command {
                 help: "only say whether nodes may be stopped now, such as n2 or n2,n3"),
         ] + NodeChoice.options("after --may-stop without NODE: ask about"),
         isWatchable: true,
+        columns: NodeTable.columns + [.zone] + GroupSummary.columns,
         details: """
             Exits with 0 only if every node is ready, every group has a leader and all its voters in
             step, and no problem costs service or redundancy. Otherwise it exits with 1 and names
             each exception. A group's line is what its leader reports, or the most advanced replica
             if none leads.
-            Each line "must not fail" names a node, host or zone without which somebody would not be
-            served. With exit status 0 and no such line, any one of them may be lost.
+            Each line "must not fail" names a running node, host or zone without which somebody would
+            not be served. With exit status 0 and no such line, any one of them may be lost, unless
+            the last line says that the cluster has only one machine or node.
             JSON: must_not_fail is a list of {kind, name, groups}, or null with --node and if no node
             answers. zones is a list of {name, nodes}. bucket, if any, is as of "clusterctl bucket".
             With --may-stop, exits with 0 if the others serve everybody without the nodes and these

@@ -7,20 +7,53 @@ struct StorageCommand: Command {
     static let description = CommandDescription(
         path: ["storage"], summary: "Shows the history on each node's disk, and its repairs.",
         isWatchable: true,
+        columns: nodeColumns + replicaColumns + eventColumns,
         details: """
-            Prints each node, each replica with history, and the last events of files.
-              MERGE DEBT  size of the runs that are due to be merged
-              CACHE HITS  how often a run's directory was in memory
-              SCRUB       progress of the present scrub; SCRUBS are those completed
-              DAMAGED     files found damaged, and REPAIRED, since the node's start
-              PEER READS  blocks that the node read from other replicas
-              UNWRITTEN   seals whose run is still being written
-              MISSING     seals that no intact run covers; the node fetches them
-              FILES       size of the attachments
-              OPEN        entries in memory that are not sealed
+            Prints each node, each replica with history, and the last events of files. A seal moves
+            a group's entries from memory into a run, which is an immutable file.
             Names the nodes that do not answer. Exits with 3 if none answers.
             JSON: a list of {node, free_bytes, groups, events, ...} of the nodes that answer.
             """)
+
+    private static let runColumns: [Table.Column] = [
+        .init("SIZE", .right, means: "the size of the runs"),
+        .init("RUNS", .right, means: "their number"),
+        .init("SEALS", .right, means: "how many seals there have been"),
+    ]
+    private static let mergeDebt = Table.Column(
+        "MERGE DEBT", .right, means: "the size of the runs that are due to be merged")
+    private static let nodeColumns: [Table.Column] =
+        [.node] + runColumns + [
+            mergeDebt,
+            .init("CACHE HITS", .right, means: "how often a run's directory was in memory"),
+            .init("SCRUB", .right, means: "the progress of the present check of all files"),
+            .init("SCRUBS", .right, means: "completed checks"),
+            .init("DAMAGED", .right, means: "files found damaged since the node's start"),
+            .init("REPAIRED", .right, means: "files repaired since then"),
+            .init("PEER READS", .right, means: "blocks that the node read from other replicas"),
+            .init("FREE", .right, means: "space on the disk with the data directory"),
+        ]
+    private static let replicaColumns: [Table.Column] =
+        [.group, .node] + runColumns + [
+            .init("UNWRITTEN", .right, means: "seals whose run is still being written"),
+            .init(
+                "MISSING", .right, means: "seals that no intact run covers; the node fetches them"),
+            mergeDebt,
+            .init("OPEN", .right, means: "entries in memory that are not sealed"),
+            .init("CHATS", .right, means: "how many chats the group has"),
+            .init(
+                "ROWS", .right, means: "the packed state of these chats, without their entries"),
+            .init("FILES", .right, means: "the size of the attachments"),
+            .init(
+                "SHARED RUNS", .right,
+                means: "runs from before a split that still have chats of the other half"),
+        ]
+    private static let eventColumns: [Table.Column] = [
+        .time,
+        .node,
+        .init("FILE", means: "a file in the data directory"),
+        .init("EVENT", means: "what happened to it"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -42,14 +75,10 @@ struct StorageCommand: Command {
     }
 
     private static func nodeTable(_ responses: NodeResponses<StorageStatus>) -> Table {
-        let titles = [
-            "SIZE", "RUNS", "SEALS", "MERGE DEBT", "CACHE HITS", "SCRUB", "SCRUBS", "DAMAGED",
-            "REPAIRED", "PEER READS", "FREE",
-        ]
-        var table = Table(columns: [.init("NODE")] + titles.map { .init($0, .right) })
+        var table = Table(columns: nodeColumns)
         var rows = responses.answered.map { (node: $0.node.id, cells: cells(of: $0.value)) }
         for (node, _) in responses.failed {
-            rows.append((node.id, titles.map { _ in Table.nothing }))
+            rows.append((node.id, nodeColumns.dropFirst().map { _ in Table.nothing }))
         }
         for row in rows.sorted(by: { $0.node < $1.node }) {
             table.append(["\(row.node)"] + row.cells)
@@ -77,12 +106,7 @@ struct StorageCommand: Command {
 
     /// The replicas of a group stand together, so that one that differs shows.
     private static func groups(_ nodes: [StorageStatus]) -> Table {
-        let titles = [
-            "SIZE", "RUNS", "SEALS", "UNWRITTEN", "MISSING", "MERGE DEBT", "OPEN", "CHATS", "ROWS",
-            "FILES", "SHARED RUNS",
-        ]
-        var table = Table(
-            columns: [.init("GROUP"), .init("NODE")] + titles.map { .init($0, .right) })
+        var table = Table(columns: replicaColumns)
         let replicas = nodes.flatMap { status in status.groups.map { (status.node, $0) } }
         for (node, group) in replicas.sorted(by: { $0.1.group < $1.1.group }) {
             table.append([
@@ -97,7 +121,7 @@ struct StorageCommand: Command {
     }
 
     private static func events(_ nodes: [StorageStatus]) -> Table {
-        var table = Table(columns: [.init("TIME"), .init("NODE"), .init("FILE"), .init("EVENT")])
+        var table = Table(columns: eventColumns)
         let events = nodes.flatMap { status in status.events.map { (status.node, $0) } }
         for (node, event) in events.sorted(by: { $0.1.time < $1.1.time }) {
             table.append([event.time.iso8601, "\(node)", event.file, event.text])

@@ -6,14 +6,25 @@ struct TopCommand: Command {
     static let description = CommandDescription(
         path: ["top"], summary: "Shows the rates and latencies of all nodes.",
         isWatchable: true,
+        columns: columns,
         details: """
             The figures are of the last 10 seconds. On a terminal it repeats, as with --watch.
             JSON: {problems, survey, ring}; survey.figures has the sums.
             """)
 
-    private static let titles = [
-        "MESSAGES/S", "SEND 50%", "SEND 99%", "PUSHES/S", "REFUSED/S", "USERS", "SYNC", "CPU",
-        "MEMORY", "DISK FREE",
+    private static let columns: [Table.Column] = [
+        .node,
+        .init("MESSAGES/S", .right, means: "messages that its clients have sent"),
+        .init("SEND 50%", .right, means: "the median time until a message is accepted"),
+        .init("SEND 99%", .right, means: "the 99th percentile of that time"),
+        .init(
+            "PUSHES/S", .right, means: "entries sent to connected devices; not push notifications"),
+        .init("REFUSED/S", .right, means: "requests that got an error"),
+        .init("USERS", .right, means: "users who are connected to it"),
+        .init("SYNC", .right, means: "the mean time to write the log to disk"),
+        .init("CPU", .right, means: "100% is one core"),
+        .init("MEMORY", .right, means: "resident memory"),
+        .init("DISK FREE", .right, means: "space on the disk with its data directory"),
     ]
 
     init(_ arguments: CommandArguments) {}
@@ -22,14 +33,14 @@ struct TopCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         if console.isTerminal, !options.printsJSON { return try Watch.run(self, options, &console) }
-        let overview = try options.endpoints().read(AdminRoutes.overview())
+        let overview = try options.endpoints().overview()
         console.write(options.printsJSON ? overview.encoded().line : text(overview))
         return .good
     }
 
     private func text(_ overview: Overview) -> String {
         let survey = overview.survey
-        var table = Table(columns: [.init("NODE")] + Self.titles.map { .init($0, .right) })
+        var table = Table(columns: Self.columns)
         for report in survey.reports {
             table.append(["\(report.node.node)"] + cells(report.health?.figures ?? Figures()))
         }

@@ -6,12 +6,19 @@ struct UpgradeCommand: Command {
     static let description = CommandDescription(
         path: ["upgrade"], summary: "Shows the format in force and what each node supports.",
         isWatchable: true,
+        columns: columns,
         details: """
             The format says how logs, snapshots, commands, frames and tables are written. All nodes
             are asked; the newest answer of a node that is not fenced is shown. Exits with 1 if only
             fenced nodes answer. JSON: {node, fenced, format, nodes: [{node, formats: [oldest,
             newest], version}]}. A node that is not registered has null as formats, and no version.
             """)
+
+    private static let columns: [Table.Column] = [
+        .node,
+        .init("SUPPORTS", means: "the formats that its program can read and write"),
+        .init("VERSION", means: "the release of its program"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -28,7 +35,7 @@ struct UpgradeCommand: Command {
     }
 
     private static func table(_ upgrade: UpgradeStatus) -> String {
-        var table = Table(columns: [.init("NODE"), .init("SUPPORTS"), .init("VERSION")])
+        var table = Table(columns: Self.columns)
         for node in upgrade.nodes {
             let formats = node.formats?.text ?? "not registered"
             table.append(["\(node.node)", formats, node.version ?? "-"])

@@ -6,6 +6,7 @@ struct UserLogInsCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "logins"], summary: "Lists the log-ins of a user.",
         operands: [UserOperand.operand], options: [UserOperand.option],
+        columns: columns,
         details: """
             A row without a beginning stands for the log-ins that a device had before the upgrade.
             "clusterctl user revoke NAME --login ID" ends one. JSON: {logins: [{login, device,
@@ -13,14 +14,22 @@ struct UserLogInsCommand: AccountCommand {
             are left out if they are not known.
             """)
 
+    private static let columns: [Table.Column] = [
+        .init("LOG-IN", means: "its id"),
+        .device,
+        .app,
+        .init("BEGAN", means: "when the user logged in, in UTC"),
+        .init("REFRESHED", means: "when its token was last renewed"),
+        .init("IP", means: "from where it began or was last renewed"),
+    ]
+
     let operand: UserOperand
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let list = try UserOperand.ask(AdminRoutes.userLogIns(operand.user), options)
-        let titles = ["LOG-IN", "DEVICE", "APP", "BEGAN", "REFRESHED", "IP"]
-        var table = Table(columns: titles.map { .init($0) })
+        var table = Table(columns: Self.columns)
         for logIn in list.logIns {
             table.append([
                 logIn.id, "\(logIn.device)", logIn.client.isEmpty ? Table.nothing : logIn.client,
@@ -37,10 +46,18 @@ struct UserIdentitiesCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "identities"], summary: "Lists a user's identities at apps and providers.",
         operands: [UserOperand.operand], options: [UserOperand.option],
+        columns: columns,
         details: """
             The one that created the account has no time. JSON: {identities: [{id, external,
             issuer, linked}]}, with linked in milliseconds since 1970. The last two may be left out.
             """)
+
+    private static let columns: [Table.Column] = [
+        .init("ID", means: "for \"clusterctl user unlink\""),
+        .init("ISSUER", means: "the identity provider, if any"),
+        .init("LINKED", means: "when it was added to the account, in UTC"),
+        .init("EXTERNAL", means: "the user's id at the app or provider"),
+    ]
 
     let operand: UserOperand
 
@@ -48,7 +65,7 @@ struct UserIdentitiesCommand: AccountCommand {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let list = try UserOperand.ask(AdminRoutes.userIdentities(operand.user), options)
-        var table = Table(columns: ["ID", "ISSUER", "LINKED", "EXTERNAL"].map { .init($0) })
+        var table = Table(columns: Self.columns)
         for identity in list.identities {
             table.append([
                 identity.id, identity.issuer ?? Table.nothing, cell(identity.linked),

@@ -6,7 +6,8 @@ import SystemIO
 struct UserShowCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "show"], summary: "Shows an account.",
-        operands: [UserOperand.operand], options: [UserOperand.option])
+        operands: [UserOperand.operand], options: [UserOperand.option],
+        details: "\"home\" is the node to which the user's devices are sent.")
 
     let operand: UserOperand
 
@@ -167,10 +168,18 @@ struct UserDevicesCommand: AccountCommand {
     static let description = CommandDescription(
         path: ["user", "devices"], summary: "Lists the devices of a user.",
         operands: [UserOperand.operand], options: [UserOperand.option],
+        columns: columns,
         details: """
-            The last use is accurate to a day. JSON: {devices: [{device, client, last_seen, push}]},
-            with last_seen in milliseconds since 1970, or 0 if it is not known.
+            JSON: {devices: [{device, client, last_seen, push}]}, with last_seen in milliseconds
+            since 1970, or 0 if it is not known.
             """)
+
+    private static let columns: [Table.Column] = [
+        .device,
+        .app,
+        .init("LAST USE", means: "accurate to a day"),
+        .init("PUSH", means: "whether it has a token for push notifications"),
+    ]
 
     let operand: UserOperand
 
@@ -183,8 +192,7 @@ struct UserDevicesCommand: AccountCommand {
     }
 
     private static func table(_ list: DeviceList) -> Table {
-        var table = Table(
-            columns: [.init("DEVICE"), .init("APP"), .init("LAST USE"), .init("PUSH")])
+        var table = Table(columns: Self.columns)
         for device in list.devices {
             let seen = device.lastSeen
             table.append([

@@ -6,12 +6,23 @@ struct UserListCommand: Command {
     static let description = CommandDescription(
         path: ["user", "list"], summary: "Lists accounts, the highest number first.",
         options: PageQuery.options + [.init("--all", help: "go on to the last page")],
+        columns: columns,
         details: """
             With --all it prints each page as it arrives. Accounts that are created meanwhile may
             be missing. A deleted account shows only its number.
             JSON: {accounts: [{user, name, display_name, state, bot, devices_count, chats}], next};
             next is the --before of the next page. With --all, each page is a line.
             """)
+
+    private static let columns: [Table.Column] = [
+        .init("USER", means: "the account's id"),
+        .init("NAME", means: "the name with which it logs in"),
+        .init("KIND", means: "person or bot"),
+        .init("STATE", means: "active, disabled or deleted"),
+        .init("DEVICES", .right, means: "how many devices it has"),
+        .init("CHATS", .right, means: "in how many chats it is a member"),
+        .init("DISPLAY NAME", means: "the name that other users see"),
+    ]
 
     private var firstPage: PageQuery
     private let listsAll: Bool
@@ -44,11 +55,7 @@ struct UserListCommand: Command {
     }
 
     private func table(_ list: AccountList, of page: PageQuery) -> Table {
-        var table = Table(
-            columns: [
-                .init("USER"), .init("NAME"), .init("KIND"), .init("STATE"),
-                .init("DEVICES", .right), .init("CHATS", .right), .init("DISPLAY NAME"),
-            ], showsHeader: page.before == firstPage.before)
+        var table = Table(columns: Self.columns, showsHeader: page.before == firstPage.before)
         for account in list.accounts {
             let kind = account.state == .deleted ? "" : account.isBot ? "bot" : "person"
             let cells = [

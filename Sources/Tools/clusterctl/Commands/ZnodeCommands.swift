@@ -48,9 +48,7 @@ struct ZnodeListCommand: Command {
         if options.printsJSON {
             console.write(found.encoded().line)
         } else {
-            var table = Table(columns: [.init("")], showsHeader: false)
-            for child in children { table.append([child]) }
-            console.write(table.text)
+            console.write(children.map { Table.printable($0) + "\n" }.joined())
         }
         guard children.count < Int(found.stat.numChildren) else { return .good }
         console.writeError(

@@ -16,9 +16,14 @@ struct ChatReport {
         }
     }
 
-    static let columns: [Table.Column] =
-        ["CHAT", "ID", "STATE", "OWNER"].map { .init($0) }
-        + ["MEMBERS", "NEW MESSAGES"].map { .init($0, .right) }
+    static let columns: [Table.Column] = [
+        .init("CHAT", means: "a chat of the export"),
+        .init("ID", means: "its id in the cluster"),
+        .init("STATE", means: "new, or continued from an earlier import"),
+        .init("OWNER", means: "who owns it"),
+        .init("MEMBERS", .right, means: "how many it has"),
+        .init("NEW MESSAGES", .right, means: "those that it did not have yet"),
+    ]
 
     let name: String
     let external: String

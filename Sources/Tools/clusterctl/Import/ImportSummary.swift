@@ -6,6 +6,36 @@ import ChatExports
 struct ImportSummary {
     typealias Link = (account: UserStatus, email: String?, address: String)
 
+    private static let peopleColumns: [Table.Column] = [
+        .init("PERSON", means: "the name in the export"),
+        .init("EXTERNAL ID", means: "the id by which a later import finds the person"),
+        .init("ACCOUNT", means: "new, or exists"),
+    ]
+    private static let linkColumns: [Table.Column] = [
+        .init("NAME", means: "the name with which the person logs in"),
+        peopleColumns[0],
+        .init("E-MAIL", means: "where to send the link"),
+        .init("LINK", means: "sets the account's first password"),
+    ]
+
+    /// For the help, with the tables of a dry run and of a real one.
+    static var columns: [Table.Column] {
+        peopleColumns + linkColumns + ChatReport.columns
+            + [false, true].flatMap { tallyColumns(of: "SERVICE", isDryRun: $0) }
+    }
+
+    private static func tallyColumns(of service: String, isDryRun: Bool) -> [Table.Column] {
+        [
+            .init(service, means: "the kind of item; the heading is a name such as WHATSAPP"),
+            .init("READ", .right, means: "items in the export"),
+            isDryRun
+                ? .init("TO STORE", .right, means: "those that a real run would store")
+                : .init("STORED", .right, means: "those that this run has stored"),
+            .init("WERE THERE", .right, means: "those that the cluster had already"),
+            .init("LEFT OUT", .right, means: "those that are not imported; the reasons follow"),
+        ]
+    }
+
     let history: OldHistory
     let isDryRun: Bool
     /// Otherwise everything counts as new.
@@ -19,9 +49,8 @@ struct ImportSummary {
     private var service: ExportService { history.service }
 
     var text: String {
-        let titles = ["READ", isDryRun ? "TO STORE" : "STORED", "WERE THERE", "LEFT OUT"]
         var table = Table(
-            columns: [.init(service.rawValue.uppercased())] + titles.map { .init($0, .right) })
+            columns: Self.tallyColumns(of: service.rawValue.uppercased(), isDryRun: isDryRun))
         for item in Tally.Item.allCases where tally[item].read > 0 {
             let row = tally[item]
             table.append([
@@ -82,7 +111,7 @@ struct ImportSummary {
     private var entriesCount: Int { count(.messages) + count(.reactions) + count(.pins) }
 
     private var peopleText: String {
-        var table = Table(columns: ["PERSON", "EXTERNAL ID", "ACCOUNT"].map { .init($0) })
+        var table = Table(columns: Self.peopleColumns)
         for external in history.people.map(\.external) {
             let state = newPeople.contains(external) ? "new" : "exists"
             table.append([history.name(ofPerson: external), external, state])
@@ -99,7 +128,7 @@ struct ImportSummary {
 
     private var linksText: String {
         guard !links.isEmpty else { return "" }
-        var table = Table(columns: ["NAME", "PERSON", "E-MAIL", "LINK"].map { .init($0) })
+        var table = Table(columns: Self.linkColumns)
         for (account, email, address) in links {
             table.append([account.name, account.displayName, email ?? Table.nothing, address])
         }

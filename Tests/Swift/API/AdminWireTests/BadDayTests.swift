@@ -268,6 +268,16 @@ struct BadDayTests {
             ])
     }
 
+    @Test("a node or host that has failed already is not named, also for a group that has stopped")
+    func failedDomains() throws {
+        var cluster = Cluster()
+        cluster.survey.reports.removeLast(2)
+        cluster.survey.silent = [NodeID(2), NodeID(3)]
+        #expect(try cluster.mustNotFail() == ["node n1 (g100)", "host 1 (g100)"])
+        let silent = Diagnosis.problems(in: cluster.survey).first
+        #expect(silent?.command == "clusterctl status")
+    }
+
     @Test("the only gateway, and a zone with all bridges or all history, must not fail")
     func otherNeeds() throws {
         #expect(try Cluster().mustNotFail(gateways: [2]) == ["node n2", "host 2"])

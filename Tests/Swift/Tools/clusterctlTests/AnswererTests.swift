@@ -42,7 +42,7 @@ struct AnswererTests {
     func partial() throws {
         let cluster = try self.cluster(Answerer(NodeID(3), of: .unknown), at: 3)
         let (status, output, _) = cluster.run("status")
-        #expect(status == .good && output.contains("must not fail: zone a (g1, g100)\n"))
+        #expect(status == .good && output.contains("\nThe cluster is healthy. "))
         #expect(
             cluster.run("status", "--node", "1", "--json").output.contains(#""must_not_fail":null"#)
         )

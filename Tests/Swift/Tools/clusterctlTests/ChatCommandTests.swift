@@ -22,11 +22,11 @@ struct ChatCommandTests {
                 message group  g100
                 members        u1 (owner), u2
 
-                NODE  HEAD  ORD  MEMBERS VERSION  DIGEST
-                n1       7    7                1  00000000000000ab
-                n2       7    7                1  00000000000000ab
+                NODE  HEAD  MESSAGES  MEMBERS VERSION  DIGEST
+                n1       7         7                1  00000000000000ab
+                n2       7         7                1  00000000000000ab
 
-                all 2 replicas agree
+                2 of 3 replicas answered, and agree
 
                 """)
         #expect(errors.contains("node 3:"))
@@ -67,7 +67,20 @@ struct ChatCommandTests {
         ])
         let (status, output, _) = cluster.run("chat", "4")
         #expect(status == .good)
-        #expect(output.hasSuffix("others are still catching up\n"))
+        #expect(output.hasSuffix("\nn2 is behind, and replicas at the same head agree\n"))
+    }
+
+    @Test("the verdict counts the replicas that are silent or lack the chat")
+    func countsMissingReplicas() throws {
+        let (one, two) = (
+            Scripts.chat(on: 1, head: 7, digest: 1), Scripts.chat(on: 2, head: 7, digest: 1)
+        )
+        let lacking = try cluster([[one], [two], [Scripts.rejection(404, "not_found", "no chat")]])
+        #expect(
+            lacking.run("chat", "4").output.hasSuffix("\n2 of 3 replicas had the chat, and agree\n")
+        )
+        let alone = try cluster([[one], nil, nil]).run("chat", "4").output
+        #expect(alone.hasSuffix("\n1 of 3 replicas answered: there is nothing to compare\n"))
     }
 
     @Test("a missing chat exits with 1, a cluster that is down with 3")

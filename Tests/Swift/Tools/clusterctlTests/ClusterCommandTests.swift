@@ -10,17 +10,16 @@ struct ClusterCommandTests {
     private static let healthy = """
         cluster test: 3 of 3 nodes ready, 2 of 2 groups have a leader
 
-        NODE  STATE   PID  UPTIME   CPU   MEMORY  CLIENTS  LONGEST TURN  URL                   ZONE
-        n1    ready  4001   3m12s  1.3s  15.0MiB        3         840us  http://127.0.0.1:201  a
-        n2    ready  4002   3m12s  1.3s  15.0MiB        3         840us  http://127.0.0.1:202  a
-        n3    ready  4003   3m12s  1.3s  15.0MiB        3         840us  http://127.0.0.1:203  a
+        NODE  STATE   PID  UPTIME   CPU   MEMORY  CLIENTS  MAX LOOP TIME  URL                   ZONE
+        n1    ready  4001   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:201  a
+        n2    ready  4002   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:202  a
+        n3    ready  4003   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:203  a
 
-        GROUP  KIND        LEADER  LEASE  PREFERRED  TERM  COMMIT  APPLIED  VOTERS    LEARNERS  REPLICAS  PARTITIONS  ACCOUNTS
-        g1     membership  n1      held   n1            2       9        9  n1 n2 n3  -         n1 n2 n3  -                  -
-        g100   messages    n1      held   n1            2       9        9  n1 n2 n3  -         n1 n2 n3  -                  -
+        GROUP  KIND        LEADER  TERM  COMMIT  VOTERS    LEARNERS  REPLICAS  LAG  PARTITIONS  ACCOUNTS
+        g1     membership  n1         2       9  n1 n2 n3  -         n1 n2 n3  0    -                  -
+        g100   messages    n1         2       9  n1 n2 n3  -         n1 n2 n3  0    -                  -
 
-        must not fail: host 127.0.0.1 (g1, g100)
-        must not fail: zone a (g1, g100)
+        The cluster is healthy. All nodes share one machine, so it stops if that machine fails.
 
         """
 
@@ -52,6 +51,28 @@ struct ClusterCommandTests {
         #expect(errors.contains("node 2: connect 127.0.0.1:\(port): Connection refused"))
     }
 
+    @Test("status names only running nodes as those that must not fail, and is not healthy")
+    func namesOnlyRunningNodes() throws {
+        let output = try TestCluster([Scripts.answering(1, leader: nil), nil, nil]).run("status")
+            .output
+        #expect(output.contains("must not fail: node n1 (g1, g100)\n"))
+        #expect(!output.contains("must not fail: node n2") && !output.contains("healthy"))
+    }
+
+    @Test("groups names each replica that is behind or down, the furthest first")
+    func namesLaggingReplicas() throws {
+        var leading = Scripts.replicas(on: 1, leader: 1)
+        leading[1].members[2].match = LogIndex(4)
+        let script = [
+            "GET /admin/v1/groups": [AdminResponder.Reply(body: GroupStatus.encodeList(leading))]
+        ]
+        let rows = try TestCluster([script, nil, Scripts.answering(3)]).run("groups").output
+            .split(separator: "\n")
+        try #require(rows.count == 3)
+        #expect(rows[1].contains("  n1 n3     n2: 0 (down)  "))
+        #expect(rows[2].contains("  n1 n3     n3: 5, n2: 0 (down)  "))
+    }
+
     @Test("a group has no leader if the leader that followers name does not answer")
     func hasNoLeader() throws {
         let cluster = try TestCluster([
@@ -61,7 +82,7 @@ struct ClusterCommandTests {
         #expect(status == .good)
         #expect(
             output.contains(
-                "g100   messages    -       -      n1            2       9        9  n1 n2 n3  -         n2 n3     -"
+                "g100   messages    -          2       9  n1 n2 n3  -         n2 n3     -"
             ))
         #expect(cluster.run("status").status == .bad)
     }
@@ -287,8 +308,8 @@ struct ClusterCommandTests {
         #expect(status == .good)
         #expect(
             output == """
-                GROUP  LEADER  REPLICAS  PARTITIONS  CHATS  ENTRIES  REMEMBERED
-                g100   n2      n1 n2           1024      0        4           0
+                GROUP  LEADER  REPLICAS  PARTITIONS  CHATS  ENTRIES  DEDUP IDS
+                g100   n2      n1 n2           1024      0        4          0
 
                 """)
     }

@@ -207,12 +207,12 @@ struct GroupCommandTests {
         #expect(status == .good)
         #expect(
             output == """
-                GROUP  KIND        NODE  REPLICA  ROLE      LEADS       MATCH  LAG
-                g1     membership  -     -        -         -               -    -
-                g100   messages    n1    y71      voter     with lease      -    -
-                g100   messages    n2    y72      outgoing  -               9    0
-                g100   messages    n3    y73      incoming  -               4    5
-                g100   messages    n4    y9       learner   -               1    8
+                GROUP  KIND        NODE  ROLE      LEADS       MATCH INDEX  LAG  REPLICA ID
+                g1     membership  -     -         -                     -    -  -
+                g100   messages    n1    voter     with lease            -    -  y71
+                g100   messages    n2    outgoing  -                     9    0  y72
+                g100   messages    n3    incoming  -                     4    5  y73
+                g100   messages    n4    learner   -                     1    8  y9
 
                 g100 is joint: old and new voters must both agree
 
@@ -234,7 +234,8 @@ struct GroupCommandTests {
         let cluster = try TestCluster([["GET /admin/v1/status": [.init(body: report.encoded())]]])
         let (status, output, _) = cluster.run("status")
         #expect(status == .bad)
-        #expect(output.contains("n1 n2 -> n1 n2 n3  n4        n1        -                  -\n"))
+        #expect(
+            output.contains("n1 n2 -> n1 n2 n3  n4        n1        0    -                  -\n"))
         #expect(output.contains("\ng1 waits for first contact with n2, n3\n"))
         #expect(output.contains("\ng100 is joint: old and new voters must both agree\n"))
     }

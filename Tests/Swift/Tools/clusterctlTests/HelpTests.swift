@@ -17,6 +17,7 @@ struct HelpTests {
 
         "ring", "ring owner", "placement", "cluster create", "plan", "completions", "version",
         "problems", "explain", "top", "events", "page", "metrics", "storage", "storage scrub",
+        "node list", "node remove", "user list", "user devices", "import", "settings", "upgrade",
         "bundle", "bucket", "bucket on", "bucket off", "bucket check",
     ]
 
@@ -58,7 +59,11 @@ struct HelpTests {
     @Test("the overview begins with the common commands, and has one of two that overlap")
     func arranges() {
         let overview = output(of: ["help"])
-        #expect(overview.contains("\n\nCommon commands:\n  status "))
+        let common = overview.split(separator: "\n").drop { $0 != "Common commands:" }.dropFirst()
+        for (line, name) in zip(common, ["groups", "ring", "ring owner USER", "status"]) {
+            #expect(line.hasPrefix("  \(name)  "))
+        }
+        #expect(common.first?.hasSuffix("leader, term, replicas and lag.") == true)
         #expect(overview.contains("\n  group list ") && overview.contains("\n  groups "))
         #expect(!overview.contains("\n  nodes "))
         #expect(output(of: ["help", "nodes"]).contains("\"clusterctl status\" in its place"))
@@ -68,10 +73,31 @@ struct HelpTests {
         #expect(script.contains("'__clusterctl_at /groups' -l digests"))
     }
 
+    @Test(
+        "the help of groups says what the other views add",
+        arguments: ["group list", "shards", "placement"])
+    func namesOtherViews(_ view: String) {
+        #expect(output(of: ["help", "groups"]).contains("\n  \(view)  "))
+        #expect(
+            output(of: ["help"] + view.split(separator: " ").map(String.init)).contains(
+                "Adds to \"groups\""))
+    }
+
+    @Test("the help of ring promises arcs, which it shows, and no count of users")
+    func describesRing() {
+        let page = output(of: ["help", "ring"])
+        #expect(page.contains("each node's arcs") && !page.contains("how many users"))
+    }
+
     static let hints: [(String, String)] = [
         ("leader", "\"groups\"?"), ("members", "\"node list\"?"), ("health", "\"status\"?"),
         ("logs", "\"events\"?"), ("drain", "\"node drain\"?"), ("cluster status", "\"status\"?"),
         ("cluster health", "\"status\"?"), ("key everything", "use one of: "),
+        ("lag", "\"groups\"?"), ("term", "\"groups\"?"), ("replicas", "\"groups\"?"),
+        ("raft", "\"groups\"?"), ("group lag", "\"groups\"?"), ("status lag", "\"groups\"?"),
+        ("where anna", "\"ring owner\"?"), ("ring anna", "\"ring owner\"?"),
+        ("user node anna", "\"ring owner\"?"), ("stop n2", "neither starts nor stops nodes"),
+        ("bag", "unknown command \"bag\"\n"), ("rign", "\"ring\"?"),
     ]
 
     @Test("an unknown command gets a hint at the right one", arguments: hints)

@@ -38,7 +38,7 @@ struct TableCommandTests {
         #expect(errors.isEmpty)
         #expect(
             output == """
-                ring e7 as reported by n1: 16384 arcs, 3 owners
+                ring at epoch 7, as reported by n1: 16384 arcs, 3 owners
 
                 NODE        ARCS  SHARE  WEIGHT  ZONE  STATE       URL
                 n1    5462/16384  33.3%     100  -     registered  http://127.0.0.1:201
@@ -82,7 +82,7 @@ struct TableCommandTests {
         ])
         let (status, output, errors) = cluster.run("ring")
         #expect(status == .good)
-        #expect(output.hasPrefix("ring e8 as reported by n3"))
+        #expect(output.hasPrefix("ring at epoch 8, as reported by n3"))
         #expect(output.contains(" fenced    http://127.0.0.1:201"))
         let port = cluster.adminPorts[3]
         #expect(
@@ -101,7 +101,7 @@ struct TableCommandTests {
         ])
         let (status, output, _) = fenced.run("ring")
         #expect(status == .bad)
-        #expect(output.hasPrefix("ring e7 as reported by n1"))
+        #expect(output.hasPrefix("ring at epoch 7, as reported by n1"))
         var ring = Self.ring(from: 1)
         ring.undecodable = ["/rookery/ring"]
         let damaged = try TestCluster([Self.answering(ring)])
@@ -144,10 +144,10 @@ struct TableCommandTests {
         #expect(
             output == """
                 user         u17
-                arc          a10611
-                owner        n2
+                arc          10611
+                home node    n2
                 url          http://127.0.0.1:202
-                epoch        e8
+                epoch        8
                 reported by  n1
 
                 """)

@@ -2,9 +2,13 @@ import clusterctl
 import Testing
 
 struct TableTests {
+    private func column(_ title: String, _ alignment: Table.Alignment = .left) -> Table.Column {
+        Table.Column(title, alignment, means: "")
+    }
+
     @Test("columns are aligned, numbers to the right, and no line ends in spaces")
     func aligns() {
-        var table = Table(columns: [.init("NODE"), .init("TERM", .right), .init("URL")])
+        var table = Table(columns: [column("NODE"), column("TERM", .right), column("URL")])
         table.append(["n1", "7", "http://a"])
         table.append(["n10", "12345", "-"])
         table.append(["n2", "8", ""])
@@ -26,7 +30,7 @@ struct TableTests {
 
     @Test("a table without rows is its header")
     func empty() {
-        #expect(Table(columns: [.init("A"), .init("B", .right)]).text == "A  B\n")
+        #expect(Table(columns: [column("A"), column("B", .right)]).text == "A  B\n")
     }
 
     @Test(
@@ -36,14 +40,14 @@ struct TableTests {
             ("a\u{2028}b", "a?b\n"), ("Zoë 👩‍🚀", "Zoë 👩‍🚀\n"),
         ])
     func isPrintable(_ cell: String, _ text: String) {
-        var table = Table(columns: [.init("")], showsHeader: false)
+        var table = Table(columns: [column("")], showsHeader: false)
         table.append([cell])
         #expect(table.text == text)
     }
 
     @Test("missing cells are empty, surplus cells are dropped")
     func unevenRows() {
-        var table = Table(columns: [.init("A"), .init("B")])
+        var table = Table(columns: [column("A"), column("B")])
         table.append(["1"])
         table.append(["1", "2", "3"])
         #expect(table.text == "A  B\n1\n1  2\n")

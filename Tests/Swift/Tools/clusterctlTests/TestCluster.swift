@@ -74,7 +74,22 @@ final class TestCluster {
     ) -> (status: ControlStatus, output: String, errors: String) {
         var console = RecordingConsole()
         let status = ClusterControl.run(words + ["--config", config], &console)
+        expectHelp(forColumnsIn: console.output, of: words)
         return (status, console.output, console.errors)
+    }
+
+    /// Every table that a test sees must have its headings explained in the command's help.
+    private func expectHelp(forColumnsIn output: String, of words: [String]) {
+        let headings = output.split(separator: "\n").filter { line in
+            line.first?.isUppercase == true && line.contains("  ") && line == line.uppercased()
+        }
+        guard !headings.isEmpty else { return }
+        var help = RecordingConsole()
+        _ = ClusterControl.run(words + ["--help"], &help)
+        for heading in headings.flatMap({ $0.split(separator: "  ") }) {
+            let title = heading.drop { $0 == " " }
+            #expect(help.output.contains("\n  \(title)  "), "the help of \(words) lacks \(title)")
+        }
     }
 
     private var configuration: String {

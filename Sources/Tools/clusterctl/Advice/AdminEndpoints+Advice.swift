@@ -1,0 +1,45 @@
+import AdminWire
+import Base
+import Configuration
+import Settings
+
+extension AdminEndpoints {
+    /// One node's report on the whole cluster, with advice that fits it.
+    func overview() throws(ControlFailure) -> Overview {
+        var overview = try read(AdminRoutes.overview())
+        overview.problems = fitAdvice(of: overview.problems)
+        return overview
+    }
+
+    /// Gives each problem a command that works for this cluster, as it was started and named.
+    func fitAdvice(of problems: [Problem]) -> [Problem] {
+        problems.map { problem in
+            var fitted = problem
+            fitted.command = command(for: problem)
+            return fitted
+        }
+    }
+
+    private func command(for problem: Problem) -> String? {
+        if let node = problem.node, let code = ProblemCode(rawValue: problem.code) {
+            if let command = launcher(of: node)?.command(for: code, on: node) { return command }
+            // Nodes advise `status` only because it may know the launcher.
+            if code == .nodeSilent { return nil }
+            if code == .restartBlocked, let file {
+                return "clusterctl config check \(file.shellWord) --node \(node.digits)"
+            }
+        }
+        guard let command = problem.command, command.hasPrefix("clusterctl "), let file,
+            file != GlobalOptions.defaultConfig, let operand = Checkout.operand(for: file)
+        else { return problem.command }
+        return "\(command) --config \(operand.shellWord)"
+    }
+
+    private func launcher(of node: NodeID) -> Launcher? {
+        let evidence = Launcher.Evidence(
+            file: file, stateDirectory: configuration.stateDirectory,
+            nodes: configuration.nodes.map(\.id))
+        let host = places.first { $0.id == node }?.host ?? ""
+        return Launcher(of: node, on: host, evidence, exists: Checkout.exists)
+    }
+}
