@@ -94,6 +94,15 @@ class Clusters(Checkout):
         self.addCleanup(self.enterContext(subprocess.Popen(command)).kill)
         self.assertNotIn("n9", self.say("scripts/cluster down"))
 
+    def test_clusterctl_finds_a_file_of_cluster_configs_by_its_name(self):
+        self.configure("cluster-configs/mine", "mine", [1])
+        show = ".build/release/clusterctl config show cluster --config"
+        for name in ["mine", "mine.json5", "cluster-configs/mine", "cluster-configs/mine.json5"]:
+            self.assertEqual(self.say(f"{show} {name}"), "mine\n")
+        self.configure("mine", "nearer", [1])
+        self.assertEqual(self.say(f"{show} mine.json5"), "nearer\n")
+        self.assertIn("missing.json5", self.say(f"{show} missing.json5", 2))
+
     def test_down_needs_no_programs_and_only_up_builds(self):
         self.configure("cluster-configs/one", "one", [1])
         self.say("scripts/cluster up --built one")

@@ -13,11 +13,11 @@ enum Checkout {
 
     static let defaultSample = "cluster-configs/three-nodes.json5"
 
-    /// The file of the sample `name`, unless `name` is a file itself.
+    /// The file that `name` stands for, in the same order of search as in `scripts/cluster`.
     static func file(named name: String) -> String {
-        let sample = "cluster-configs/\(name).json5"
-        let isFile = exists(name) && !exists(name + "/")
-        return !isFile && exists(sample) ? sample : name
+        let sample = "cluster-configs/\(name)"
+        return [name, "\(sample).json5", sample, "\(name).json5"]
+            .first { exists($0) && !exists($0 + "/") } ?? name
     }
 
     /// The reverse of `file(named:)`; nil if the path is not that of a sample.
