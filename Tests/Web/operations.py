@@ -537,7 +537,8 @@ class Page(OperatorCheck):
     def test_one_node_a_lost_node_and_an_old_token(self):
         cluster = self.start()
         expect(self.page.locator("#problems")).to_contain_text("1 of 1 node ready")
-        expect(self.page.locator("#problems")).to_contain_text("Must not fail: node n1, host ")
+        expect(self.page.locator("#problems")).to_contain_text("It has only one node")
+        expect(self.page.locator("#problems")).not_to_contain_text("Must not fail")
         self.assertNotIn("token", self.page.url)
         self.picture("one-node")
         cluster.kill(0)
@@ -551,6 +552,7 @@ class Page(OperatorCheck):
 
     def test_three_nodes_with_traffic(self):
         cluster = self.start(3)
+        expect(self.page.locator("#problems")).to_contain_text("All nodes share one machine")
         self.page.select_option("#span", "120")
         users = [User(cluster, f"user{number}") for number in range(8)]
         for user, _ in zip(users, self.refreshes("traffic")):
@@ -562,6 +564,7 @@ class Page(OperatorCheck):
         cluster.kill(2)
         self.sees("node_silent", "n3", lambda: cluster.post(users[0]))
         expect(self.page.locator("td.silent")).to_have_count(6)
+        expect(self.page.locator("#problems")).to_contain_text("fail: node n1, node n2, host ")
         self.picture("three-nodes")
         self.picture("phone", self.open(PHONE))
 

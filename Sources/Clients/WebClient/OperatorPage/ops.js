@@ -92,10 +92,13 @@ function showFailure(error) {
   showState("warning", "not connected", shown ? `as of ${clock(shown.overview.survey.time)}` : "");
 }
 
-function showProblems({ problems, survey, must_not_fail: needed }) {
+function showProblems(overview) {
+  const { problems, survey } = overview;
+  const together = panels.healthyOnOneMachine(overview);
+  const needed = overview.must_not_fail?.filter((domain) => !panels.hasAll(domain, together));
   const visible = showsAllProblems ? problems : problems.slice(0, FOLDED_PROBLEMS_COUNT);
   const cards = visible.map((problem) => panels.problemCard(problem, survey.time));
-  if (!cards.length) cards.push(panels.fineCard(survey, panels.nodesOf(survey)));
+  if (!cards.length) cards.push(panels.fineCard(survey, panels.nodesOf(survey), together));
   if (needed?.length) cards.push(panels.neededCard(needed));
   patch(find("#problems"), cards);
   find("#more").hidden = problems.length <= FOLDED_PROBLEMS_COUNT;

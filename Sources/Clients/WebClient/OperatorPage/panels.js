@@ -32,15 +32,45 @@ export function problemCard({ code, severity, since, node, what, means, todo, co
   return card;
 }
 
-export function fineCard(survey, nodes) {
+/** @typedef {{node: number, host: string, zone: string}} Place */
+
+/**
+ * The nodes of a cluster that is well and has only one machine; otherwise none.
+ * @returns {Place[]}
+ */
+export function healthyOnOneMachine({ problems, survey, roster }) {
+  const places = roster?.nodes.filter(({ state }) => state !== "gone") ?? [];
+  const isWell = !problems.length && nodesOf(survey).every(({ state }) => state === "ready");
+  return isWell && new Set(places.map(({ host }) => host)).size === 1 ? places : [];
+}
+
+/**
+ * Whether there are nodes, and this node, host or zone has them all.
+ * @param {{kind: string, name: string}} domain
+ * @param {Place[]} places
+ */
+export function hasAll({ kind, name }, places) {
+  return places.length > 0
+    && places.every((place) => (kind === "node" ? `n${place.node}` : place[kind]) === name);
+}
+
+/**
+ * For a cluster on one machine, it has the words of the last line of `clusterctl status`.
+ * @param {Place[]} together the result of `healthyOnOneMachine`
+ */
+export function fineCard(survey, nodes, together) {
   const ready = nodes.filter((node) => node.state === "ready").length;
   const replicas = survey.reports.flatMap((report) => report.groups);
   const led = new Set(replicas.filter(({ leader }) => leader).map(({ group }) => group)).size;
+  const limit = together.length > 1
+    ? "All nodes share one machine, so it stops if that machine fails."
+    : "It has only one node, and stops if that fails.";
+  const tooOld = survey.unreported.length && `Too old to report: ${nodeNames(survey.unreported)}.`;
   return problemCard({
-    severity: "fine", what: "No problems",
+    severity: "fine", what: together.length ? "The cluster is healthy" : "No problems",
     means: `${ready} of ${plural(nodes.length, "node")} ready, `
       + `${led} of ${plural(survey.planned.length, "replica group")} with a leader.`,
-    todo: survey.unreported.length && `Too old to report: ${nodeNames(survey.unreported)}.`,
+    todo: together.length ? limit : tooOld,
   });
 }
 
