@@ -53,7 +53,7 @@ extension GroupSummary {
         .init("REPLICAS", means: "the nodes that have answered with a replica"),
         .init(
             "LAG",
-            means: "0, or each replica that is down or behind, with the log entries that it lacks"),
+            means: "0, or each replica that is down or behind, with its unconfirmed log entries"),
         .init(
             "PARTITIONS",
             means: "its range of the 1,024 partitions into which chats and accounts are hashed"),
@@ -75,7 +75,7 @@ extension GroupSummary {
         return table
     }
 
-    /// How many entries of the leader's log the replica lacks. Only the leader knows it.
+    /// How many entries of the leader's log the replica has not confirmed. Only the leader knows it.
     func lag(of member: GroupMember) -> UInt64? {
         member.match.map { last.rawValue - min($0, last).rawValue }
     }

@@ -22,7 +22,7 @@ struct ChatCommand: Command {
         .init(
             "MESSAGES", .right,
             means: "how many entries are messages (ord), and not edits, joins and the like"),
-        .init("MEMBERS VERSION", .right, means: "rises with each change of the members"),
+        .init("MEMBERS VERSION", .right, means: "rises when members, title or settings change"),
         .init(
             "DIGEST",
             means: "a hash of all entries up to HEAD; replicas at the same HEAD must agree"),

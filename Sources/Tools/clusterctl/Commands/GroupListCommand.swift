@@ -26,7 +26,7 @@ struct GroupListCommand: Command {
             means: "yes for the leader; preferred for one that should lead but does not"),
         .init(
             "MATCH INDEX", .right, means: "up to this index its log matches the leader's"),
-        .init("LAG", .right, means: "how many entries of the leader's log it lacks"),
+        .init("LAG", .right, means: "how many entries of the leader's log it has not confirmed"),
         .init(
             "REPLICA ID",
             means: "drawn when the replica is created; a rebuilt one gets a new id"),

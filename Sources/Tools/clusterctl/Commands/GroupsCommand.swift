@@ -12,6 +12,7 @@ struct GroupsCommand: Command {
         isWatchable: true, columns: GroupSummary.columns + digestColumns,
         details: """
             A line is what the group's leader reports, or the most advanced replica if none leads.
+            A new leader counts its whole log as the lag of a replica that has not answered it yet.
             Three other views add to it:
               group list  a line for each replica, with its match index and its id
               shards      how many chats and entries each message group has

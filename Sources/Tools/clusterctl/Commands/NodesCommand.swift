@@ -45,7 +45,7 @@ enum NodeTable {
         .init("CLIENTS", .right, means: "open connections of clients"),
         .init(
             "MAX LOOP TIME", .right,
-            means: "the longest pass of its event loop, during which all else had to wait"),
+            means: "the longest pass of its event loop so far, during which all else had to wait"),
         .url,
     ]
 

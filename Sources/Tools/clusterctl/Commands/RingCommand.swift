@@ -43,7 +43,8 @@ struct RingCommand: Command {
         arcs,
         .init("OWNER", means: "the home node of the users in that range"),
     ]
-    private static let arcs = Table.Column("ARCS", .right, means: "how many arcs the node owns")
+    private static let arcs = Table.Column(
+        "ARCS", .right, means: "how many arcs the node or the range has")
 
     private let showsArcs: Bool
 

@@ -40,7 +40,7 @@ struct SetCommand: Command {
     static let description = CommandDescription(
         path: ["set"], summary: "Changes a limit of all groups while the cluster serves.",
         operands: [
-            .init("KEY", help: keys.joined(separator: ", ")),
+            .init("KEY", help: "one of the keys above"),
             .init("VALUE", help: "a number"),
         ],
         columns: SettingsCommand.columns,
@@ -48,8 +48,8 @@ struct SetCommand: Command {
             Every group follows the new value from one position of its log on, the same on all
             replicas. What was accepted before stays, except that chats.retentionSeconds hides all
             older messages at once, and a purge destroys them. After a change of "replicas" the
-            controller adds or removes voters. JSON: as of "clusterctl settings".
-            """)
+            controller adds or removes voters. JSON: as of "clusterctl settings". The keys are:
+            """ + keys.map { "\n  \($0)" }.joined())
 
     private static var keys: [String] {
         MachineLimits.all.map(\.name) + [SettingsStatus.replicasKey]

@@ -39,7 +39,7 @@ struct StorageCommand: Command {
             .init(
                 "MISSING", .right, means: "seals that no intact run covers; the node fetches them"),
             mergeDebt,
-            .init("OPEN", .right, means: "entries in memory that are not sealed"),
+            .init("OPEN", .right, means: "the size of the entries in memory that are not sealed"),
             .init("CHATS", .right, means: "how many chats the group has"),
             .init(
                 "ROWS", .right, means: "the packed state of these chats, without their entries"),
