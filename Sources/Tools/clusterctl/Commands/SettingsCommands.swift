@@ -8,12 +8,18 @@ struct SettingsCommand: Command {
     static let description = CommandDescription(
         path: ["settings"], summary: "Shows the limits that all groups follow.",
         isWatchable: true,
+        columns: columns,
         details: """
             These count instead of the values in the configuration files; "clusterctl status" names
             files that differ. Change them with "clusterctl set". All nodes are asked; the newest
             answer of a node that is not fenced is shown. Exits with 1 if only fenced nodes answer.
             JSON: {node, fenced, revision, settings: [{key, value}]}.
             """)
+
+    static let columns: [Table.Column] = [
+        .init("SETTING", means: "the key for \"clusterctl set\""),
+        .init("VALUE", .right, means: "the value in force"),
+    ]
 
     init(_ arguments: CommandArguments) {}
 
@@ -34,15 +40,16 @@ struct SetCommand: Command {
     static let description = CommandDescription(
         path: ["set"], summary: "Changes a limit of all groups while the cluster serves.",
         operands: [
-            .init("KEY", help: keys.joined(separator: ", ")),
+            .init("KEY", help: "one of the keys above"),
             .init("VALUE", help: "a number"),
         ],
+        columns: SettingsCommand.columns,
         details: """
             Every group follows the new value from one position of its log on, the same on all
             replicas. What was accepted before stays, except that chats.retentionSeconds hides all
             older messages at once, and a purge destroys them. After a change of "replicas" the
-            controller adds or removes voters. JSON: as of "clusterctl settings".
-            """)
+            controller adds or removes voters. JSON: as of "clusterctl settings". The keys are:
+            """ + keys.map { "\n  \($0)" }.joined())
 
     private static var keys: [String] {
         MachineLimits.all.map(\.name) + [SettingsStatus.replicasKey]
@@ -117,7 +124,7 @@ extension SettingsStatus: TableResponse {
     var undecodable: [String] { [] }
 
     fileprivate var table: String {
-        var table = Table(columns: [.init("SETTING"), .init("VALUE", .right)])
+        var table = Table(columns: SettingsCommand.columns)
         for setting in settings { table.append([setting.key, String(setting.value)]) }
         return table.text
     }
