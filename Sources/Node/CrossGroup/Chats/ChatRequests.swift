@@ -69,7 +69,8 @@ public struct ChatRequests: Sendable {
     /// mean "tell no changes".
     private let accountsGroup: ReplicaGroupID?
     private var marks: MarkCollector
-    private var pending: SortedMap<RequestID, PendingList> = SortedMap()
+    /// Not sorted: when all clients sync at once, each answer would move thousands of lists.
+    private var pending = HashTable<RequestID, PendingList>()
     /// When lists are answered without the groups that are missing then. Ascending, and the first
     /// one is pending.
     private var deadlines: [ListDeadline] = []

@@ -56,6 +56,20 @@ struct ChatRequestsTests {
         .page(.list(index: LogIndex(index), heads, isDone: isDone))
     }
 
+    @Test func `thousands of lists that time out together are answered once, in their order`() {
+        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
+        let wanted = ListRequest(user: UserID(1), since: [], before: nil, limit: 3)
+        let numbers = (1...2_000 as ClosedRange<UInt64>).map { RequestID($0) }
+        for number in numbers {
+            requests.askList(wanted, in: .newest, for: number)
+            requests.found(Self.account(4, 9, [3]), Self.partitions, for: number, at: Self.start)
+        }
+        requests.timeDidAdvance(to: Self.start + .seconds(1))
+        var answered: [RequestID] = []
+        for case .answer(let number, _) in requests.takeDirectives() { answered.append(number) }
+        #expect(answered == numbers && requests.nextDeadline == nil)
+    }
+
     private static func answer(_ requests: inout ChatRequests) -> ListedChats? {
         guard case .answer(_, .list(let found))? = requests.takeDirectives().first else {
             return nil
