@@ -4,22 +4,27 @@ import FaultTesting
 import HTTPWire
 import SystemIO
 
-/// A WebSocket that keeps more sends unanswered than a node takes from one connection, and ignores
-/// all advice to wait.
+/// A WebSocket that keeps more sends unacknowledged than a node takes from one connection. It
+/// repeats a failed send as the protocol says: with the same client id, after its `after_ms` or on
+/// the next connection.
 ///
 /// One thread must outrun the cluster. So it copies one frame, and decodes few answers.
 final class FloodConnection: SocketOwner {
     /// A node works on 256 requests of a connection by default, and lets 1,024 wait.
-    private static let unansweredMaximum = 1_500
-    /// The last six bytes of the frames of a batch.
-    private static let endings = (1_000..<1_000 + unansweredMaximum).map {
-        Bytes("\($0)\"}")
+    private static let slotsCount: Int = 1_500
+    /// The frame's id in the first slot. All have four digits.
+    private static let firstID: Int = 1_000
+    /// The end of each slot's frame: the last digits of the client id, and the frame's id.
+    private static let endings: [Bytes] = (firstID..<firstID + slotsCount).map {
+        Bytes(#"\#($0)","id":\#($0)}"#)
     }
+    private static let okStart: Bytes = #"{"op":"ok","id":"#
+    private static let errorStart: Bytes = #"{"op":"error","id":"#
 
     private(set) var sentCount = 0
+    private(set) var repeatedCount = 0
     private(set) var acceptedCount = 0
     private(set) var refusedCount = 0
-    /// The errors among a sample of the refusals.
     private(set) var errors: Set<ErrorCode> = []
 
     private unowned let run: PlanRun
@@ -29,7 +34,12 @@ final class FloodConnection: SocketOwner {
     private var upgrade: HTTPResponseDecoder?
     private var decoder = FloodConnection.newDecoder
     private var isWelcomed = false
-    private var unansweredCount = 0
+    /// The frame of each slot's unacknowledged message, without its ending.
+    private var starts = [Bytes?](repeating: nil, count: FloodConnection.slotsCount)
+    private var freeSlots: [Int] = Array(0..<FloodConnection.slotsCount)
+    private var repeats = DeadlineQueue<Int>()
+    /// The last error that was decoded, and its bytes behind the id.
+    private var lastError: (tail: Bytes, report: ErrorReport)?
     private var dialsAt = WorldTime.start
 
     private static var newDecoder: WebSocketDecoder {
@@ -44,16 +54,37 @@ final class FloodConnection: SocketOwner {
 
     func advance(_ random: inout SeededRandom) {
         guard let key else { return dial() }
-        let count = min(Self.unansweredMaximum - unansweredCount, Self.endings.count)
-        guard isWelcomed, count > 0 else { return }
-        run.turns.sockets.send(batch(of: count, &random), over: key)
-        unansweredCount += count
-        sentCount += count
+        guard isWelcomed else { return }
+        var writer = ByteWriter()
+        while let slot = repeats.popDue(atNanoseconds: run.now.nanoseconds) {
+            write(slot, into: &writer)
+            repeatedCount += 1
+        }
+        if !freeSlots.isEmpty {
+            let start: Bytes = newStart(&random)
+            for slot in freeSlots {
+                starts[slot] = start
+                write(slot, into: &writer)
+            }
+            freeSlots = []
+        }
+        let bytes: Bytes = writer.take()
+        if !bytes.isEmpty { run.turns.sockets.send(bytes, over: key) }
+    }
+
+    private func write(_ slot: Int, into writer: inout ByteWriter) {
+        guard let start = starts[slot] else { return }
+        writer.writeRaw(start)
+        writer.writeRaw(Self.endings[slot])
+        sentCount += 1
     }
 
     func close() {
         if let key { run.turns.sockets.close(key) }
-        (key, isWelcomed, unansweredCount) = (nil, false, 0)
+        (key, isWelcomed) = (nil, false)
+        for slot in starts.indices where starts[slot] != nil && !repeats.contains(slot) {
+            repeats.set(slot, atNanoseconds: run.now.nanoseconds)
+        }
         dialsAt = run.now.advanced(by: 200 * Nanoseconds.millisecond)
     }
 
@@ -64,19 +95,14 @@ final class FloodConnection: SocketOwner {
         (self.key, upgrade, decoder) = (key, HTTPResponseDecoder(), Self.newDecoder)
     }
 
-    /// Frames that differ in the last digits of their client ids. A mask of 0 changes no byte.
-    private func batch(of count: Int, _ random: inout SeededRandom) -> Bytes {
+    /// Shared by frames that differ in their endings. A mask of 0 changes no byte.
+    private func newStart(_ random: inout SeededRandom) -> Bytes {
         let id = ClientMessageID(
             time: SystemClock.now().wall, random: (random.next(), random.next()))
-        let head = #"{"op":"send","id":1,"chat":"\#(user.chat.rawValue)","text":"flood","#
-        let frame = WebSocketEncoder.text(Bytes(head + #""client_id":"\#(id)"}"#), mask: 0)
-        let start = frame.slice(0..<frame.count - 6)
-        var writer = ByteWriter(reserving: count * frame.count)
-        for ending in Self.endings.prefix(count) {
-            writer.writeRaw(start)
-            writer.writeRaw(ending)
-        }
-        return writer.take()
+        let head = #"{"op":"send","chat":"\#(user.chat.rawValue)","text":"flood","#
+        let text = head + #""client_id":"\#(id)","id":\#(Self.firstID)}"#
+        let frame = WebSocketEncoder.text(Bytes(text), mask: 0)
+        return frame.slice(0..<frame.count - Self.endings[0].count)
     }
 
     func handle(_ key: UInt64, _ event: SocketLoop.Event) {
@@ -102,21 +128,48 @@ final class FloodConnection: SocketOwner {
         } else {
             decoder.append(bytes)
         }
-        var lastError: Bytes?
-        while let message = try decoder.next() {
+        while key != nil, let message = try decoder.next() {
             guard case .text(let text) = message, text.count > 10 else { continue }
             // Each frame begins with its `op`.
             let name = text.slice(7..<10)
             if name.equals("wel") { isWelcomed = true }
-            if name.equals("ok\"") {
-                (acceptedCount, unansweredCount) = (acceptedCount + 1, unansweredCount - 1)
-            } else if name.equals("err") {
-                (refusedCount, unansweredCount) = (refusedCount + 1, unansweredCount - 1)
-                lastError = text
+            if name.equals("err") { try refused(by: text) }
+            if name.equals("ok\""), let slot = slot(in: text, after: Self.okStart) {
+                acceptedCount += 1
+                free(slot)
             }
         }
-        if let lastError, case .error(_, let report) = try ServerFrame.decode(lastError) {
+    }
+
+    private func refused(by text: Bytes) throws {
+        let slot: Int? = slot(in: text, after: Self.errorStart)
+        let tail: Bytes = slot == nil ? text : text.slice(Self.errorStart.count + 4..<text.count)
+        if lastError?.tail != tail, case .error(_, let report) = try ServerFrame.decode(text) {
+            lastError = (tail, report)
             errors.insert(report.code)
         }
+        guard let slot, let report = lastError?.report else { return }
+        refusedCount += 1
+        switch report.code.retry {
+        case .no: free(slot)
+        case .same:
+            let pause = Int64(report.afterMilliseconds ?? 0) * Nanoseconds.millisecond
+            repeats.set(slot, atNanoseconds: run.now.advanced(by: pause).nanoseconds)
+        case .reconnect, .elsewhere: close()
+        }
+    }
+
+    /// Nil unless the frame answers a message that is unacknowledged.
+    private func slot(in text: Bytes, after start: Bytes) -> Int? {
+        guard text.count > start.count + 4, text.slice(0..<start.count) == start,
+            let digits = text.slice(start.count..<start.count + 4).text, let id = Int(digits)
+        else { return nil }
+        let slot: Int = id - Self.firstID
+        return starts.indices.contains(slot) && starts[slot] != nil ? slot : nil
+    }
+
+    private func free(_ slot: Int) {
+        starts[slot] = nil
+        freeSlots.append(slot)
     }
 }

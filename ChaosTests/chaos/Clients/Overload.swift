@@ -3,13 +3,13 @@ import ChatWire
 import FaultTesting
 import SystemIO
 
-/// The nemesis `overload`: users of its own send as fast as they can. Their messages are not in the
-/// history.
+/// The nemesis `overload`: users of its own send as fast as they can, to the nodes that `on` names
+/// or to all. Their messages are not in the history.
 final class Overload: RunPart {
     static let nemeses = [
         Nemesis(
-            .overload, .lasting(3_000...8_000), on: .nobody, keys: [.value],
-            "`value` connections keep 1,500 sends unanswered each")
+            .overload, .lasting(3_000...8_000), on: .nobody, keys: [.on, .value],
+            "`value` connections keep 1,500 sends unacknowledged each")
     ]
     private static let usualConnections: Int64 = 24
 
@@ -38,7 +38,8 @@ final class Overload: RunPart {
 
     func begin(_ fault: Fault) -> Bool {
         guard self.fault == nil else { return fault.refuse("another overload lasts") }
-        let nodes = run.machines.filter(\.isWanted).map(\.files)
+        let named: [Machine] = fault.nodes.map { run[$0] }
+        let nodes = (named.isEmpty ? run.machines.filter(\.isWanted) : named).map(\.files)
         let count = fault.step.value ?? Self.usualConnections
         connections = users.prefix(Int(count)).enumerated().map { index, user in
             FloodConnection(user, to: nodes[index % nodes.count].clients, run)
@@ -67,8 +68,8 @@ final class Overload: RunPart {
         fault.tookEffect = sum(\.acceptedCount) > 0 && (wasPushedBack || wasSlowed)
         let latencies = [calm, flooded].map { $0.map { "\($0 / Nanoseconds.millisecond)" } ?? "?" }
         fault.detail =
-            "\(sum(\.sentCount)) sends, \(sum(\.acceptedCount)) accepted,"
-            + " \(sum(\.refusedCount)) refused"
+            "\(sum(\.sentCount)) sends, \(sum(\.repeatedCount)) of them repeats,"
+            + " \(sum(\.acceptedCount)) accepted, \(sum(\.refusedCount)) refused"
             + (errors.isEmpty ? "" : " (\(errors.map(\.rawValue).sorted().joined(separator: " ")))")
             + "; the workload's median latency went from \(latencies[0]) to \(latencies[1]) ms"
         for connection in connections { connection.close() }
