@@ -273,5 +273,8 @@ def load_parts() -> Iterator[Part]:
     yield long("sealed-chat", "a large sealed chat while leaders die", load("large_sealed_chat.py"))
     yield long("large-split", "a split under load; it needs 15 GiB of disk", load("large_split.py"))
     yield long("large-store", "expiries and deletions in a large store", load("large_store.py"))
+    storms = {place: load(f"retry_storm.py {place}") for place in ["leader", "gateways"]}
+    yield long("retry-storm", "three times the capacity, from clients that repeat", storms)
+    yield long("reconnect", "all nodes restart under 18,000 clients", load("reconnect.py"))
     yield long("android", "how long phones wait for notifications", load("android_rings.py"))
     yield long("load-shedding", "twice the load that a cluster can take", load("load_shedding.py"))

@@ -17,6 +17,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
 
 from common import memory_mib
 from harness.nodes import NO_SPLITS_BY_SIZE, Cluster, attempts
+from storms import conclude
 
 # The load program creates its users over a few connections, and keeps them at any node.
 GATEWAY = {
@@ -88,12 +89,7 @@ def main() -> None:
         os.sched_setaffinity(0, processors[-1:])
         with cluster.showing_its_log():
             figures = measure(cluster, options)
-            print(json.dumps(figures, indent=2))
-            verdicts = judge(figures, options.factor)
-            for claim, holds in verdicts.items():
-                print(f"{'ok' if holds else 'FAILED'}: {claim}")
-            if not all(verdicts.values()):
-                sys.exit(1)
+            conclude(figures, judge(figures, options.factor))
 
 
 if __name__ == "__main__":

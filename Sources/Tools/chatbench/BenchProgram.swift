@@ -43,6 +43,8 @@ enum BenchProgram {
         case .search(let settings): return try run(ReadingRuns.measureSearch, settings, invocation)
         case .crowd(let settings): return try run(CrowdRun.measure, settings, invocation)
         case .messenger(let settings): return try run(MessengerRun.measure, settings, invocation)
+        case .retryStorm(let settings): return try run(RetryStormRun.measure, settings, invocation)
+        case .reconnect(let settings): return try run(ReconnectRun.measure, settings, invocation)
         case .planCosts(let settings): return try run(PlanCostsRun.measure, settings, invocation)
         case .history(let settings):
             try raiseDescriptorLimit()

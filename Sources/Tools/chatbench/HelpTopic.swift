@@ -11,6 +11,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case search
     case crowd
     case messenger
+    case retryStorm
+    case reconnect
     case planCosts
     case history
     case ceiling
@@ -30,6 +32,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .search: "search"
         case .crowd: "crowd"
         case .messenger: "messenger"
+        case .retryStorm: "retry-storm"
+        case .reconnect: "reconnect"
         case .planCosts: "plan-costs"
         case .history: "history"
         case .ceiling: "ceiling"
@@ -46,6 +50,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .lists: ["--chats", "--connections", "--seconds", "--warm-up"]
         case .search: ["--chats", "--count", "--seconds"]
         case .crowd: ["--at", "--connections", "--kill", "--meet", "--seconds"]
+        case .retryStorm: ["--at", "--connections", "--in-flight", "--seconds", "--text-bytes"]
+        case .reconnect: ["--connections"]
         case .planCosts: ["--seconds"]
         case .program, .send, .latency, .deliver, .messenger, .history, .ceiling, .failover,
             .compare:
@@ -67,6 +73,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         case .search: Self.searchText
         case .crowd: Self.crowdText
         case .messenger: Self.messengerText
+        case .retryStorm: Self.retryStormText
+        case .reconnect: Self.reconnectText
         case .planCosts: Self.planCostsText
         case .history: Self.historyText
         case .ceiling: Self.ceilingText
@@ -91,6 +99,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           search     look for a word that no message has: how long that takes
           crowd      many idle sockets: their cost, and how they fare when a node dies
           messenger  thousands of users at a fixed rate, with typing and receipts: cost and delay
+          retry-storm clients write three times the capacity and repeat: what is served, recovery
+          reconnect  thousands of clients while all nodes restart: how soon they have synced again
           plan-costs what accounts, sockets and messages cost, for "clusterctl plan"
           history    a large history on nodes of its own: writing, pages, restarts, a new replica
           ceiling    the machine itself, without a cluster: writing to many sockets, syncing
@@ -150,7 +160,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           --at PLACE           home (the default): senders connect where GET /v1/gateway says;
                                leaders: the same, with senders and chats chosen so that this node
                                also leads the chat's group; any: clients connect to all nodes in
-                               turn; a number: all connect to that node
+                               turn; a number, or several such as 4,5: they connect to these nodes
 
         """
 }

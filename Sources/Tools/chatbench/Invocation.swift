@@ -15,6 +15,8 @@ public struct Invocation: Hashable, Sendable {
         case search(LoadSettings)
         case crowd(LoadSettings)
         case messenger(MessengerSettings)
+        case retryStorm(LoadSettings)
+        case reconnect(LoadSettings)
         case planCosts(LoadSettings)
         case history(HistoryRunSettings)
         case ceiling(CeilingSettings)
@@ -60,6 +62,10 @@ public struct Invocation: Hashable, Sendable {
             default:
                 topic = try Self.command(argument, after: topic)
                 if topic == .deliver { settings.prepareFanOut() }
+                if topic == .retryStorm {
+                    (settings.connections, settings.inFlight, settings.seconds) = (1_000, 64, 60)
+                }
+                if topic == .reconnect { settings.connections = 18_000 }
             }
         }
         switch topic {
@@ -80,6 +86,10 @@ public struct Invocation: Hashable, Sendable {
         case .search: command = .search(settings)
         case .crowd: command = .crowd(settings)
         case .messenger: command = .messenger(try messenger.checked())
+        case .retryStorm:
+            settings.chats = settings.connections
+            command = .retryStorm(settings)
+        case .reconnect: command = .reconnect(settings)
         case .planCosts: command = .planCosts(settings)
         case .history: command = .history(history)
         case .ceiling: command = .ceiling(ceiling)
@@ -117,7 +127,7 @@ public struct Invocation: Hashable, Sendable {
         switch option {
         case "--count" where topic == .search:
             settings.messages = try number(value, of: option, in: 1...10_000_000)
-        case "--connections" where topic == .crowd:
+        case "--connections" where topic == .crowd || topic == .reconnect:
             settings.connections = try number(value, of: option, in: 32...60_000)
         case "--kill" where topic == .crowd:
             settings.victim = NodeID(UInt16(try number(value, of: option, in: 1...65_535)))
@@ -171,10 +181,12 @@ public struct Invocation: Hashable, Sendable {
         case "leaders": return .leaders
         case "any": return .any
         default:
-            guard let node = NodeID(digits: text) else {
+            let words = text.split(separator: ",", omittingEmptySubsequences: false)
+            let nodes = words.compactMap { NodeID(digits: String($0)) }
+            guard nodes.count == words.count else {
                 throw .usage("--at is home, leaders, any or a node's number, not \"\(text)\"")
             }
-            return .node(node)
+            return nodes.count == 1 ? .node(nodes[0]) : .nodes(nodes)
         }
     }
 }

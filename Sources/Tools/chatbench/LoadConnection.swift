@@ -29,6 +29,7 @@ final class LoadConnection {
     /// Number of links so far. The poll's key contains it, so events of earlier links are ignored.
     var generation: UInt64 = 0
     var lastPush: UInt64 = 0
+    var unacknowledgedCount = 0
     private var turn = 0
     private var burstCount = 0
 

@@ -23,6 +23,7 @@ extension LoadRun {
         let number = ledger.add(
             conversation: conversation, connection: connection.index, at: now)
         outstandingCount += 1
+        connection.unacknowledgedCount += 1
         send(number, on: connection)
     }
 
@@ -30,6 +31,7 @@ extension LoadRun {
     mutating func send(_ number: UInt64, on connection: LoadConnection) {
         guard connection.isOpen, let link = connection.link, let record = ledger.record(number)
         else { return }
+        order?.sent(number)
         if connection.transport == .http { link.pendingNumbers.append(number) }
         templates[Int(record.conversation)].write(
             number, clientID: ledger.clientID(of: number), mask: mask(), into: &link.out)
@@ -83,6 +85,7 @@ extension LoadRun {
     ) {
         guard let record = ledger.acknowledge(number, seq: seq) else { return }
         outstandingCount -= 1
+        connection.unacknowledgedCount -= 1
         if isMeasuring {
             tally.latencies.record(microseconds: Self.microseconds(now - record.sentAt))
         }
@@ -124,7 +127,11 @@ extension LoadRun {
         dialsCount -= 1
         openCount += 1
         guard isSending || outstandingCount > 0 else { return }
-        for number in ledger.unanswered(of: connection.index) { send(number, on: connection) }
+        for number in ledger.unanswered(of: connection.index) {
+            order?.doubt(number)
+            repeats.cancel(number)
+            send(number, on: connection)
+        }
     }
 
     /// - Parameter id: nil for an entry that is only counted.
@@ -149,11 +156,13 @@ extension LoadRun {
             guard let number else { return lost(connection) }
             if givesUpOverloaded, report.code == .overloaded {
                 outstandingCount -= 1
+                connection.unacknowledgedCount -= 1
                 tally.givenUpCount += 1
                 return
             }
             let pause = Duration.milliseconds(report.afterMilliseconds ?? 20)
-            repeats.append((number, now + pause))
+            if report.code != .overloaded { order?.doubt(number) }
+            repeats.set(number, atNanoseconds: (now + pause).nanoseconds)
         }
     }
 

@@ -46,7 +46,9 @@ struct LoadRun: ~Copyable {
     var isMeasuring = false
     var outstandingCount = 0
     /// Messages that were rejected for now, and when to send them again.
-    var repeats: [(number: UInt64, at: Instant)] = []
+    var repeats = DeadlineQueue<UInt64>()
+    /// Nil unless the caller checks the order of the messages.
+    var order: SendOrder?
     /// When all clients ping next; nil if the caller makes them ping.
     var pingAt: Instant?
     /// The frames since the caller has last emptied this; nil if it wants none.
@@ -224,18 +226,17 @@ struct LoadRun: ~Copyable {
     }
 
     private mutating func sendRepeats(at now: Instant) {
-        let due = repeats.filter { $0.at <= now }
-        guard !due.isEmpty else { return }
-        repeats.removeAll { $0.at <= now }
-        for (number, _) in due {
+        var written: [LoadConnection] = []
+        while let number = repeats.popDue(atNanoseconds: now.nanoseconds) {
             guard let record = ledger.record(number) else { continue }
             let connection = connections[Int(record.connection)]
             // A connection that is not open yet sends all its unacknowledged messages when it
             // opens.
             guard connection.isOpen else { continue }
             send(number, on: connection)
-            flush(connection)
+            if written.last !== connection { written.append(connection) }
         }
+        for connection in written { flush(connection) }
     }
 }
 
@@ -246,6 +247,7 @@ extension LoadSettings.Place {
         case .home, .leaders: person.home
         case .any: cluster.configuration.nodes[number % cluster.configuration.nodes.count].id
         case .node(let node): node
+        case .nodes(let nodes): nodes[number % nodes.count]
         }
     }
 }

@@ -27,6 +27,8 @@ public struct LoadSettings: Hashable, Sendable {
         case any
         /// This node, whatever the sender's home node is.
         case node(NodeID)
+        /// These nodes in turn. There are at least two.
+        case nodes([NodeID])
 
         public var description: String {
             switch self {
@@ -34,6 +36,7 @@ public struct LoadSettings: Hashable, Sendable {
             case .leaders: "leaders"
             case .any: "any"
             case .node(let node): node.digits
+            case .nodes(let nodes): nodes.map(\.digits).joined(separator: ",")
             }
         }
     }

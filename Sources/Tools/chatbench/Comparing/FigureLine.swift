@@ -31,8 +31,10 @@ public struct FigureLine: Hashable, Sendable {
         self.init(peer: peer, caseName: caseName, values: values)
     }
 
-    /// Whether no message was lost or doubled.
-    var isComplete: Bool { ["lost", "doubled"].allSatisfy { values[$0, default: 0] == 0 } }
+    /// Whether no message was lost, doubled, changed or reordered.
+    var isComplete: Bool {
+        ["lost", "doubled", "changed", "reordered"].allSatisfy { values[$0, default: 0] == 0 }
+    }
 
     /// The line itself, with the figures in the order of their names.
     public var text: String {

@@ -138,6 +138,8 @@ struct InvocationTests {
             ("deliver --receivers online", "unknown option \"--receivers\""),
             ("deliver --audience 0", "a number from 1 to 9999"),
             ("send --audience 5", "unknown option \"--audience\""),
+            ("retry-storm --at 4,", "a node's number"), ("retry-storm --chats 2", "unknown option"),
+            ("reconnect --connections 2", "a number from 32 to 60000"),
             ("messenger", "needs a case"), ("messenger chess", "no case is called \"chess\""),
             ("messenger direct --rate nan", "not \"nan\""),
             ("messenger direct --receipts some", "off, each or summary"),
@@ -162,6 +164,7 @@ struct InvocationTests {
             (["--help"], HelpTopic.program), (["-h"], .program), (["send", "--help"], .send),
             (["--help", "latency"], .latency), (["deliver", "--help"], .deliver),
             (["ceiling", "-h"], .ceiling), (["compare", "--help"], .compare),
+            (["retry-storm", "--help"], .retryStorm), (["reconnect", "--help"], .reconnect),
             (["history", "--help"], .history), (["messenger", "--help"], .messenger),
         ])
     func help(_ arguments: [String], _ topic: HelpTopic) throws {

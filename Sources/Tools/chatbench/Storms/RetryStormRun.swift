@@ -1,0 +1,151 @@
+import Base
+import SystemIO
+
+/// Clients want to send three times what a cluster can take, and repeat each refused message as
+/// the protocol says. Measures what is acknowledged meanwhile, and how soon the cluster recovers.
+struct RetryStormRun: ~Copyable {
+    private static let factor = 3.0
+    /// The messages in flight of each connection, in the closed loops that find the capacity.
+    private static let probedWindows = [1, 4]
+    /// A node stops shedding within this time.
+    private static let settlingTime: Duration = .seconds(3)
+    private static let measuringTime: Duration = .seconds(3)
+    private static let backlogTimeout: Duration = .seconds(120)
+    private static let recoveryTimeout: Duration = .seconds(30)
+    private static let turnTimeout: Duration = .milliseconds(2)
+
+    private var load: LoadRun
+    private var nextConnection = 0
+    private var figures: [String: Double] = [:]
+
+    static func measure(_ settings: LoadSettings, _ cluster: BenchCluster) throws(BenchFailure)
+        -> FigureLine
+    {
+        let seed = SystemRandom.seed()
+        var builder = try PopulationBuilder(cluster, settings, seed: seed)
+        let population = try builder.populate()
+        var run = RetryStormRun(
+            load: try LoadRun.prepare(cluster, settings, population, seed: seed))
+        (run.load.order, run.load.isMeasuring) = (SendOrder(), true)
+        try run.load.connect()
+
+        let capacity = try run.findCapacity()
+        try run.offer(capacity / 2, for: settlingTime)
+        let calmMicroseconds = try run.p99Microseconds(at: capacity / 2, for: measuringTime)
+        (run.figures["best_s"], run.figures["calm_p99_us"]) = (capacity, calmMicroseconds)
+        try run.overload(at: capacity * factor)
+        try run.recover(at: capacity / 2, calmMicroseconds: calmMicroseconds)
+        try run.check(cluster)
+        return FigureLine(peer: Comparison.ourName, caseName: "retry_storm", values: run.figures)
+    }
+
+    // MARK: Phases
+
+    private mutating func findCapacity() throws(BenchFailure) -> Double {
+        var best = 0.0
+        for window in Self.probedWindows {
+            try keep(window, for: .seconds(1))
+            load.tally.latencies = Histogram()
+            try keep(window, for: Self.measuringTime)
+            best = max(best, acknowledgedRate(in: Self.measuringTime))
+        }
+        try load.drain()
+        guard best > 0 else { throw .unreachable("the cluster acknowledges no message") }
+        return best
+    }
+
+    private mutating func overload(at rate: Double) throws(BenchFailure) {
+        let seconds = load.settings.seconds
+        let (earlierSends, earlierRetries) = (load.order?.sendsCount ?? 0, load.tally.retriesCount)
+        load.tally.latencies = Histogram()
+        try offer(rate, for: .seconds(seconds))
+        figures["messages_s"] = rate
+        figures["ops_s"] = acknowledgedRate(in: .seconds(seconds))
+        figures["sends_s"] = Double((load.order?.sendsCount ?? 0) - earlierSends) / Double(seconds)
+        figures["refused_s"] = Double(load.tally.retriesCount - earlierRetries) / Double(seconds)
+        figures["backlog"] = Double(load.outstandingCount)
+    }
+
+    /// Leaves out the figure of a step that does not end in time.
+    private mutating func recover(at rate: Double, calmMicroseconds: Double) throws(BenchFailure) {
+        let start = SystemClock.instant()
+        // What is left then are the new messages of half a second.
+        while Double(load.outstandingCount) > rate / 2 {
+            guard SystemClock.instant() - start < Self.backlogTimeout else { return }
+            try offer(rate, for: .milliseconds(100))
+        }
+        let emptyAt = SystemClock.instant()
+        figures["backlog_us"] = Double(LoadRun.microseconds(emptyAt - start))
+        let normalMicroseconds = max(2 * calmMicroseconds, calmMicroseconds + 50_000)
+        while SystemClock.instant() - emptyAt < Self.recoveryTimeout {
+            let p99 = try p99Microseconds(at: rate, for: .seconds(1))
+            if p99 <= normalMicroseconds, acknowledgedRate(in: .seconds(1)) >= 0.9 * rate {
+                let span = SystemClock.instant() - emptyAt
+                figures["recovery_us"] = Double(LoadRun.microseconds(span))
+                return
+            }
+        }
+    }
+
+    private mutating func check(_ cluster: BenchCluster) throws(BenchFailure) {
+        try load.drain()
+        var ledger = load.ledger
+        var readBack = try ReadBack(cluster, load.population)
+        try readBack.read(into: &ledger)
+        let verdict = ledger.verdict
+        let counts = [
+            "lost": verdict.lost + readBack.holesCount, "doubled": verdict.doubled,
+            "changed": verdict.changed, "reordered": load.order?.reorderedCount(in: ledger) ?? 0,
+            "unanswered": verdict.unanswered, "reconnects": load.tally.reconnectsCount,
+            "timeouts": load.tally.retries["timeout"] ?? 0,
+        ]
+        for (name, count) in counts { figures[name] = Double(count) }
+    }
+
+    // MARK: Sending
+
+    /// A closed loop with `window` unacknowledged messages on each connection.
+    private mutating func keep(_ window: Int, for duration: Duration) throws(BenchFailure) {
+        let end = SystemClock.instant() + duration
+        while SystemClock.instant() < end {
+            let now = SystemClock.instant()
+            for connection in load.connections where connection.unacknowledgedCount < window {
+                while connection.unacknowledgedCount < window {
+                    load.sendNext(on: connection, at: now)
+                }
+                load.flush(connection)
+            }
+            try load.turn(timeout: Self.turnTimeout)
+        }
+    }
+
+    /// An open loop over all connections in turn. A client whose queue is full skips its message.
+    private mutating func offer(_ rate: Double, for duration: Duration) throws(BenchFailure) {
+        var due = SystemClock.instant()
+        let (end, interval) = (due + duration, Duration.seconds(1 / rate))
+        while due < end {
+            let now = SystemClock.instant()
+            while due <= now, due < end {
+                let connection = load.connections[nextConnection]
+                nextConnection = (nextConnection + 1) % load.connections.count
+                due = due + interval
+                guard connection.unacknowledgedCount < load.settings.inFlight else { continue }
+                load.sendNext(on: connection, at: now)
+                load.flush(connection)
+            }
+            try load.turn(timeout: Self.turnTimeout)
+        }
+    }
+
+    private mutating func p99Microseconds(at rate: Double, for duration: Duration)
+        throws(BenchFailure) -> Double
+    {
+        load.tally.latencies = Histogram()
+        try offer(rate, for: duration)
+        return Double(load.tally.latencies.percentile(perMille: 990))
+    }
+
+    private func acknowledgedRate(in duration: Duration) -> Double {
+        Double(load.tally.latencies.count) / BenchProgram.seconds(duration)
+    }
+}

@@ -1,0 +1,45 @@
+/// Checks that a chat stores its messages in the order in which its one connection has sent them.
+///
+/// A later message may overtake a refused one, so each message counts with its last attempt. A
+/// message is left out if an earlier attempt may have stored it.
+public struct SendOrder: Sendable {
+    private struct Attempt: Sendable {
+        var place: Int
+        var isInDoubt = false
+    }
+
+    /// By the numbers of the `MessageLedger`, less one.
+    private var attempts: [Attempt] = []
+    public private(set) var sendsCount = 0
+
+    public init() {}
+
+    public mutating func sent(_ number: UInt64) {
+        sendsCount += 1
+        // A message that is made while its connection is closed has no attempt yet.
+        while attempts.count < number { attempts.append(Attempt(place: sendsCount)) }
+        attempts[Int(number) - 1].place = sendsCount
+    }
+
+    /// The outcome of the message's last attempt is unknown.
+    public mutating func doubt(_ number: UInt64) {
+        if number <= attempts.count { attempts[Int(number) - 1].isInDoubt = true }
+    }
+
+    /// The acknowledged messages that stand before one that was sent earlier.
+    public func reorderedCount(in ledger: MessageLedger) -> Int {
+        var heads: [UInt32: UInt64] = [:]
+        var count = 0
+        for index in attempts.indices.sorted(by: { attempts[$0].place < attempts[$1].place }) {
+            guard !attempts[index].isInDoubt, let record = ledger.record(UInt64(index) + 1),
+                record.seq > 0
+            else { continue }
+            if record.seq < heads[record.conversation, default: 0] {
+                count += 1
+            } else {
+                heads[record.conversation] = record.seq
+            }
+        }
+        return count
+    }
+}
