@@ -72,10 +72,16 @@ class Sockets(unittest.TestCase):
                 connection = cluster.connect("client")
                 connection.sendall(UPGRADE + frame(op="hello", token=anna.token))
                 selector.register(connection, selectors.EVENT_READ)
-            flood(selector, ping, answers=900)
+
+            def flood_beside_anna(rounds):
+                # The budget holds only while there are ordinary clients.
+                for _ in range(rounds):
+                    self.assertIn("seq", anna.post("hello"))
+                    flood(selector, ping, answers=20)
+
+            flood_beside_anna(45)
             start, used = time.monotonic(), thread_seconds(cluster.running[0])
-            flood(selector, ping, answers=100)
-            self.assertIn("seq", anna.post("hello"))
+            flood_beside_anna(5)
             # A busy machine only makes the share smaller. Without the budget it is nearly 1.
             share = (thread_seconds(cluster.running[0]) - used) / (time.monotonic() - start)
             self.assertLess(share, 0.3)

@@ -70,6 +70,9 @@ extension NodeInstance {
     /// The memory in which this node notes who is connected where.
     public var connectedUsersBytes: Int { gateway.read { $0.connected.allocatedBytes } }
 
+    /// Tells the shell whether a client's bytes have brought work for the cluster.
+    public var gatewayRequestsCount: UInt64 { gateway.read { $0.requestsCount } }
+
     /// The node to which sections go over this connection; nil if it belongs to other nodes.
     public func peer(over connection: ConnectionID) -> NodeID? { peers.peer(over: connection) }
 

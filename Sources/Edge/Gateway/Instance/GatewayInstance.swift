@@ -38,6 +38,8 @@ public struct GatewayInstance: Sendable {
     var waitingDownloads = HashTable<ConnectionID, (Download, RequestContext)>()
     var uploads = UploadPace<PendingPart>()
     private var lastRequest: UInt64 = 0
+    /// The requests that it has made to groups and workers, or has shed instead.
+    public var requestsCount: UInt64 { lastRequest + traffic.messagesShed + traffic.typingShed }
     /// Where the clients of all connections are.
     var clients = HashTable<ConnectionID, ClientAddress>()
     /// Connections without a token that had a large unfinished request.

@@ -7,27 +7,27 @@ import SystemIO
 /// Dividing the time of a turn between clients.
 extension NodeShell {
     /// For reading from all clients together. The read that exceeds it is the last one.
-    private static var turnNanoseconds: Int64 { 2_000_000 }
+    static var turnNanoseconds: Int64 { 2_000_000 }
     /// The same while clients wait. Short turns keep replication fast for the quiet ones.
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
     /// The additional time of a turn for overdue clients.
     private static var overdueNanoseconds: Int64 { 8_000_000 }
     /// With so many connections that are ready, wait or rest, the node is crowded.
     private static var crowdCount: Int { 32 }
-    /// With so many that wait or rest, all that flood share one small budget. That also leaves the
-    /// processors free for the node's other threads.
-    private static var floodCount: Int { 128 }
 
     /// False for benchmarks.
     var hasLimits: Bool { configuration.settings.node.gateway.messagesPerSecond > 0 }
 
     func handleClients() {
+        if !waiting.isEmpty {
+            serveFirst(.admin)
+            serveFirst(.new)
+        }
         if overload.stage == .refusing { serveOverdue() }
         let ready = readyBuffers.take(&readyClients)
         var now = SystemClock.instant()
         let isCrowded = max(ready.count, waiting.count) + resting.count >= Self.crowdCount
-        // Short turns cost throughput, which an overloaded node needs most.
-        let isShort = !waiting.isEmpty && overload.stage == .normal
+        let isShort = !waiting.isEmpty && !overload.needsThroughput
         let end = now.nanoseconds + (isShort ? Self.crowdedTurnNanoseconds : Self.turnNanoseconds)
         for connection in ready {
             connection.isListed = false
@@ -40,8 +40,7 @@ extension NodeShell {
                 _ = serve(connection, isCrowded: isCrowded, from: &now)
             } else {
                 waiting.add(connection.id, tag: &connection.tag, isQuiet: connection.reads.isQuiet)
-                let isOrdinary = connection.port == .client && connection.reads.isOrdinary
-                overload.add(connection.id, isOrdinary: isOrdinary, at: now)
+                overload.add(connection.id, as: connection.kind, at: now)
                 connection.isQueued = true
             }
         }
@@ -57,6 +56,17 @@ extension NodeShell {
         } while now.nanoseconds < end
     }
 
+    /// Reads the client of this kind that has waited longest, whatever its place in the queue.
+    private func serveFirst(_ kind: OverloadControl.ClientKind) {
+        while let id = overload.next(kind) {
+            waiting.remove(id)
+            guard let connection = endWait(of: id) else { continue }
+            var now = SystemClock.instant()
+            let cost = serve(connection, isCrowded: true, from: &now)
+            return waiting.charge(cost, to: &connection.tag)
+        }
+    }
+
     /// Reads the clients that have waited too long, and has their messages refused.
     private func serveOverdue() {
         var now = SystemClock.instant()
@@ -64,6 +74,8 @@ extension NodeShell {
         while now.nanoseconds < end, let id = overload.nextOverdue(at: now) {
             waiting.remove(id)
             guard let connection = endWait(of: id) else { continue }
+            let start = now
+            defer { overload.chargeOverdue(min(now - start, TimeBudget.costMaximum), at: now) }
             // The client regains its full credit, so that refusals do not keep hitting it.
             if connection.reads.isOrdinary { connection.tag = .min }
             // A new connection and the rest of a long message are last in the queue. If they were
@@ -94,26 +106,33 @@ extension NodeShell {
         -> Duration
     {
         defer { updateInterest(of: connection) }
-        let start = now
+        let (start, earlierRequestsCount) = (now, Self.requestsCount(of: &node))
         if connection.port == .admin { readVitals() }
         let count = read(
             connection, bytesMaximum: hasLimits && isCrowded ? connection.reads.nextBytes : .max)
         now = SystemClock.instant()
         let cost = min(now - start, TimeBudget.costMaximum)
-        connection.reads.record(bytes: count, cost: cost)
+        connection.reads.record(
+            bytes: count, cost: cost,
+            requestsCount: Self.requestsCount(of: &node) - earlierRequestsCount)
         guard hasLimits else { return cost }
         // Programs on the other ports often do all their work over one connection.
         let percent: Int64 = connection.port == .client ? 10 : 50
-        let isFlooded = waiting.count + resting.count >= Self.floodCount
+        let waitingCount = waiting.count + resting.count
         let until =
-            isFlooded && connection.reads.isFlooding
-            ? floodBudget.spend(cost, percent: 3, at: now)
+            floodBudget.pays(for: connection.reads, waitingCount: waitingCount, at: now)
+            ? floodBudget.spend(cost, at: now)
             : connection.budget.spend(cost, percent: percent, at: now)
         if let until {
             connection.isResting = true
             resting.set(connection.id, atNanoseconds: until.nanoseconds)
         }
         return cost
+    }
+
+    /// Takes the node by reference, so that it is not copied.
+    private static func requestsCount(of node: inout NodeInstance) -> UInt64 {
+        node.gatewayRequestsCount
     }
 
     func wakeRested(at now: Instant) {

@@ -11,7 +11,15 @@ extension NodeShell {
         if handsOver {
             threads.begin(writes: clients.compactMap { $0.canHandOverWrite ? $0.handOver() : nil })
         }
+        var writesCount = 0
         for connection in clients {
+            if !connection.isHandedOver {
+                writesCount += 1
+                if writesCount > Self.socketCallsMaximum {
+                    postponed.append(connection)
+                    continue
+                }
+            }
             connection.isDirty = false
             flush(connection)
         }

@@ -23,11 +23,21 @@ extension NodeShell {
         // The poll reports a broken connection again and again, whatever it waits for.
         if item.isBroken, !connection.wantsBytes { drop(connection) }
         guard connection.phase != .closed, connection.phase != .refused else { return }
-        if item.isReadable || item.isBroken { read(connection) }
+        if item.isReadable || item.isBroken { read(peer: connection) }
+    }
+
+    /// While clients wait, peers get as much time as they do. With one read in each turn, a link
+    /// would fall behind what the clients bring, and so would the heartbeats on it.
+    private func read(peer: ShellConnection) {
+        while read(peer) == buffer.capacity, peer.phase == .open, !waiting.isEmpty {
+            let now = SystemClock.instant()
+            let end = peersReadEnd ?? now + .nanoseconds(Self.turnNanoseconds)
+            peersReadEnd = end
+            if end <= now { return }
+        }
     }
 
     /// Returns how many bytes have come.
-    @discardableResult
     func read(_ connection: ShellConnection, bytesMaximum: Int = .max) -> Int {
         let transport = connection.transport
         let isNew = connection.awaitsFirstByte || transport.isInHandshake
@@ -90,6 +100,10 @@ extension NodeShell {
     }
 
     // MARK: Writing
+
+    /// The clients that this thread writes to in one go, and those that it drops in one turn. A
+    /// fence closes all at once, and heartbeats must not wait for that many system calls.
+    static var socketCallsMaximum: Int { 512 }
 
     func send(_ bytes: Bytes, over id: ConnectionID) {
         guard let connection = connections[id],
@@ -197,8 +211,9 @@ extension NodeShell {
             return hold(connection, until: end)
         }
         connection.phase = .draining
+        guard connection.port == .peer else { return markDirty(connection) }
         flush(connection)
-        if connection.port == .peer { drop(connection) }
+        drop(connection)
     }
 
     /// Until when a connection that is refused now stays open; nil if it is closed at once.
@@ -231,7 +246,8 @@ extension NodeShell {
     }
 
     func closeDrained(at now: Instant) {
-        while let id = closing.popDue(atNanoseconds: now.nanoseconds) {
+        for _ in 0..<Self.socketCallsMaximum {
+            guard let id = closing.popDue(atNanoseconds: now.nanoseconds) else { return }
             guard let connection = connections[id] else { continue }
             if connection.isHandedOver {
                 closing.set(id, atNanoseconds: (now + .seconds(1)).nanoseconds)

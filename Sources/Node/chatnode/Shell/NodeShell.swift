@@ -83,6 +83,8 @@ final class NodeShell {
     var directiveBuffers = DoubleBuffer<NodeDirective>()
     var dirty: [ShellConnection] = []
     var dirtyPeers: [ShellConnection] = []
+    /// Dirty clients that the next turn writes to, because this one had too many.
+    var postponed: [ShellConnection] = []
     var dirtyBuffers = DoubleBuffer<ShellConnection>()
     /// Connections whose backlog the node learns in the next turn.
     var backlogs: [ShellConnection] = []
@@ -93,10 +95,11 @@ final class NodeShell {
     /// Clients that `handleClients` has to read or drop.
     var readyClients: [ShellConnection] = []
     var readyBuffers = DoubleBuffer<ShellConnection>()
+    /// Until then this turn reads a peer more than once. Nil until it wants to.
+    var peersReadEnd: Instant?
     var waiting = FairQueue()
     var overload = OverloadControl()
-    /// For all connections that flood an overloaded node.
-    var floodBudget = TimeBudget(burst: .milliseconds(20))
+    var floodBudget = FloodBudget()
     var refusals = RefusalPace()
     private var pace = TurnPace()
     var lastAccepted: UInt64 = 1
@@ -314,7 +317,9 @@ final class NodeShell {
     private var hasClientsToRead: Bool { !readyClients.isEmpty || !waiting.isEmpty }
 
     private var waitingTime: Duration? {
-        guard backlogs.isEmpty, !hasClientsToRead, disk.reports.isEmpty else { return .zero }
+        guard backlogs.isEmpty, postponed.isEmpty, !hasClientsToRead, disk.reports.isEmpty else {
+            return .zero
+        }
         let earliest = Instant.earliest(
             Instant.earliest(deadline, acceptsAgainAt, printer.nextDeadline),
             closing.earliestNanoseconds.map(Instant.init(nanoseconds:)),
@@ -328,9 +333,11 @@ final class NodeShell {
     /// Workers and peers come first: heartbeats must not wait behind many clients.
     private func runTurn(_ ready: [EventPoll.Ready]) throws(SystemCallFailure) {
         lookAtFiles()
+        if !postponed.isEmpty { (dirty, postponed) = (postponed + dirty, []) }
         reportBacklogs()
         for report in disk.takeReports() { handle(message: ShellMessage(report)) }
         for item in ready where item.key >= Key.lowest { try handleSpecial(item) }
+        peersReadEnd = nil
         for item in ready where item.key < Key.lowest {
             if let connection = connections[ConnectionID(item.key)] { handle(item, of: connection) }
         }

@@ -14,6 +14,17 @@ public struct OverloadControl {
         case refusing
     }
 
+    public enum ClientKind: Int, CaseIterable, Sendable {
+        /// Only the wait of these is a sign of overload.
+        case ordinary
+        case admin
+        /// It has never been read, so it may be the probe of a load balancer.
+        case new
+        /// The `FairQueue` may hold it back on purpose.
+        case other
+    }
+
+    private static let backlogClientsCount = 32
     /// So many clients cannot overload a node, however fast they send and however slow it is.
     private static let toleratedClientsCount = 256
     /// Below `overdueWait`, so that the node still counts as behind while refusals bound the wait.
@@ -25,41 +36,60 @@ public struct OverloadControl {
     private static let refusingPressure: Duration = .seconds(2)
     /// Bounds the time that the node needs to return to normal.
     private static let pressureMaximum: Duration = .seconds(3)
+    /// Of the thread, for overdue clients. Refused messages come back, so without a limit their
+    /// refusals would in the end take the time of all others.
+    private static let overduePercent: Int64 = 20
 
-    /// Both queues order their clients by the start of the wait.
-    private var ordinary = DeadlineQueue<ConnectionID>()
-    private var others = DeadlineQueue<ConnectionID>()
+    /// By `ClientKind`. Each orders its clients by the start of the wait.
+    private var queues = ClientKind.allCases.map { _ in DeadlineQueue<ConnectionID>() }
+    private var overdueBudget = TimeBudget()
+    private var overdueRestEnd = Instant(nanoseconds: .min)
     private var pressure = Duration.zero
     private var lastTurnEnd = Instant(nanoseconds: 0)
     public private(set) var stage = Stage.normal
 
     public init() {}
 
-    /// - Parameter isOrdinary: false if the client's wait is no sign of overload, because the
-    ///   `FairQueue` holds it back on purpose.
-    public mutating func add(_ client: ConnectionID, isOrdinary: Bool, at now: Instant) {
-        if isOrdinary {
-            ordinary.set(client, atNanoseconds: now.nanoseconds)
-        } else {
-            others.set(client, atNanoseconds: now.nanoseconds)
-        }
+    /// Whether turns must have their full length. Short ones cost throughput, so on a slow machine
+    /// they would keep up the queue that has caused them.
+    public var needsThroughput: Bool {
+        stage != .normal || queues[ClientKind.ordinary.rawValue].count >= Self.backlogClientsCount
+    }
+
+    public mutating func add(_ client: ConnectionID, as kind: ClientKind, at now: Instant) {
+        queues[kind.rawValue].set(client, atNanoseconds: now.nanoseconds)
     }
 
     public mutating func remove(_ client: ConnectionID) {
-        ordinary.cancel(client)
-        others.cancel(client)
+        for index in queues.indices where queues[index].cancel(client) { return }
     }
 
-    /// Removes and returns a client that has waited too long. Nil unless the node is refusing.
+    /// Removes and returns the client of this kind that has waited longest.
+    public mutating func next(_ kind: ClientKind) -> ConnectionID? {
+        queues[kind.rawValue].popDue(atNanoseconds: .max)
+    }
+
+    /// Removes and returns the client that has waited longest, if that is too long. Nil unless the
+    /// node is refusing, and has time left for that.
     public mutating func nextOverdue(at now: Instant) -> ConnectionID? {
-        guard stage == .refusing else { return nil }
+        guard stage == .refusing, overdueRestEnd <= now else { return nil }
+        let oldest = queues.indices.min {
+            queues[$0].earliestNanoseconds ?? .max < queues[$1].earliestNanoseconds ?? .max
+        }
         let limit = now.nanoseconds - Self.overdueWait.nanoseconds
-        return ordinary.popDue(atNanoseconds: limit) ?? others.popDue(atNanoseconds: limit)
+        return oldest.flatMap { queues[$0].popDue(atNanoseconds: limit) }
+    }
+
+    /// Counts the time for reading an overdue client.
+    public mutating func chargeOverdue(_ cost: Duration, at now: Instant) {
+        overdueRestEnd = overdueBudget.spend(cost, percent: Self.overduePercent, at: now) ?? now
     }
 
     public mutating func endTurn(at now: Instant) {
         defer { lastTurnEnd = now }
-        if ordinary.count > Self.toleratedClientsCount, let oldest = ordinary.earliestNanoseconds,
+        let ordinary = ClientKind.ordinary.rawValue
+        if queues[ordinary].count > Self.toleratedClientsCount,
+            let oldest = queues[ordinary].earliestNanoseconds,
             now - Instant(nanoseconds: oldest) >= Self.toleratedWait
         {
             let counted = min(now - lastTurnEnd, Self.countedTurnMaximum)

@@ -112,6 +112,12 @@ final class ShellConnection: Pollable {
         return input.isBroken || input.isReadable && wantsBytes
     }
 
+    var kind: OverloadControl.ClientKind {
+        if port == .admin { return .admin }
+        if !wasRead { return .new }
+        return port == .client && reads.isOrdinary ? .ordinary : .other
+    }
+
     // MARK: Writing
 
     var backlogBytes: Int {

@@ -29,6 +29,18 @@ struct OverloadTests {
         #expect(rig.asked.count == 1)
     }
 
+    @Test func `accepted and refused messages count as requests, and pings do not`() throws {
+        var rig = Rig()
+        let connection = try rig.session(Rig.user(0))
+        let earlierCount = rig.gateway.requestsCount
+        rig.text(#"{"op":"ping"}"#, on: connection)
+        #expect(rig.gateway.requestsCount == earlierCount)
+        rig.text(send, on: connection)
+        rig.gateway.refusesMessages = true
+        rig.text(send, on: connection)
+        #expect(rig.gateway.requestsCount == earlierCount + 2)
+    }
+
     @Test func `the messages of one connection get the same pause`() throws {
         var rig = Rig()
         let connection = try rig.session(Rig.user(0))

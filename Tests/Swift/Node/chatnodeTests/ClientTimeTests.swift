@@ -58,6 +58,38 @@ struct ClientTimeTests {
         }
     }
 
+    /// A client with several kilobytes unread.
+    private func backlog(requestsCount: UInt64) -> ReadPattern {
+        var reads = ReadPattern()
+        for _ in 1...5 {
+            reads.record(bytes: 1_024, cost: .microseconds(100), requestsCount: requestsCount)
+        }
+        return reads
+    }
+
+    @Test func `a backlog is ordinary as long as it brings requests for the cluster`() {
+        var reads = backlog(requestsCount: 4)
+        #expect(reads.isOrdinary && !backlog(requestsCount: 0).isOrdinary)
+        for _ in 1...511 { reads.record(bytes: 1_024, cost: .microseconds(100)) }
+        #expect(reads.isOrdinary)
+        reads.record(bytes: 1_024, cost: .microseconds(100))
+        #expect(!reads.isOrdinary)
+    }
+
+    @Test func `a flood has its small budget only in a crowd, and beside ordinary clients`() {
+        var budget = FloodBudget()
+        let (flood, ordinary) = (backlog(requestsCount: 0), backlog(requestsCount: 4))
+        let steps = [
+            (flood, 1_000, 0), (ordinary, 1_000, 1), (flood, 127, 1), (flood, 128, 1),
+            (flood, 128, 5), (flood, 128, 6),
+        ]
+        let paid = steps.map { reads, count, second in
+            budget.pays(
+                for: reads, waitingCount: count, at: Instant(nanoseconds: 0) + .seconds(second))
+        }
+        #expect(paid == [false, false, false, true, true, false])
+    }
+
     @Test func `a short request never floods, even if the process pauses in it`() {
         var reads = ReadPattern()
         reads.record(bytes: 200, cost: TimeBudget.costMaximum)

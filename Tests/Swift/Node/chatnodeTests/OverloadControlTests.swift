@@ -14,13 +14,13 @@ struct OverloadControlTests {
         var queue = FairQueue()
         var arrivals: [Instant] = []
 
-        mutating func arrive(_ count: Int, isOrdinary: Bool = true) {
+        mutating func arrive(_ count: Int, as kind: OverloadControl.ClientKind = .ordinary) {
             for _ in 0..<count {
                 let client = ConnectionID(UInt64(arrivals.count))
                 // Some clients have used more time than others, so the queue lets them starve.
                 var tag = Int64(arrivals.count % 7)
                 queue.add(client, tag: &tag)
-                control.add(client, isOrdinary: isOrdinary, at: now)
+                control.add(client, as: kind, at: now)
                 arrivals.append(now)
             }
         }
@@ -49,6 +49,7 @@ struct OverloadControlTests {
                 queue.remove(client)
                 refusedCount += 1
                 now = now + .microseconds(20)
+                control.chargeOverdue(.microseconds(20), at: now)
             }
             for _ in 0..<50 {
                 guard let client = queue.next() else { break }
@@ -63,7 +64,7 @@ struct OverloadControlTests {
     @Test func `a node degrades before it refuses, and refuses only overdue clients`() {
         var node = Model()
         node.arrive(257)
-        node.arrive(1, isOrdinary: false)
+        node.arrive(1, as: .other)
         node.wait(milliseconds: 500)
         #expect(node.control.stage == .normal)
         node.wait(milliseconds: 1_500)
@@ -78,9 +79,48 @@ struct OverloadControlTests {
     @Test func `few clients on a slow machine, and any number that flood, are no overload`() {
         var node = Model()
         node.arrive(256)
-        node.arrive(2_000, isOrdinary: false)
+        node.arrive(2_000, as: .other)
         node.wait(milliseconds: 10_000)
         #expect(node.control.stage == .normal)
+    }
+
+    @Test func `refusals leave most of the time to accepted messages, however many come`() {
+        var node = Model()
+        node.offer(6_000, seconds: 4)
+        node.offer(30_000, seconds: 2)
+        node.offer(30_000, seconds: 2)
+        #expect(node.refusedCount > 2 * 9_000 && node.acceptedWaits.count > 2 * 3_500)
+    }
+
+    @Test func `overdue clients of all kinds are read in the order of their arrival`() {
+        var node = Model()
+        node.arrive(1, as: .other)
+        node.wait(milliseconds: 10)
+        node.arrive(300)
+        node.wait(milliseconds: 3_000)
+        let first = [
+            node.control.nextOverdue(at: node.now), node.control.nextOverdue(at: node.now),
+        ]
+        #expect(first == [ConnectionID(0), ConnectionID(1)])
+    }
+
+    @Test(arguments: [OverloadControl.ClientKind.admin, .new])
+    func `operators and new connections pass all other clients`(kind: OverloadControl.ClientKind) {
+        var node = Model()
+        node.arrive(1_000)
+        node.arrive(3, as: kind)
+        node.control.remove(ConnectionID(1_001))
+        let served = (1...3).map { _ in node.control.next(kind) }
+        #expect(served == [ConnectionID(1_000), ConnectionID(1_002), nil])
+    }
+
+    @Test func `turns are short for a flood, but not for a backlog of ordinary clients`() {
+        var node = Model()
+        node.arrive(2_000, as: .other)
+        node.arrive(31)
+        #expect(!node.control.needsThroughput)
+        node.arrive(1)
+        #expect(node.control.needsThroughput)
     }
 
     @Test func `one long stall is no overload`() {

@@ -8,6 +8,8 @@ public struct ReadPattern {
     private static let bytesMaximum = 64 << 10
     private static let cheapCost: Duration = .microseconds(30)
     private static let floodCost: Duration = .microseconds(150)
+    /// The size of the largest command, so that a long message fits between two requests.
+    private static let creditBytesMaximum = 512 << 10
 
     public private(set) var nextBytes = Self.bytesMinimum
     /// The last read was short. False before the first one, so connecting again gains nothing.
@@ -15,15 +17,21 @@ public struct ReadPattern {
     /// Of the reads that belong together: some full ones, and the short one that ends them. Zero
     /// for a single short one.
     private var cost = Duration.zero
+    /// What it may still send without a request to the cluster, and count as ordinary.
+    private var creditBytes = 0
 
     public init() {}
 
     /// It sends faster than it is read, or its last request was long and expensive.
     public var isFlooding: Bool { cost > Self.floodCost }
-    /// A flooding client is also quiet between two requests, but never ordinary.
-    var isOrdinary: Bool { isQuiet && !isFlooding }
+    /// Whether its wait is a sign of overload. Behind a backlog every client sends faster than it
+    /// is read, so one that brings work for the cluster stays ordinary. Any other flooding client
+    /// is not, even while it is quiet between two requests.
+    public var isOrdinary: Bool { creditBytes > 0 || isQuiet && !isFlooding }
 
-    public mutating func record(bytes: Int, cost: Duration) {
+    /// - Parameter requestsCount: the requests to the cluster that the read has started or shed.
+    public mutating func record(bytes: Int, cost: Duration, requestsCount: UInt64 = 0) {
+        creditBytes = requestsCount > 0 ? Self.creditBytesMaximum : max(0, creditBytes - bytes)
         let earlier = isQuiet ? .zero : self.cost
         isQuiet = bytes < nextBytes
         self.cost = isQuiet && earlier == .zero ? .zero : earlier + cost
