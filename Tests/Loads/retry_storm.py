@@ -23,6 +23,8 @@ from storms import WatchedCluster, conclude, elections, fences
 
 VOTERS_COUNT, GATEWAYS_COUNT = 3, 2
 MESSAGE_GROUP = 100
+# The unacknowledged messages at which a client writes no new one.
+IN_FLIGHT = 64
 
 
 class SlowCluster(WatchedCluster):
@@ -62,6 +64,7 @@ def measure(cluster: SlowCluster, options: argparse.Namespace) -> dict[str, floa
     gateways = ",".join(str(node["id"]) for node in cluster.nodes[VOTERS_COUNT:])
     place = leader if options.place == "leader" else gateways
     words = f"--at {place} --connections {options.connections} --seconds {options.seconds}"
+    words += f" --in-flight {IN_FLIGHT}"
     command = cluster.command("chatbench", "--json", "retry-storm", *words.split())
     start_ms = 1000 * time.time()
     load = cluster.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
@@ -79,13 +82,19 @@ def measure(cluster: SlowCluster, options: argparse.Namespace) -> dict[str, floa
     }
 
 
-def judge(figures: dict[str, float]) -> dict[str, bool]:
+def judge(figures: dict[str, float], connections: int) -> dict[str, bool]:
     harmed = sum(figures[name] for name in ["lost", "doubled", "changed", "reordered"])
+    triple = 0.95 * 3 * figures["best_s"]
+    # Clients may send less than they want to only because the nodes leave their queues full.
+    was_sent = figures["sends_s"] >= triple or figures["backlog"] >= connections * IN_FLIGHT / 2
+    probe_ms = max(figures["admin_probe_ms"], figures["client_probe_ms"])
     return {
+        "three times the best rate was offered": figures["messages_s"] >= triple and was_sent,
         "messages were refused and repeated": figures["refused_s"] > 0,
         "0.7 of the best rate is acknowledged": figures["ops_s"] >= 0.7 * figures["best_s"],
         "no election other than a transfer": figures["elections"] == 0,
         "no node is fenced, and each stays ready": figures["fences"] + figures["unready"] == 0,
+        "/readyz answers within 1 s on both ports": probe_ms < 1000,
         "no connection is lost": figures["reconnects"] == 0,
         f"each node stays under {MEMORY_MIB_MAXIMUM} MiB": figures["peak_mib"] < MEMORY_MIB_MAXIMUM,
         "normal latency within 10 s after the backlog": figures.get("recovery_us", math.inf) <= 1e7,
@@ -104,7 +113,7 @@ def main() -> None:
     with SlowCluster(options.slowdown) as cluster, cluster.showing_its_log():
         cluster.start()
         figures = measure(cluster, options)
-        conclude(figures, judge(figures))
+        conclude(figures, judge(figures, options.connections))
 
 
 if __name__ == "__main__":

@@ -55,14 +55,17 @@ struct RetryStormRun: ~Copyable {
     }
 
     private mutating func overload(at rate: Double) throws(BenchFailure) {
-        let seconds = load.settings.seconds
+        let start = SystemClock.instant()
         let (earlierSends, earlierRetries) = (load.order?.sendsCount ?? 0, load.tally.retriesCount)
         load.tally.latencies = Histogram()
-        try offer(rate, for: .seconds(seconds))
-        figures["messages_s"] = rate
-        figures["ops_s"] = acknowledgedRate(in: .seconds(seconds))
-        figures["sends_s"] = Double((load.order?.sendsCount ?? 0) - earlierSends) / Double(seconds)
-        figures["refused_s"] = Double(load.tally.retriesCount - earlierRetries) / Double(seconds)
+        try offer(rate, for: .seconds(load.settings.seconds))
+        // Longer than planned if this program has fallen behind its timetable.
+        let elapsed = SystemClock.instant() - start
+        let seconds = BenchProgram.seconds(elapsed)
+        figures["messages_s"] = rate * Double(load.settings.seconds) / seconds
+        figures["ops_s"] = acknowledgedRate(in: elapsed)
+        figures["sends_s"] = Double((load.order?.sendsCount ?? 0) - earlierSends) / seconds
+        figures["refused_s"] = Double(load.tally.retriesCount - earlierRetries) / seconds
         figures["backlog"] = Double(load.outstandingCount)
     }
 
