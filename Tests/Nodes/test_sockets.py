@@ -9,7 +9,7 @@ import sys
 import time
 import unittest
 
-from harness.nodes import ROOT, UPGRADE, Cluster, User, frame, message, read_all
+from harness.nodes import ROOT, UPGRADE, Cluster, User, attempts, frame, message, read_all
 
 sys.path.append(str(ROOT / "ChaosTests/RealNodes"))
 
@@ -85,6 +85,24 @@ class Sockets(unittest.TestCase):
             # A busy machine only makes the share smaller. Without the budget it is nearly 1.
             share = (thread_seconds(cluster.running[0]) - used) / (time.monotonic() - start)
             self.assertLess(share, 0.3)
+
+    def test_more_clients_than_one_turn_can_close_are_all_closed(self):
+        # A turn writes to 512 clients, and drops as many.
+        with Cluster(gateway={"admissionsPerSecondMaximum": 0}) as cluster:
+            cluster.start()
+            anna = User(cluster, "anna")
+            descriptors = pathlib.Path(f"/proc/{cluster.running[0].pid}/fd")
+            earlier_count = len(list(descriptors.iterdir()))
+            sessions, device = [cluster.open_session(anna) for _ in range(600)], anna.device
+            anna.log_in()
+            answer = anna.exchange(anna.http, "DELETE", f"/v1/devices/{device}", None)
+            self.assertEqual((answer.status, answer.read()), (204, b""))
+            # Each ends with a close frame that has the code 4003.
+            endings = {read_all(session)[-4:] for session in sessions}
+            self.assertEqual(endings, {b"\x88\x02\x0f\xa3"})
+            for _ in attempts("the node drop the sockets that their clients keep open"):
+                if len(list(descriptors.iterdir())) < earlier_count + 20:
+                    break
 
     def test_many_refused_connections_are_closed_one_after_the_other(self):
         # Beyond the connections that a port admits, 100 are closed at once and then 40 a second.
