@@ -14,7 +14,7 @@ public struct CoordinationMachine: ReplicatedMachine {
     /// Ended sessions that still have znodes to delete, in the order in which they ended.
     var closing: [CoordinationSessionID] = []
     /// The latest term that expired sessions.
-    var expiryTerm = Term.zero
+    public internal(set) var expiryTerm = Term.zero
     /// The changes of the current multi, to be undone in reverse order if it fails; nil outside of
     /// a multi.
     var journal: [TreeUndo]?

@@ -79,6 +79,15 @@ extension NodeInstance {
         carryOut(directive, at: moment)
     }
 
+    /// These commands go to the log directly, because `intake` admits none before they are applied.
+    mutating func repairRecoveredTree(at moment: Moment) {
+        for command in RecoveredTree.repair(in: replicas) {
+            guard let term = replicas.readCoordination({ $0.term }) else { return }
+            let proposer: Proposer = Proposer(node: plan.node, stream: .housekeeping(term))
+            carryOut(.append(Proposal(command: command.encoded(), proposer: proposer)), at: moment)
+        }
+    }
+
     /// The leader asks all nodes without a replica to create one. It adds the first learner that is
     /// reported and, once that is committed, asks the others again.
     mutating func spreadCoordination() {
@@ -239,7 +248,8 @@ extension NodeInstance {
     @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {
         ProposalRouter.Intake(
             term: replicas.readCoordination { $0.term } ?? .zero,
-            isLeading: isReady && replicas.isLeader(of: GroupNumbers.coordination),
+            isLeading: isReady && replicas.isLeader(of: GroupNumbers.coordination)
+                && !RecoveredTree.awaitsRepair(in: replicas),
             stop: stopping == nil
                 ? nil
                 : LeaderBalancer.hasSuccessor(in: replicas) ? .withTransfer : .withoutTransfer,

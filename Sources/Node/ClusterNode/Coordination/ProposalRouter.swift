@@ -13,7 +13,7 @@ struct ProposalRouter: Sendable {
         enum Stop: Sendable { case withTransfer, withoutTransfer }
 
         var term: Term
-        /// The node is ready and leads the group.
+        /// The node is ready and leads the group, and no repair is due, see `RecoveredTree`.
         var isLeading: Bool
         /// How the node stops; nil while it runs.
         var stop: Stop?

@@ -14,6 +14,7 @@ extension NodeInstance {
     mutating func reconcileGroups(at moment: Moment) {
         let now = moment.monotonic
         guard isReady, stopping == nil, reconciler.call({ $0.isCheckDue(at: now) }) else { return }
+        repairRecoveredTree(at: moment)
         recoverCoordinationIfDue(at: moment)
         followClocks(at: moment)
         let groups = tables.groups.map(\.id)

@@ -43,17 +43,24 @@ extension Cluster {
     mutating func coordinationClient(
         at node: Int, resuming old: ConnectResponse? = nil, timeout: Int32 = 4_000
     ) throws -> CoordinationClient {
+        var client = beginSession(at: node, resuming: old, timeout: timeout)
+        try wait(for: &client) { $0.session != nil }
+        return client
+    }
+
+    /// Sends the handshake without waiting for its answer.
+    mutating func beginSession(
+        at node: Int, resuming old: ConnectResponse?, timeout: Int32
+    ) -> CoordinationClient {
         let socket = Socket(node: node, connection: nextConnection())
         tell(node, .coordinationClientConnected(socket.connection, address: "127.0.0.1:40000"))
-        var client = CoordinationClient(socket: socket)
         var writer = ByteWriter(reserving: 64)
         writer.write(
             connect: ConnectRequest(
                 timeoutMilliseconds: timeout, session: old?.session ?? .none,
                 password: old?.password ?? ConnectResponse.noPassword))
         send(writer.take(), on: socket)
-        try wait(for: &client) { $0.session != nil }
-        return client
+        return CoordinationClient(socket: socket)
     }
 
     @discardableResult

@@ -1,0 +1,78 @@
+import Base
+import Controller
+import Coordination
+import NodeReplicas
+import Placement
+import Raft
+import Replication
+import ZooKeeperWire
+
+/// Repairs the tree after a recovery of the coordination group, since others remember entries that
+/// it has lost. Its leader takes no other command before that.
+///
+/// - The sessions of ZooKeeper's clients end, because the tree may have kept a session and lost its
+///   lock. The nodes keep theirs: each checks its own registration, and creates it again.
+/// - The ring's epoch and the revision of the settings jump ahead of all that were lost. Nodes,
+///   gateways and the logs of groups follow only higher numbers, so they all take these tables.
+///
+/// The last command is an expiry in the new era, whose term the tree stores. So the replicated
+/// state and the term alone say that the repair is due, and after a crash the next leader repeats
+/// it. The commands exist in every format.
+enum RecoveredTree {
+    /// The writes have no connection, and nobody waits for their replies.
+    private static let requester: CoordinationRequester = CoordinationRequester(
+        session: .none,
+        owner: CoordinationOwner(
+            node: NodeID(0), incarnation: Incarnation(0), connection: ConnectionID(0)),
+        xid: Xid(1))
+
+    /// Whether this node's replica has not applied the repair of its era.
+    @inline(never) static func awaitsRepair(in replicas: ReplicaSet) -> Bool {
+        replicas.readCoordination { $0.machine.expiryTerm.era < $0.term.era } == true
+    }
+
+    /// The commands of the repair, in order. There are none unless this node leads and has applied
+    /// its whole log, so also none while an earlier attempt is under way.
+    static func repair(in replicas: ReplicaSet) -> [CoordinationCommand] {
+        let group: ReplicaGroupID = GroupNumbers.coordination
+        guard awaitsRepair(in: replicas), replicas.isCaughtUpLeader(of: group),
+            replicas.applied(of: group) == replicas.lastIndex(of: group),
+            let tree = replicas.tree, let term = replicas.readCoordination({ $0.term })
+        else { return [] }
+        let write: CoordinationWrite = CoordinationWrite(
+            .multi(jumps(in: tree, to: term.era)), by: requester, as: ClusterTables.reader)
+        return expiries(in: tree) + [.write(write), .expireSessions([], term: term)]
+    }
+
+    /// They name the term of the last expiry, so that the repair stays due until its last command.
+    private static func expiries(in tree: CoordinationMachine) -> [CoordinationCommand] {
+        let sessions: [ExpiringSession] = tree.allSessions
+            .filter { !ClusterSession.isOwn($0.owner.connection) }
+            .map { ExpiringSession($0.id, attachment: $0.attachment) }
+        let maximum: Int = CoordinationBounds.sessionsExpiredPerEntryMaximum
+        return stride(from: 0, to: sessions.count, by: maximum).map { first in
+            .expireSessions(Array(sessions[first...].prefix(maximum)), term: tree.expiryTerm)
+        }
+    }
+
+    private static func jumps(in tree: CoordinationMachine, to era: Era) -> [MultiOperation] {
+        var operations: [MultiOperation] = []
+        if let ring = tree.table(at: RookeryPaths.ring, Ring.init(decoding:))?.value {
+            let epoch: RingEpoch = RingEpoch(jump(from: ring.epoch.rawValue, in: era))
+            let next: Ring = Ring(epoch: epoch, owners: ring.owners)
+            operations.append(tree.writing(next.encoded(), to: RookeryPaths.ring))
+        }
+        let path: ZnodePath = RookeryPaths.settings
+        if var settings = tree.table(at: path, SettingsTable.init(decoding:))?.value {
+            settings.revision = jump(from: settings.revision, in: era)
+            operations.append(tree.writing(settings.encoded(), to: path))
+        }
+        return operations
+    }
+
+    /// Adds more than 2^32. A later era adds more, so it also passes a jump that was lost itself.
+    /// The numbers stay exact in JavaScript for 2,000 recoveries.
+    private static func jump(from number: UInt64, in era: Era) -> UInt64 {
+        min(number + UInt64(era.rawValue) << 16, UInt64(Int64.max))
+    }
+}
