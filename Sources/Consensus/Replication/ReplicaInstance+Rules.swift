@@ -41,6 +41,7 @@ extension ReplicaInstance {
         if let loggedRules {
             (next.timelines, next.descent) = (loggedRules.timelines, loggedRules.descent)
             if loggedRules.shardsCount > 0 { next.shardsCount = loggedRules.shardsCount }
+            next.limits.retentionSeconds = next.retentionSeconds(after: loggedRules)
         }
         return next.supersede(loggedRules) ? next : nil
     }

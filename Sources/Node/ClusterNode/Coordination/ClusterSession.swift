@@ -19,6 +19,8 @@ package enum TableChange: Hashable, Sendable {
     case setting(SettingsStatus.Setting, for: ConnectionID)
     /// The record of a node that has called. It calls again, so nobody waits.
     case record
+    /// See `RecoveredTree`. The next check repeats it, so nobody waits.
+    case keptRetention
     /// The roster or the assignments, for an operator who waits on this connection.
     case order(for: ConnectionID)
     /// The time of the last backup, for an operator who waits on this connection.

@@ -79,8 +79,13 @@ extension NodeInstance {
         carryOut(directive, at: moment)
     }
 
-    /// These commands go to the log directly, because `intake` admits none before they are applied.
     mutating func repairRecoveredTree(at moment: Moment) {
+        if !isFenced,
+            let kept = RecoveredTree.keptRetention(plan, tables: tables, replicas: replicas)
+        {
+            writeTables([kept], for: .keptRetention, at: moment)
+        }
+        // These go to the log directly, because `intake` admits no command before they are applied.
         for command in RecoveredTree.repair(in: replicas) {
             guard let term = replicas.readCoordination({ $0.term }) else { return }
             let proposer: Proposer = Proposer(node: plan.node, stream: .housekeeping(term))

@@ -14,6 +14,7 @@ import ZooKeeperWire
 ///   lock. The nodes keep theirs: each checks its own registration, and creates it again.
 /// - The ring's epoch and the revision of the settings jump ahead of all that were lost. Nodes,
 ///   gateways and the logs of groups follow only higher numbers, so they all take these tables.
+/// - Only a longer retention stays in a group's log. The group's leader writes it into the table.
 ///
 /// The last command is an expiry in the new era, whose term the tree stores. So the replicated
 /// state and the term alone say that the repair is due, and after a crash the next leader repeats
@@ -44,6 +45,23 @@ enum RecoveredTree {
         return expiries(in: tree) + [.write(write), .expireSessions([], term: term)]
     }
 
+    /// Nil unless a group that this node leads has kept a longer retention than the table's.
+    static func keptRetention(
+        _ plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet
+    ) -> MultiOperation? {
+        guard var table = tables.settings, let wanted = tables.wantedRules(plan, replicas: replicas)
+        else { return nil }
+        for group in replicas.ledGroups {
+            guard let logged = replicas.loggedRules(of: group), logged.revision == wanted.revision
+            else { continue }
+            let seconds: Int = wanted.retentionSeconds(after: logged)
+            guard seconds != wanted.limits.retentionSeconds else { continue }
+            (table.revision, table.limits.retentionSeconds) = (table.revision + 1, seconds)
+            return tables.writing(table.encoded(), to: RookeryPaths.settings)
+        }
+        return nil
+    }
+
     /// They name the term of the last expiry, so that the repair stays due until its last command.
     private static func expiries(in tree: CoordinationMachine) -> [CoordinationCommand] {
         let sessions: [ExpiringSession] = tree.allSessions
@@ -71,7 +89,8 @@ enum RecoveredTree {
     }
 
     /// Adds more than 2^32. A later era adds more, so it also passes a jump that was lost itself.
-    /// The numbers stay exact in JavaScript for 2,000 recoveries.
+    /// The numbers stay exact in JavaScript for 2,000 recoveries. The lowest 16 bits stay, for
+    /// `MachineRules.retentionSeconds(after:)`.
     private static func jump(from number: UInt64, in era: Era) -> UInt64 {
         min(number + UInt64(era.rawValue) << 16, UInt64(Int64.max))
     }

@@ -43,16 +43,18 @@ struct RecoveredTreeTests {
     }
 
     /// Waits until all running nodes have this limit, in their tables and in the log of each group.
-    private func expectMembers(_ count: Int, _ cluster: inout Cluster) {
+    private func expectLimit(
+        _ limit: KeyPath<MachineLimits, Int>, _ value: Int, _ cluster: inout Cluster
+    ) {
         let isFollowed = cluster.run(atMost: .seconds(60)) { cluster in
             cluster.nodes.compactMap(\.instance).allSatisfy { node in
-                node.limits.chatMembersMaximum == count
+                node.limits[keyPath: limit] == value
                     && cluster.groups.allSatisfy {
-                        node.rules(of: $0.id)?.limits.chatMembersMaximum == count
+                        node.rules(of: $0.id)?.limits[keyPath: limit] == value
                     }
             }
         }
-        #expect(isFollowed, "\(count) members")
+        #expect(isFollowed, "a limit of \(value)")
     }
 
     @Test("nodes that return with their old disks drop the ring and the limits that were lost")
@@ -65,7 +67,7 @@ struct RecoveredTreeTests {
         }
         #expect(hasMoved)
         try setMembers(77, &cluster, at: 0)
-        expectMembers(77, &cluster)
+        expectLimit(\.chatMembersMaximum, 77, &cluster)
         let lost = try #require(cluster.nodes[0].instance?.ring)
         // A node reads the tables of its snapshot before it hears of the recovery.
         for node in 0...1 { cluster.tell(node, .shutdownRequested) }
@@ -86,9 +88,32 @@ struct RecoveredTreeTests {
         let isShared = cluster.run { Set($0.nodes.map(\.instance?.ring.epoch)).count == 1 }
         #expect(isShared)
         #expect(cluster.nodes.allSatisfy { $0.instance?.ring == cluster.nodes[2].instance?.ring })
-        expectMembers(kept, &cluster)
+        expectLimit(\.chatMembersMaximum, kept, &cluster)
         try setMembers(55, &cluster, at: 2)
-        expectMembers(55, &cluster)
+        expectLimit(\.chatMembersMaximum, 55, &cluster)
+    }
+
+    @Test("the longer retention wins over a lost change", arguments: [0, 500, 5_000])
+    func retention(lost: Int) throws {
+        var cluster = try serving()
+        try setRetention(1_000, &cluster)
+        leaveBehind(&cluster)
+        cluster.pass(.seconds(3))
+        try setRetention(lost, &cluster)
+        for node in 0...1 { cluster.kill(node) }
+
+        try cluster.start(2)
+        register(2, &cluster)
+        for node in 0...1 { try cluster.start(node) }
+        for node in 0...1 { register(node, &cluster) }
+        expectLimit(\.retentionSeconds, lost == 500 ? 1_000 : lost, &cluster)
+        try setRetention(200, &cluster)
+    }
+
+    private func setRetention(_ seconds: Int, _ cluster: inout Cluster) throws {
+        let setting = SettingsStatus.Setting(key: "chats.retentionSeconds", value: Int64(seconds))
+        #expect(try cluster.ask(AdminRoutes.changeSetting(setting), at: 0).status == 200)
+        expectLimit(\.retentionSeconds, seconds, &cluster)
     }
 
     /// The client's session is in the log of n3, and its lock is not.
