@@ -79,6 +79,20 @@ extension NodeInstance {
         carryOut(directive, at: moment)
     }
 
+    mutating func repairRecoveredTree(at moment: Moment) {
+        if !isFenced,
+            let kept = RecoveredTree.keptRetention(plan, tables: tables, replicas: replicas)
+        {
+            writeTables([kept], for: .keptRetention, at: moment)
+        }
+        // These go to the log directly, because `intake` admits no command before they are applied.
+        for command in RecoveredTree.repair(in: replicas) {
+            guard let term = replicas.readCoordination({ $0.term }) else { return }
+            let proposer: Proposer = Proposer(node: plan.node, stream: .housekeeping(term))
+            carryOut(.append(Proposal(command: command.encoded(), proposer: proposer)), at: moment)
+        }
+    }
+
     /// The leader asks all nodes without a replica to create one. It adds the first learner that is
     /// reported and, once that is committed, asks the others again.
     mutating func spreadCoordination() {
@@ -239,7 +253,8 @@ extension NodeInstance {
     @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {
         ProposalRouter.Intake(
             term: replicas.readCoordination { $0.term } ?? .zero,
-            isLeading: isReady && replicas.isLeader(of: GroupNumbers.coordination),
+            isLeading: isReady && replicas.isLeader(of: GroupNumbers.coordination)
+                && !RecoveredTree.awaitsRepair(in: replicas),
             stop: stopping == nil
                 ? nil
                 : LeaderBalancer.hasSuccessor(in: replicas) ? .withTransfer : .withoutTransfer,
