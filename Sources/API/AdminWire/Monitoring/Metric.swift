@@ -87,7 +87,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .requests: (.counter, ["route", "status"], "Answered HTTP requests of clients.")
         case .refused: (.counter, ["code"], "Errors sent to clients.")
         case .overloaded: (.gauge, [], "1 while the node sheds load.")
-        case .shed: (.counter, ["kind"], "Load that was shed: typing, message.")
+        case .shed: (.counter, ["kind"], "Load that was shed: typing, message, request.")
         case .pushes: (.counter, [], "Entries pushed to sessions.")
         case .gaps: (.counter, [], "Gaps pushed to sessions.")
         case .usersOnline: (.gauge, [], "Users with an open session on this node.")
