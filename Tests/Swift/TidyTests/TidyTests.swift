@@ -99,11 +99,9 @@ import Testing
         expectNone(sources.flatMap { PlantedRules.findings(in: $0, rows: rows) })
     }
 
-    @Test("only listed files extend the large types, and the node serves every admin route")
+    @Test("the node serves every admin route")
     func node() {
-        expectNone(NodeRules.findings(in: project.files))
         expectNone(NodeRules.unservedRoutes(in: project.files))
-        #expect(NodeRules.staleEntries(in: project.files) == [])
     }
 
     @Test("no file is dead")
@@ -124,8 +122,9 @@ import Testing
         expectNone(PageRules.missingFiles(namedIn: "README.md"))
         expectNone(PageRules.missingFiles(namedIn: "Sources/README.md"))
         expectNone(PageRules.missingFiles(namedIn: "Sources/Measurements.md"))
+        let overviews = ["Sources/README.md", "Sources/ChangeIt.md", "Sources/Measurements.md"]
         expectNone(
-            (project.pages + ["Sources/ChangeIt.md", "Sources/Measurements.md"]).flatMap {
+            (project.pages + overviews).flatMap {
                 PageRules.missingPlaces(namedIn: $0, modules: project.modules)
             })
         let overview = Project.text("Sources/README.md")

@@ -10,7 +10,7 @@ import Settings
 
 /// What a node remembers for operators. Nothing here changes what the node does.
 ///
-/// It has no timer for samples: the shell calls `NodeInstance.sample`, and a simulated node only
+/// It has no timer for samples: the shell sends `sampleRequested`, and a simulated node only
 /// reports.
 struct NodeMonitor: Sendable {
     /// The period of present rates.
@@ -30,6 +30,7 @@ struct NodeMonitor: Sendable {
     private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
     private var digested: [GroupStatus] = []
     private var hasMixedVersions = false
+    private var overload: OverloadWatch = OverloadWatch()
     private var differingFiles: [Symptom] = []
     private var changes = ChangeWatch()
     private var nextVersionCheck = Instant(nanoseconds: 0)
@@ -50,6 +51,8 @@ struct NodeMonitor: Sendable {
         checkVersions(of: replicas, plan: plan, at: readings.moment.monotonic)
         for line in logged { lines.append(line) }
         refusals.append(readings.traffic.refusals.map(\.count))
+        let shedCount: UInt64 = readings.traffic.shed.reduce(0) { $0 + $1.1 }
+        overload.note(shedCount: shedCount, isBehind: readings.traffic.isOverloaded)
         history.add(readings.totals, at: readings.moment.monotonic)
         _ = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
     }
@@ -95,7 +98,8 @@ struct NodeMonitor: Sendable {
             failureCodes: recentRefusals(in: readings.traffic).filter(\.isFailure).map(\.code),
             secondsUntilDiskIsFull: history.secondsUntilDiskIsFull,
             hasMixedVersions: hasMixedVersions, replicasCount: replicasCount)
-        let (seen, lags) = finder.find(plan: plan, replicas: replicas, peers: peers)
+        var (seen, lags) = finder.find(plan: plan, replicas: replicas, peers: peers)
+        if let symptom = overload.symptom(on: plan.node) { seen.append(symptom) }
         let now = readings.moment.monotonic
         return ages.note(seen + differingFiles, lags: lags, at: now)
             + changes.note(readings.changes, at: now)
