@@ -12,11 +12,12 @@ public struct GatewayTraffic: Sendable {
     public internal(set) var sends = Histogram()
     public internal(set) var messagesRefused: UInt64 = 0
     public internal(set) var isOverloaded = false
-    /// Messages that were refused, and typing that was dropped, because of overload.
+    /// Messages that were refused, and typing that was dropped, because this node was behind.
     public internal(set) var messagesShed: UInt64 = 0
     public internal(set) var typingShed: UInt64 = 0
-    /// Other requests that were refused because the leader of their group had no room.
-    public internal(set) var requestsShed: UInt64 = 0
+    /// Messages and other requests that were refused because the leader of their group had no room.
+    var messagesShedByRouter: UInt64 = 0
+    var requestsShedByRouter: UInt64 = 0
     public internal(set) var gaps: UInt64 = 0
     public internal(set) var reconnects: UInt64 = 0
     /// Open sessions whose home node is another one.
@@ -38,8 +39,12 @@ public struct GatewayTraffic: Sendable {
     }
 
     public var shed: [(String, UInt64)] {
-        [("typing", typingShed), ("message", messagesShed), ("request", requestsShed)]
+        let messages: UInt64 = messagesShed + messagesShedByRouter
+        return [("typing", typingShed), ("message", messages), ("request", requestsShedByRouter)]
     }
+
+    public var shedByGatewayCount: UInt64 { messagesShed + typingShed }
+    public var shedByRouterCount: UInt64 { messagesShedByRouter + requestsShedByRouter }
 
     /// All codes. A failure is caused by a limit or by the cluster, not by the request.
     public var refusals: [(code: String, isFailure: Bool, count: UInt64)] {

@@ -104,10 +104,10 @@ extension GatewayInstance {
     }
 
     /// The node has refused a message because the leader of its group had no room.
-    public mutating func countShedMessage() { traffic.messagesShed += 1 }
+    public mutating func countShedMessage() { traffic.messagesShedByRouter += 1 }
 
     /// The same for any other request.
-    public mutating func countShedRequest() { traffic.requestsShed += 1 }
+    public mutating func countShedRequest() { traffic.requestsShedByRouter += 1 }
 
     /// Refuses a message before any group or check has worked on it. The pause depends only on the
     /// connection: clients do not return together, and each repeats its messages in their order.

@@ -39,7 +39,7 @@ public struct GatewayInstance: Sendable {
     var uploads = UploadPace<PendingPart>()
     private var lastRequest: UInt64 = 0
     /// The requests that it has made to groups and workers, or has shed instead.
-    public var requestsCount: UInt64 { lastRequest + traffic.messagesShed + traffic.typingShed }
+    public var requestsCount: UInt64 { lastRequest + traffic.shedByGatewayCount }
     /// Where the clients of all connections are.
     var clients = HashTable<ConnectionID, ClientAddress>()
     /// Connections without a token that had a large unfinished request.
