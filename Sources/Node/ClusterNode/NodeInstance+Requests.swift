@@ -104,7 +104,8 @@ extension NodeInstance {
     private mutating func origin(of purpose: RequestPurpose) -> RequestHandling.Origin {
         switch purpose {
         case .gateway, .deferrable, .post, .subrequest, .step: .user
-        case .list(let list), .heads(let list, _): admin.awaitsList(list) ? .node : .user
+        case .list(let list), .heads(let list, _):
+            admin.read { $0.awaitsList(list) } ? .node : .user
         case .hook, .notes, .blocks, .marks, .applyChange, .removeRecord, .revocations, .audit,
             .registrations, .admin, .treeRead, .backup, .barrier, .renewal, .sweep, .upkeep,
             .reconciliation, .unawaited:

@@ -250,8 +250,7 @@ struct AdminServer: Sendable {
         return RequestID(lastList)
     }
 
-    /// Mutating, so that the server is not copied.
-    mutating func awaitsList(_ number: RequestID) -> Bool { lists[number] != nil }
+    func awaitsList(_ number: RequestID) -> Bool { lists[number] != nil }
 
     /// Nil if the list is the gateway's.
     mutating func endList(_ number: RequestID) -> ConnectionID? {

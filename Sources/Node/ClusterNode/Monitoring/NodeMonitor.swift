@@ -51,8 +51,9 @@ struct NodeMonitor: Sendable {
         checkVersions(of: replicas, plan: plan, at: readings.moment.monotonic)
         for line in logged { lines.append(line) }
         refusals.append(readings.traffic.refusals.map(\.count))
-        let shedCount: UInt64 = readings.traffic.shed.reduce(0) { $0 + $1.1 }
-        overload.note(shedCount: shedCount, isBehind: readings.traffic.isOverloaded)
+        overload.note(
+            shedByGateway: readings.traffic.shedByGatewayCount,
+            byRouter: readings.traffic.shedByRouterCount, isBehind: readings.traffic.isOverloaded)
         history.add(readings.totals, at: readings.moment.monotonic)
         _ = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
     }

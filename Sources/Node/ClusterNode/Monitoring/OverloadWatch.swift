@@ -6,7 +6,6 @@ import Base
 /// Requests that a client's own limits refuse are not shed, so they never count.
 package struct OverloadWatch: Sendable {
     private struct Sample: Sendable {
-        let shedCount: UInt64
         let isBehind: Bool
         let isShedding: Bool
     }
@@ -20,22 +19,29 @@ package struct OverloadWatch: Sendable {
 
     /// The oldest first.
     private var samples: [Sample] = []
+    private var lastCounts: (gateway: UInt64, router: UInt64) = (0, 0)
 
     package init() {}
 
     /// Call it once a second.
     ///
     /// - Parameters:
-    ///   - shedCount: all that the node has shed since its start.
+    ///   - gatewayCount: all that the node has shed since its start because it was behind.
+    ///   - routerCount: all requests that it has refused because a leader had no room.
     ///   - isBehind: whether it cannot keep up with reading its own clients.
-    package mutating func note(shedCount: UInt64, isBehind: Bool) {
-        let isShedding: Bool = isBehind || shedCount > samples.last?.shedCount ?? 0
+    package mutating func note(
+        shedByGateway gatewayCount: UInt64, byRouter routerCount: UInt64, isBehind: Bool
+    ) {
+        // The node may have been behind only between two samples.
+        let wasBehind: Bool = isBehind || gatewayCount > lastCounts.gateway
+        let isShedding: Bool = wasBehind || routerCount > lastCounts.router
+        lastCounts = (gatewayCount, routerCount)
         if samples.count == Self.samplesMaximum { samples.removeFirst() }
-        samples.append(Sample(shedCount: shedCount, isBehind: isBehind, isShedding: isShedding))
+        samples.append(Sample(isBehind: wasBehind, isShedding: isShedding))
     }
 
-    /// A node that sheds load although it keeps up waits for the groups' leaders. Its symptom then
-    /// names no node.
+    /// If mostly only the router has shed load, the node waits for the groups' leaders. Its symptom
+    /// then names no node.
     package func symptom(on node: NodeID) -> Symptom? {
         let sheddingCount: Int = samples.count(where: \.isShedding)
         guard sheddingCount >= Self.sheddingSamplesMinimum,
