@@ -64,6 +64,7 @@ struct TurnTrace {
         case .peerClosed(let id): (.peerClosed, id, nil)
         case .storageCompleted, .workCompleted: (.local, nil, nil)
         case .coordinationClientConnected, .clientBacklog, .clientHalfClosed, .peerBacklog,
+            .overdueClientReceived, .overloadChanged,
             .seedResolved, .storageOutOfSpace, .diskMeasured, .diskProgressed, .storageFailed:
             unreachable("a virtual cluster sends no \(event)")
         }

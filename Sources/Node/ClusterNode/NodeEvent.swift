@@ -14,6 +14,12 @@ public enum NodeEvent: Sendable {
     /// events are those of any client.
     case coordinationClientConnected(ConnectionID, address: Bytes)
     case clientReceived(ConnectionID, Bytes)
+    /// Like `clientReceived`, for bytes that an overloaded shell has left unread for too long. The
+    /// node refuses the chat messages in them, and serves all other requests.
+    case overdueClientReceived(ConnectionID, Bytes)
+    /// True while the shell is behind with its clients. The node then drops typing and delays
+    /// receipts.
+    case overloadChanged(to: Bool)
     /// How many bytes the client's socket still has to send, whenever that changes much.
     case clientBacklog(ConnectionID, bytes: Int)
     /// The client has ended its direction. The node closes the connection after its answers.

@@ -35,6 +35,12 @@ extension NodeInstance {
             if !admin.received(connection, bytes) { directives.append(.closeClient(connection)) }
         case .clientReceived(let connection, let bytes):
             gateway.call { $0.clientReceived(connection, bytes, at: moment, into: &$1) }
+        case .overdueClientReceived(let connection, let bytes):
+            gateway.call { gateway, _ in gateway.refusesMessages = true }
+            handleClient(.clientReceived(connection, bytes), at: moment, into: &directives)
+            gateway.call { gateway, _ in gateway.refusesMessages = false }
+        case .overloadChanged(let isOverloaded):
+            gateway.call { gateway, _ in gateway.setOverloaded(isOverloaded) }
         case .clientBacklog(let connection, let bytes) where !admin.has(connection):
             gateway.call {
                 $0.clientBacklogChanged(
@@ -172,15 +178,5 @@ extension NodeInstance {
         for held in answers {
             answer(held.request, with: .message(.posted(held.posted)), at: moment)
         }
-    }
-
-    /// An overloaded node drops typing and delays receipts.
-    public mutating func setOverloaded(_ isOverloaded: Bool) {
-        gateway.call { gateway, _ in gateway.setOverloaded(isOverloaded) }
-    }
-
-    /// The shell turns this on while it passes on the bytes of an overdue client.
-    public mutating func setRefusesMessages(_ refuses: Bool) {
-        gateway.call { gateway, _ in gateway.refusesMessages = refuses }
     }
 }

@@ -67,6 +67,9 @@ extension NodeInstance {
     /// Sessions of clients that are connected to this node.
     public var sessionsCount: Int { gateway.read { $0.counters.sessions } }
 
+    /// The messages of overdue clients that this process has refused.
+    public var shedMessagesCount: Int { gateway.read { Int($0.traffic.messagesShed) } }
+
     /// The memory in which this node notes who is connected where.
     public var connectedUsersBytes: Int { gateway.read { $0.connected.allocatedBytes } }
 

@@ -168,7 +168,7 @@ public struct NodeInstance: Sendable {
         case .seedResolved(let seed, let count): roster.resolved(seed: seed, addressesCount: count)
         case .shutdownRequested: beginStop(at: moment, into: &directives)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
-            .clientHalfClosed, .clientClosed:
+            .clientHalfClosed, .clientClosed, .overdueClientReceived, .overloadChanged:
             handleClient(event, at: moment, into: &directives)
         case .peerAccepted, .peerDialled, .peerDialFailed, .peerReceived, .peerBacklog, .peerClosed:
             peers.handle(event, at: moment)

@@ -161,7 +161,7 @@ package struct PeerLinks: Sendable {
             instance.closed(connection, at: moment, into: &directives.waiting)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
-            .diskProgressed, .storageFailed,
+            .diskProgressed, .storageFailed, .overdueClientReceived, .overloadChanged,
             .workCompleted, .shutdownRequested, .seedResolved:
             break
         }

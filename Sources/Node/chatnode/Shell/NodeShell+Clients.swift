@@ -68,9 +68,9 @@ extension NodeShell {
             if connection.reads.isOrdinary { connection.tag = .min }
             // A new connection and the rest of a long message are last in the queue. If they were
             // refused for that, no repeat could succeed.
-            node.setRefusesMessages(connection.reads.isQuiet || connection.reads.isFlooding)
+            connection.isOverdue = connection.reads.isQuiet || connection.reads.isFlooding
             _ = serve(connection, isCrowded: true, from: &now)
-            node.setRefusesMessages(false)
+            connection.isOverdue = false
         }
     }
 
@@ -86,7 +86,7 @@ extension NodeShell {
     func reviewOverload(at now: Instant) {
         let earlier = overload.stage
         overload.endTurn(at: now)
-        if overload.stage != earlier { node.setOverloaded(overload.stage != .normal) }
+        if overload.stage != earlier { handle(.overloadChanged(to: overload.stage != .normal)) }
     }
 
     /// Reads once, and returns what that has cost.

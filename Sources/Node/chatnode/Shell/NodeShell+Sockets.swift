@@ -62,9 +62,13 @@ extension NodeShell {
 
     func deliver(_ plain: Bytes, from connection: ShellConnection) {
         if connection.phase == .open, !plain.isEmpty {
-            handle(
-                connection.port == .peer
-                    ? .peerReceived(connection.id, plain) : .clientReceived(connection.id, plain))
+            if connection.port == .peer {
+                handle(.peerReceived(connection.id, plain))
+            } else if connection.isOverdue {
+                handle(.overdueClientReceived(connection.id, plain))
+            } else {
+                handle(.clientReceived(connection.id, plain))
+            }
         }
         if connection.transport.tls?.isEnded == true { inputEnded(connection) }
     }

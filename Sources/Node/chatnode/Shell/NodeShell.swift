@@ -429,11 +429,13 @@ final class NodeShell {
     /// paused in between, an old time could otherwise let the node answer a new request although it
     /// should be fenced.
     func handle(_ event: NodeEvent) {
-        if case .clientReceived(let connection, let bytes) = event {
+        switch event {
+        case .clientReceived(let connection, let bytes),
+            .overdueClientReceived(let connection, let bytes):
             pace.noteRead(from: connection)
             pace.noteRead(bytes: bytes.count)
-        } else if case .peerReceived(_, let bytes) = event {
-            pace.noteRead(bytes: bytes.count)
+        case .peerReceived(_, let bytes): pace.noteRead(bytes: bytes.count)
+        default: break
         }
         node.handle(event, at: SystemClock.now(), into: &directives)
     }

@@ -68,6 +68,8 @@ final class ShellConnection: Pollable {
     var isQueued = false
     var tag = Int64.min
     var reads = ReadPattern()
+    /// True during a read whose messages the node must refuse.
+    var isOverdue = false
 
     init(id: ConnectionID, port: NodePort, socket: consuming StreamSocket, phase: Phase) {
         self.id = id
