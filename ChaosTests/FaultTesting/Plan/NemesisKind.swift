@@ -133,6 +133,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case loseReplies
     /// One link falls up to 30 seconds behind, and is never silent.
     case laggingLink
+    /// Many times more requests than the cluster can take.
+    case overload
     /// ZooKeeper clients send many large reads at once, and take the answers slowly.
     case slowReader
     /// One node restarts with other values of the settings that may differ from node to node.
@@ -154,8 +156,6 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case readError
     /// One node's syncs report success and store nothing. Then it loses power.
     case lyingSync
-    /// Many times more requests than the cluster can take.
-    case overload
     /// Connections that send malformed requests, or none.
     case badClients
     case addNode
@@ -194,7 +194,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     public static let ordinary = simulated.filter {
         ![
             .logStall, .stayAway, .loseQuorum, .logInWithoutQuorum, .crashTwice, .secondProcess,
-            .backUp, .harmRun,
+            .backUp, .harmRun, .overload,
             .readsHang, .filesHang, .logHangs, .filesRefused, .linksStick, .largeFramesLost,
             .fallBehind, .oneClockAhead, .loseDomain, .otherLife, .wipeGroup, .smallDisk,
             .setReplicas, .cancelMove, .addresses, .refusingPartition, .otherTimeouts, .suspend,

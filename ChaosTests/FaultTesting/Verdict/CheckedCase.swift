@@ -25,6 +25,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case movesEnded, movesTakenBack, repairsBesideMoves
     /// Commands that were undone while their replies were lost, and lists that `sync` has matched.
     case undoneCommands, convergedLists
+    /// Messages that an overloaded shell had refused, and runs in which service then returned.
+    case shedMessages, overloadsSurvived
     case replicasOfDeadNode
     /// What the median node and the coordination group's leader send in an idle second.
     case idleFrames, idleSections, idleBytes, leaderFrames, leaderSections, leaderBytes

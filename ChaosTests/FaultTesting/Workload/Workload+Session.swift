@@ -17,6 +17,7 @@ extension Workload {
         clients[client].shown = SortedMap()
         clients[client].mustReadValues = peoplePercent > 0
         settings.following = .fromBeginning
+        settings.sendsOutstandingMaximum = 256
         settings.answerTimeout = .seconds(5)
         settings.greetingTimeout = .seconds(5)
         settings.pongTimeout = .seconds(5)

@@ -204,7 +204,7 @@ public struct Workload: Sendable {
         scheduleWake(client, &world)
     }
 
-    private mutating func scheduleWake(_ client: Int, _ world: inout some ClientWorld) {
+    mutating func scheduleWake(_ client: Int, _ world: inout some ClientWorld) {
         let soonest = world.now.advanced(by: 10 * Nanoseconds.microsecond)
         if !clients[client].isFinishing {
             wake(client, at: max(soonest, clients[client].nextOperation), &world)

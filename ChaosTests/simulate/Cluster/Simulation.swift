@@ -90,6 +90,7 @@ public struct Simulation: Sendable {
         } else if plan.hasWideRanges {
             cluster.beginSpellByChance()
         }
+        if plan.has(.overload) { perform(Senders(self)) }
         var people: [Person] = []
         var gone: [UserID] = []
         if plan.acquaintances > 0 {

@@ -40,6 +40,7 @@ struct ClusterBlueprint: Sendable {
         if plan.coordinationClients > 0 { Self.hurryCoordination(&settings, chance) }
         if plan.disturbsPlacement { Self.hurryController(&settings) }
         if plan.has(.cancelMove) { Self.slowMoves(&settings) }
+        if plan.has(.overload) { Self.prepareOverload(&settings) }
         if plan.replicaGraceSeconds > 0 {
             settings.controller.replicaGrace = .seconds(plan.replicaGraceSeconds)
         }
@@ -181,6 +182,14 @@ struct ClusterBlueprint: Sendable {
     private static func slowMoves(_ settings: inout NodeSettings) {
         settings.controller.groupsMovingMaximum = 1
         (settings.replica.snapshotLogEntries, settings.replica.keptEntries) = (10, 2)
+    }
+
+    /// Small frames, and clients that stay at the nodes which an overload has chosen.
+    private static func prepareOverload(_ settings: inout NodeSettings) {
+        settings.frameBytesMaximum = LimitedShell.frameBytesMaximum
+        settings.gateway.relocationDelay = .seconds(3_600)
+        // The workload's sessions wait only 5 s, and should get the node's answer before.
+        settings.router.requestTimeout = .seconds(4)
     }
 
     /// Sessions that expire within a run, and queues that fill up.

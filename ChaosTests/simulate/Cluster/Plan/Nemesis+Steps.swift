@@ -16,7 +16,7 @@ extension Nemesis {
         .pause, .partition, .isolate, .isolateLeader, .oneWay, .partialPartition, .slowLinks,
         .clockDrift, .wallJump, .diskStall, .logStall, .slowDisk, .diskFull, .rollBack,
         .loseDomain, .smallDisk, .refusingPartition, .laggingLink, .suspend, .holdLink,
-        .loseReplies,
+        .loseReplies, .overload,
     ]
     private static let instantOnNodes: [NemesisKind] = [
         .killMidWrite, .killInRecovery, .failSync, .wipe, .damage, .harmRun, .otherLimits,
@@ -39,6 +39,7 @@ extension Nemesis {
                 plan.problem(with: "slowReader", "\"slowReader\" needs \"coordinationClients\""))
         }
         found += plan.problemsOfCorrespondents
+        found += plan.problemsOfOverloads
         found += plan.problemsOfRecordingCallers
         for key in ["pauseSecondsMaximum", "accounts.passwordHashCost"] where plan.lines[key] != nil
         {
@@ -74,6 +75,8 @@ extension Nemesis {
             for node in victims { end(node, by: kind, &cluster) }
         } else if kind == .partition, named != nil {
             cut(victims, from: cluster.nodes.indices.filter { !victims.contains($0) }, &cluster)
+        } else if kind == .overload {
+            orderOverload(at: named, &cluster)
         } else if let others {
             cut(victims, from: others, &cluster)
         } else {

@@ -114,6 +114,7 @@ struct Nemesis: Sendable {
         case .weekPasses: passWeek(&cluster)
         case .clocksAhead: moveClocksAhead(&cluster)
         case .oneClockAhead: moveOneClockAhead(&cluster)
+        case .overload: orderOverload(at: nil, &cluster)
         case .setLimit: setLimit(node, &cluster)
         case .otherLimits: restartWithOtherLimits(node, &cluster)
         case .otherTimeouts: restartWithOwnSettings(node, by: kind, &cluster)
@@ -136,7 +137,7 @@ struct Nemesis: Sendable {
         // The run ends with these.
         case .otherLife, .wipeGroup: break
         case .blockedLog, .flap, .narrowLinks, .flippedByte, .readStall, .readError, .lyingSync,
-            .overload, .badClients, .addNode, .removeNode, .upgrade, .downgrade, .finishUpgrade,
+            .badClients, .addNode, .removeNode, .upgrade, .downgrade, .finishUpgrade,
             .backup, .restore, .recover, .erase, .rotateSecrets, .renewCertificate, .command,
             .joinNodes, .splitGroups, .splitAccounts, .dismissNodes:
             unreachable("the simulator refuses plans with \(kind)")

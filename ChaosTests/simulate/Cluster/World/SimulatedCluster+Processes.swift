@@ -27,6 +27,7 @@ extension SimulatedCluster {
         nodes[node].inbox = []
         nodes[node].turnAt = nil
         nodes[node].nextMeasurement = now
+        if plan.has(.overload) { nodes[node].shell = LimitedShell() }
         nodes[node].lanes = nodes[node].lanes.map { _ in DiskLane() }
         nodes[node].lanes[StorageLane.log.number].stalledUntil = nodes[node].logStalledUntil
         nodes[node].lanes[StorageLane.bulk.number].stalledUntil = nodes[node].filesStalledUntil

@@ -51,6 +51,7 @@ public struct SimulatedCluster: Sendable {
     var directCalls = SortedMap<ConnectionID, DirectCall>()
     var revoked = RevokedTokens()
     var lag: LagLedger = LagLedger()
+    var overload: OverloadLedger = OverloadLedger()
     var thefts = TheftLedger()
     var app: SimulatedApp
     var senderSocket: SenderSocket?
@@ -201,7 +202,8 @@ public struct SimulatedCluster: Sendable {
                 guard isCurrentProcess(node, delivery.endpoint.processNumber) else { continue }
                 inspect(delivery, on: node)
                 if heldLink != nil { countHeldMessages(in: delivery, on: node) }
-                if let event = event(of: delivery, port: delivery.port) { notify(node, event) }
+                guard let event = event(of: delivery, port: delivery.port) else { continue }
+                receive(event, from: delivery.port, on: node)
             }
         }
     }
@@ -251,6 +253,7 @@ public struct SimulatedCluster: Sendable {
             return scheduleTurn(node, at: nodes[node].busyUntil)
         }
         if nodes[node].turnGap > 0 { nodes[node].busyUntil = now.advanced(by: nodes[node].turnGap) }
+        nodes[node].readSockets(at: now)
         checkIdleTurns(node)
         if nodes[node].nextMeasurement <= now { measureDisk(node) }
         let moment = nodes[node].clock.moment(at: now)
@@ -260,7 +263,11 @@ public struct SimulatedCluster: Sendable {
         swap(&inbox, &nodes[node].inbox)
         transcript.mix(UInt64(bitPattern: now.nanoseconds), UInt64(node << 32 | inbox.count))
         BadDayChecks.noteSpace(of: node, &self)
-        nodes[node].takeTurn(inbox, at: moment, into: &output)
+        if nodes[node].shell == nil {
+            nodes[node].takeTurn(inbox, at: moment, into: &output)
+        } else {
+            takeLimitedTurn(node, inbox, at: moment, into: &output)
+        }
         observe(node)
         if plan.hasPush { receivers.noteTurn(of: caller(node), at: now) }
         inbox.removeAll(keepingCapacity: true)
@@ -271,6 +278,7 @@ public struct SimulatedCluster: Sendable {
         output.removeAll(keepingCapacity: true)
         directives = output
         awaitDeadline(node)
+        awaitRead(node)
     }
 
     private mutating func awaitDeadline(_ node: Int) {
@@ -324,6 +332,7 @@ public struct SimulatedCluster: Sendable {
             send(bytes, node, connection)
             inspect(bytes, from: node, over: connection)
         case .closeClient(let connection), .closePeer(let connection):
+            nodes[node].shell?.discard(connection)
             network.close(endpoint(node, connection), at: now, into: &events)
         case .pauseClient(let connection):
             network.setReading(endpoint(node, connection), false)
@@ -365,6 +374,7 @@ public struct SimulatedCluster: Sendable {
             nodes[node].verdict = verdict.number
             checkLeftLog(of: node)
         }
+        overload.note(observation, of: NodeID(index: node), at: now)
         if case .fenced = observation { slow.fencedAt[node] = now }
         if case .peering(.lost) = observation { badDay?.lastLostLink = now }
         if case .raft(_, .diverged) = observation {

@@ -55,6 +55,8 @@ struct SimulatedNode: Sendable {
     /// The node's instance while its process runs, otherwise empty.
     var process: [NodeInstance] = []
     var inbox: [NodeEvent] = []
+    /// Only in a plan with overloads. Without it, work takes no time.
+    var shell: LimitedShell?
     /// When the process takes its next turn.
     var turnAt: WorldTime?
     /// Consecutive turns that only the node's own deadline has caused, and their start.

@@ -1,0 +1,142 @@
+import Base
+import FaultTesting
+import Placement
+
+/// Makes the workload's clients send at a steady rate, and during an overload much faster. After
+/// the faults the steady load goes on until `GoodputReturns` can judge. See <doc:Overload>.
+struct Senders: Caller {
+    /// Messages a second, of all clients together.
+    private static let steadyRate: Int64 = LimitedShell.entriesPerSecond / 10
+    private static let overloadRate: Int64 = 3 * LimitedShell.entriesPerSecond
+    /// An overload adds no message to a client with so many waiting. That bounds the backlog, so
+    /// that a sound cluster can work it off in the time that `GoodputReturns` allows.
+    private static let backlogMaximum: Int = 200
+    /// What the disks add to each sync. More could cause an election without any load.
+    private static let syncMilliseconds: [Int64] = [0, 0, 30, 80]
+
+    var world: Simulation
+    var random: SeededRandom
+    private var nextSend: WorldTime = .start
+    private var firstBegan: WorldTime?
+    /// Nil between overloads.
+    private var overloadEnds: WorldTime?
+
+    init(_ world: consuming Simulation) {
+        random = Chance(seed: world.seed).stream(.nemesis, member: 70)
+        self.world = world
+    }
+
+    mutating func run() throws(Violation) {
+        world.isHeld = true
+        slowDisks(byMilliseconds: random.choice(of: Self.syncMilliseconds))
+        while world.phase == .faults {
+            if let overloadEnds, overloadEnds <= world.now { endOverload() }
+            if overloadEnds == nil, let order = cluster.overload.order, carriesLoad { begin(order) }
+            guard sendNext() else { return }
+        }
+        if overloadEnds != nil { endOverload() }
+        if let firstBegan {
+            awaitGoodput(after: firstBegan)
+        } else if cluster.overload.order != nil {
+            throw Violation(
+                "StepsTakeEffect", "no overload began: the cluster never carried the steady load")
+        }
+        slowDisks(byMilliseconds: 0)
+        world.workload.limitSessions(to: Array(cluster.nodes.indices), in: world.cluster)
+        world.isHeld = false
+    }
+
+    private mutating func slowDisks(byMilliseconds delay: Int64) {
+        world.note("overload: each sync takes \(delay) ms more")
+        for node in cluster.nodes.indices {
+            cluster.nodes[node].slowSync = delay * Nanoseconds.millisecond
+        }
+    }
+
+    /// Returns false if the run cannot go on.
+    private mutating func sendNext() -> Bool {
+        let rate: Int64 = overloadEnds == nil ? Self.steadyRate : Self.overloadRate
+        nextSend = nextSend.advanced(by: random.within(1...2 * Nanoseconds.second / rate))
+        pass(nanoseconds: nextSend.nanoseconds - world.now.nanoseconds)
+        guard nextSend <= world.now else { return false }
+        let client: Int = random.below(world.plan.clients)
+        if overloadEnds == nil || world.workload.waitingSendsCount(of: client) < Self.backlogMaximum
+        {
+            world.workload.sendToDirectChat(client, &world.cluster)
+        }
+        return true
+    }
+
+    // MARK: Overloads
+
+    /// Whether the steady load has run for some seconds, and none of it waits longer than 2 s.
+    private var carriesLoad: Bool {
+        let oldest: WorldTime = world.workload.oldestRequest?.since ?? world.now
+        return world.workload.history.sends.count >= 4 * Self.steadyRate
+            && world.now < oldest.advanced(by: 2 * Nanoseconds.second)
+    }
+
+    private mutating func begin(_ order: OverloadLedger.Order) {
+        let nodes: [Int] = order.nodes ?? drawNodes()
+        world.note("overload: begins at \(nodes.map(NodeID.init(index:)))")
+        if firstBegan == nil { (firstBegan, cluster.overload.disturbances) = (world.now, []) }
+        cluster.overload.order = nil
+        overloadEnds = world.now.advanced(by: order.nanoseconds)
+        world.workload.limitSessions(to: nodes, in: world.cluster)
+        disconnectClients()
+    }
+
+    /// The leader, all nodes, all others, or most often those without a replica. Only these
+    /// never become the leader, which could shed their clients' messages.
+    private mutating func drawNodes() -> [Int] {
+        let group: ReplicaGroupID = GroupNumbers.messages(of: ShardID(0))
+        let all: [Int] = Array(cluster.nodes.indices)
+        let leaders: [Int] = all.filter { cluster.leads($0, group) }
+        let others: [Int] = all.filter { !leaders.contains($0) }
+        let voters: [NodeID] = cluster.voters(of: group) ?? []
+        let gateways: [Int] = all.filter { !voters.contains(NodeID(index: $0)) }
+        return random.choice(of: [leaders, all, others, gateways, gateways].filter { !$0.isEmpty })
+    }
+
+    /// The clients stay where they are, and go on repeating.
+    private mutating func endOverload() {
+        world.note("overload: ends")
+        overloadEnds = nil
+        if random.chance(0.5) { disconnectClients() }
+    }
+
+    /// All clients connect again at once, and repeat all that waits.
+    private mutating func disconnectClients() {
+        for number in cluster.network.openConnections()
+        where cluster.network.connections[number].port == .chat {
+            cluster.breakConnection(number)
+        }
+    }
+
+    // MARK: Checks
+
+    /// All faults of the run count as one overload, which ends now.
+    private mutating func awaitGoodput(after began: WorldTime) {
+        var overload: FaultLog.Fault = FaultLog.Fault(
+            PlanStep(.overload, atMilliseconds: 0), isPlanned: true, began: began)
+        (overload.ended, overload.tookEffect) = (world.now, true)
+        while GoodputReturns.needsLoad(record(of: overload), at: world.now) {
+            for _ in 0..<Self.steadyRate { guard sendNext() else { return } }
+        }
+        guard let finding = GoodputReturns.finding(in: record(of: overload)) else { return }
+        world.note("\(finding.checker) saw \(finding.lookedAt)")
+        cluster.violations +=
+            finding.violations + finding.doubts.map { Violation(finding.checker, $0) }
+        if world.plan.hasOnlyOverloads {
+            let disturbances: [Violation] = cluster.overload.disturbances
+            cluster.violations += disturbances
+        }
+        if !world.hasViolations { cluster.count(.overloadsSurvived) }
+    }
+
+    private func record(of overload: FaultLog.Fault) -> RunRecord {
+        var log: FaultLog = FaultLog()
+        log.faults = [overload]
+        return RunRecord(plan: world.plan, history: world.workload.history, log: log)
+    }
+}
