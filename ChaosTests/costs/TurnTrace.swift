@@ -65,6 +65,7 @@ struct TurnTrace {
         case .storageCompleted, .workCompleted: (.local, nil, nil)
         case .coordinationClientConnected, .clientBacklog, .clientHalfClosed, .peerBacklog,
             .overdueClientReceived, .overloadChanged,
+            .peerFailedTLS, .settingsReloaded, .vitalsMeasured, .sampleRequested,
             .seedResolved, .storageOutOfSpace, .diskMeasured, .diskProgressed, .storageFailed:
             unreachable("a virtual cluster sends no \(event)")
         }

@@ -35,11 +35,12 @@ struct Senders: Caller {
             guard sendNext() else { return }
         }
         if overloadEnds != nil { endOverload() }
-        if let firstBegan {
-            awaitGoodput(after: firstBegan)
-        } else if cluster.overload.order != nil {
+        if let firstBegan { awaitGoodput(after: firstBegan) }
+        if cluster.overload.order?.isStep == true {
             throw Violation(
-                "StepsTakeEffect", "no overload began: the cluster never carried the steady load")
+                "StepsTakeEffect",
+                "an overload never began, because the cluster did not carry the steady load before"
+                    + " the end of the faults; raise \"faultSeconds\"")
         }
         slowDisks(byMilliseconds: 0)
         world.workload.limitSessions(to: Array(cluster.nodes.indices), in: world.cluster)
@@ -69,10 +70,10 @@ struct Senders: Caller {
 
     // MARK: Overloads
 
-    /// Whether the steady load has run for some seconds, and none of it waits longer than 2 s.
+    /// Whether the steady load has run for 2 s, and none of it waits longer than 2 s.
     private var carriesLoad: Bool {
         let oldest: WorldTime = world.workload.oldestRequest?.since ?? world.now
-        return world.workload.history.sends.count >= 4 * Self.steadyRate
+        return world.workload.history.sends.count >= 2 * Self.steadyRate
             && world.now < oldest.advanced(by: 2 * Nanoseconds.second)
     }
 

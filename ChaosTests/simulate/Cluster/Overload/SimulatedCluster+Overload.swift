@@ -9,6 +9,8 @@ struct OverloadLedger: Sendable {
         /// Where the clients connect; nil lets the seed choose.
         let nodes: [Int]?
         let nanoseconds: Int64
+        /// A step must take effect, but a random fault may come too late.
+        let isStep: Bool
     }
 
     /// The overload that begins as soon as the cluster carries the steady load.
@@ -39,7 +41,7 @@ extension Nemesis {
     mutating func orderOverload(at nodes: [Int]?, _ cluster: inout SimulatedCluster) {
         let usual: Int64 = random.within(4...8 as ClosedRange<Int64>) * Nanoseconds.second
         cluster.overload.order = OverloadLedger.Order(
-            nodes: nodes, nanoseconds: stepLength ?? usual)
+            nodes: nodes, nanoseconds: stepLength ?? usual, isStep: step != nil)
     }
 }
 

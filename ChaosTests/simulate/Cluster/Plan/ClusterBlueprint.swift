@@ -24,7 +24,7 @@ struct ClusterBlueprint: Sendable {
 
     init(plan: FaultPlan, chance: Chance) {
         var random = chance.stream(.settings)
-        hasSmallLimits = random.chance(plan.smallLimitsProbability)
+        hasSmallLimits = random.chance(plan.smallLimitsProbability) && !plan.has(.overload)
         var settings = Self.ordinarySettings()
         if hasSmallLimits { Self.shrink(&settings, &random) }
         if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
@@ -34,7 +34,7 @@ struct ClusterBlueprint: Sendable {
             settings.limits.threadPositionsMaximum = Readers.threadPositionsMaximum
         }
         // Only a scrub finds the harm to a file that nobody reads on its node.
-        if !hasSmallLimits, plan.nemeses?.contains(.harmRun) == true {
+        if !hasSmallLimits, plan.has(.harmRun) {
             settings.history.scrubInterval = .seconds(10)
         }
         if plan.coordinationClients > 0 { Self.hurryCoordination(&settings, chance) }

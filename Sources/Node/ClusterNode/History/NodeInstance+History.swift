@@ -51,13 +51,14 @@ extension NodeInstance {
             case .arrived(let group, let seal):
                 drive(group, .runsArrived(through: seal), at: moment)
             case .outdated(let group): drive(group, .runsOutdated, at: moment)
-            case .supply(let report): rebuilder.handle(.supplied(report), at: moment.monotonic)
+            case .supply(let report):
+                rebuilder.call { $0.handle(.supplied(report), at: moment.monotonic) }
             case .wantLogCheck: history.scrub(storage.check, at: moment.monotonic)
             case .logChecked(let damage): for file in damage { repair(file, at: moment) }
             case .observe(.purged):
                 storage.log.renewFiles()
                 purge.runsWerePurged()
-                reportPurgeIfFinished(into: &directives)
+                reportPurgeIfFinished()
             case .observe(let observation):
                 repairs.note(observation, at: moment.wall)
                 directives.append(.observe(.history(observation)))
@@ -66,12 +67,12 @@ extension NodeInstance {
         history.reuse(taken.finish())
     }
 
-    mutating func reportPurgeIfFinished(into directives: inout [NodeDirective]) {
+    mutating func reportPurgeIfFinished() {
         guard purge.isWaiting else { return }
         let groups = replicas.groups.map { group in
             (group, replicas.withMachine(of: group) { $0.bucket?.doomedCount ?? 0 } ?? 0)
         }
-        if purge.finish(groups) { directives.append(.observe(.history(.purged))) }
+        if purge.finish(groups) { observations.append(.history(.purged)) }
     }
 
     // MARK: Readings
@@ -95,7 +96,7 @@ extension NodeInstance {
         _ query: MessageQuery, of group: ReplicaGroupID, for request: RequestID, at moment: Moment
     ) -> Bool {
         guard case .attachment(.bytes) = query, isReady, !work.isCrowded,
-            !storage.watch.isStalled(.reading),
+            !storage.watch.areReadsSuspect,
             case .reading(let reading)? = replicas.withMachine(
                 of: group, { $0.respond(to: query.encoded()) })
         else { return false }
@@ -162,10 +163,10 @@ extension NodeInstance {
 
     // MARK: The disk
 
-    /// Call it when the disk was measured.
+    /// Call it about once a second.
     mutating func tendHistory(at now: Instant) {
         history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
-        rebuilder.timeDidAdvance(to: now)
+        rebuilder.call { $0.timeDidAdvance(to: now) }
         guard isReady else { return }
         storage.renewLog(afterErasures: replicas.takeErasures(), at: now, plan.settings.history)
         storage.renewLog(duringPurges: history.isPurging, at: now, plan.settings.history)
@@ -189,57 +190,6 @@ extension NodeInstance {
     mutating func finishRepairs(rewritten: FileName? = nil) {
         for file in repairs.finish(rewritten: rewritten, storage: storage) {
             history.noteRepair(of: file)
-        }
-    }
-}
-
-/// What `BucketUpkeep` wants from the rest of the node.
-extension NodeInstance {
-    /// Call it about once a second.
-    mutating func tendBucket(at moment: Moment) {
-        guard isReady, tables.format >= .fifth else { return }
-        advanceBucket(at: moment)
-        guard stopping == nil else { return }
-        let wanted = bucketUpkeep.leave(replicas) {
-            history.hasAllParts(of: $0, keptThrough: $1, where: $2)
-        }
-        bucketDirectives += wanted
-    }
-
-    mutating func continueBucket(
-        _ ticket: BucketUpkeep.Ticket, with event: BucketUpkeep.Event, at moment: Moment
-    ) {
-        bucketUpkeep.isDeletingPaused = backup.isOpen
-        let wanted = bucketUpkeep.handle(event, for: ticket, at: moment.monotonic)
-        bucketDirectives += wanted
-        if bucketUpkeep.isIdle { advanceBucket(at: moment) }
-    }
-
-    private mutating func advanceBucket(at moment: Moment) {
-        let led = isFenced || stopping != nil ? [] : BucketUpkeep.led(among: replicas)
-        guard !led.isEmpty || bucketUpkeep.hasGroups, let owner = tables.clusterID?.ownerObject
-        else { return }
-        let (settings, now) = (plan.settings.bucket, agreed(moment))
-        bucketUpkeep.isDeletingPaused = backup.isOpen
-        let wanted = bucketUpkeep.advance(led, owner: owner, settings, at: now)
-        bucketDirectives += wanted
-    }
-
-    mutating func carryOutBucket(at moment: Moment, into directives: inout [NodeDirective]) {
-        let taken = bucketDirectives
-        bucketDirectives = []
-        for directive in taken {
-            switch directive {
-            case .request(let request, let ticket):
-                startWork(.bucket(request), for: .upkeep(ticket), into: &directives)
-            case .load(let part, let group, let ticket):
-                read(WholePartReading(part), of: group, for: .upkeep(ticket), at: moment)
-            case .propose(let command, let group, let ticket):
-                let purpose = ticket.map(RequestPurpose.upkeep) ?? .unawaited
-                submit(
-                    .groupCommand(.attachment(.bucket(command)), group), for: purpose, at: moment)
-            case .observe(let group, let event): observations.append(.bucket(group, event))
-            }
         }
     }
 }

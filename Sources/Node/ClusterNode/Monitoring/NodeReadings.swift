@@ -52,6 +52,7 @@ struct NodeReadings: Sendable {
     /// The free inodes, if they are too few.
     let scarceInodes: Int?
     let stalls: [DiskStall]
+    let slowReads: SlowReads?
     let delays: DelayWatch
     let roundTrips: [(node: NodeID, time: Duration)]
     let shortfalls: [HistoryShortfall]
@@ -85,6 +86,7 @@ struct NodeReadings: Sendable {
         (space, spaceLevel) = (node.storage.space, node.storage.level)
         filesBytes = node.storage.log.fileBytes + node.replicas.storedBytes(with: node.history)
         (scarceInodes, stalls) = (node.storage.scarceInodes, node.storage.watch.stalls)
+        slowReads = node.storage.watch.slowReads
         (lastBackup, shortfalls) = (node.tables.lastBackup, node.history.shortfalls)
         keptHistory = node.history.keptHistory(at: moment.monotonic)
         began = node.isCurrent ? node.tables.began : nil
@@ -96,7 +98,8 @@ struct NodeReadings: Sendable {
         findings =
             Symptom.largeGroups(on: node) + PlacementReview(on: node).symptoms
             + node.peers.delays.linkSymptoms(places: node.tables.nodes)
-            + node.roster.otherClusters.recent(at: moment.monotonic).map { sighting -> Symptom in
+            + node.roster.read { $0.otherClusters.recent(at: moment.monotonic) }.map {
+                sighting -> Symptom in
                 var symptom = Symptom(.otherCluster, detail: "\(sighting)")
                 symptom.isCritical = sighting.claim != nil
                 return symptom

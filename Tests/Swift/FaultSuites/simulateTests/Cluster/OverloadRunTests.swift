@@ -9,7 +9,7 @@ struct OverloadRunTests {
     private static func run(_ change: (inout FaultPlan) -> Void) -> SimulationResult {
         var plan = FaultPlan(name: "test")
         (plan.shards, plan.clients, plan.operationIntervalMilliseconds) = (1, 16, 1_500)
-        (plan.faultSeconds, plan.healSeconds, plan.smallLimitsProbability) = (10, 60, 0)
+        (plan.faultSeconds, plan.healSeconds) = (10, 60)
         var step = PlanStep(.overload, atMilliseconds: 7_000)
         (step.on, step.milliseconds) = (.leader(of: ReplicaGroupID(100)), 2_000)
         plan.steps = [step]

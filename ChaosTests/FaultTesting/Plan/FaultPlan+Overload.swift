@@ -1,14 +1,12 @@
-import FaultTesting
-
 extension FaultPlan {
     /// Whether users' load is the only fault, so that nothing else can explain an election.
-    var hasOnlyOverloads: Bool {
+    public var hasOnlyOverloads: Bool {
         ((nemeses ?? []) + steps.map(\.kind)).allSatisfy { $0 == .overload } && !hasWideRanges
             && !hasBrokenLink && lateNodes + splits + accountSplits + nodeChanges == 0
     }
 
-    /// What the plan lacks for an overload. The simulated nodes are so slow that they must have
-    /// little else to do.
+    /// What the plan lacks for a simulated overload. The simulated nodes are then so slow that they
+    /// must have little else to do.
     var problemsOfOverloads: [PlanFailure.Problem] {
         guard has(.overload) else { return [] }
         let hasOtherUsers: Bool =
@@ -16,7 +14,6 @@ extension FaultPlan {
             || hasCursors || hasCheck || hasThefts || hasRevocations || hasBucket
         let needs: [(isMet: Bool, what: String)] = [
             (shards == 1, "\"shards\": 1"),
-            (smallLimitsProbability == 0, "\"smallLimitsProbability\": 0"),
             (healSeconds >= 60, "\"healSeconds\" of 60 or more"),
             (
                 operationIntervalMilliseconds >= 80 * Int64(clients),
