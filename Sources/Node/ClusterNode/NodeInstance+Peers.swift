@@ -100,6 +100,7 @@ extension NodeInstance {
                 of: group, voters: router.voters(of: group), settings)
             replicas.setDelays(delays, in: group)
         }
+        router.followDelays(table.quorumDelay)
         reconciler.call { $0.leaders.delays = table }
         // A read takes a round trip to the leader, and one from there to its quorum.
         let allowance = table.quorumDelay(of: peers.nodes).answerAllowance * 2
