@@ -82,6 +82,7 @@ class BothSuites(InOwnFolder):
     def test_a_refusal_names_the_command_that_runs_the_plan(self):
         for suite, words, advice in [
             ("simulate", ["partitions"], "scripts/chaos --built partitions\n"),
+            ("simulate", ["overload"], "scripts/chaos --built overload\n"),
             ("chaos", ["splits"], "scripts/simulate --built splits\n"),
             ("simulate", ["calm", "--config", "a"], "scripts/chaos --built --config a calm\n"),
         ]:

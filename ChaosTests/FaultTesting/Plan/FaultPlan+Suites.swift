@@ -51,7 +51,7 @@ extension FaultPlan {
             }
             found += parts.map { step.mistake("takes \($0) only in chaos") }
         }
-        return found
+        return found + problemsOfOverloads
     }
 
     /// Why the simulator cannot run the plan as it is.

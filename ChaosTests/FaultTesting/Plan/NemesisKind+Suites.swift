@@ -33,7 +33,7 @@ extension NemesisKind {
             [.on, .seconds],
             [.partition, .isolate, .isolateLeader, .refusingPartition, .loseReplies]
         ),
-        ([.on, .seconds], [.diskStall, .logStall]),
+        ([.on, .seconds], [.diskStall, .logStall, .overload]),
         ([.on, .value, .seconds], [.powerOffOne, .powerOffAll, .killMidWrite, .loseDomain]),
         ([.on, .value, .seconds], [.failSync, .slowDisk, .slowDiskReads, .diskFull, .smallDisk]),
         ([.on, .value, .seconds], [.clockDrift, .wallJump, .clocksAhead, .holdLink, .addresses]),
@@ -53,12 +53,14 @@ extension NemesisKind {
     }
 
     /// The keys that only `chaos` follows. The simulator aims no fault at the names of files, has
-    /// no time limit for a start, and plays `otherLife` and `wipeGroup` at the end of a run.
+    /// no time limit for a start, plays `otherLife` and `wipeGroup` at the end of a run, and
+    /// overloads with the workload's own connections.
     public var keysOnlyInChaos: [PlanStep.Key] {
         let keys: [NemesisKind: [PlanStep.Key]] = [
             .killMidWrite: [.files], .diskStall: [.files], .slowDisk: [.files],
             .slowDiskReads: [.files], .failSync: [.files], .diskFull: [.files], .harmRun: [.files],
             .otherShards: [.seconds], .otherLife: [.on, .seconds], .wipeGroup: [.on],
+            .overload: [.value],
         ]
         return keys[self] ?? []
     }

@@ -49,9 +49,10 @@ enum ListCommand {
 
     /// What the simulator does not take in a step of a nemesis that both suites have.
     private static func reservation(_ kind: NemesisKind) -> String {
-        let parts: [String] =
+        var parts: [String] =
             kind.keysOnlyInChaos.map { "`\($0)`" }
             + (kind.valueOnlyInChaos.map { ["`value` \($0)"] } ?? [])
+        if kind == .overload { parts += ["several message groups", "a busy workload"] }
         return parts.isEmpty ? "" : " (only in chaos: \(parts.joined(separator: ", ")))"
     }
 

@@ -4,7 +4,7 @@ extension SimulationResult {
     /// These counts appear in words among the findings, and not in the line `checked:`.
     static let casesInFindings: [CheckedCase] = [
         .green, .notGreen, .outagesTold, .oneNodeLost, .severalNodesLost, .nothingToLose,
-        .oldChatsServed,
+        .oldChatsServed, .overloadsSurvived,
     ]
 
     /// The rows of the report: the checkers of the history, and the main ones inside the nodes.
@@ -26,6 +26,7 @@ extension SimulationResult {
                 coordination.answersCount.counting("answer") + " to ZooKeeper clients"),
             finding("GreenSurvives", answers, "\(answers.counting("answer")) of the status\(loss)"),
             finding("OperatorIsTold", outages, outages.counting("report") + " of an outage"),
+            finding("GoodputReturns", count(.overloadsSurvived), "the messages after an overload"),
         ]
     }
 }

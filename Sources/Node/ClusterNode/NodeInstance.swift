@@ -138,7 +138,7 @@ public struct NodeInstance: Sendable {
             roster.call { $0.resolved(seed: seed, addressesCount: count) }
         case .shutdownRequested: beginStop(at: moment, into: &directives)
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
-            .clientHalfClosed, .clientClosed:
+            .clientHalfClosed, .clientClosed, .overdueClientReceived, .overloadChanged:
             handleClient(event, at: moment, into: &directives)
         case .peerAccepted, .peerDialled, .peerDialFailed, .peerFailedTLS, .peerReceived,
             .peerBacklog, .peerClosed:

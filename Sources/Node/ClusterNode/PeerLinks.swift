@@ -164,7 +164,7 @@ package struct PeerLinks: Sendable {
         case .clientConnected, .coordinationClientConnected, .clientReceived, .clientBacklog,
             .clientHalfClosed, .clientClosed, .storageCompleted, .storageOutOfSpace, .diskMeasured,
             .settingsReloaded, .vitalsMeasured, .sampleRequested,
-            .diskProgressed, .storageFailed,
+            .diskProgressed, .storageFailed, .overdueClientReceived, .overloadChanged,
             .workCompleted, .shutdownRequested, .seedResolved:
             break
         }

@@ -30,6 +30,8 @@ extension Nemesis {
             for node in victims { end(node, by: kind, &cluster) }
         } else if kind == .partition, named != nil {
             cut(victims, from: cluster.nodes.indices.filter { !victims.contains($0) }, &cluster)
+        } else if kind == .overload {
+            orderOverload(at: named, &cluster)
         } else if kind == .partialPartition, let others {
             cut(victims, from: others, &cluster)
         } else if !follow(planned, on: victims, to: others, &cluster) {

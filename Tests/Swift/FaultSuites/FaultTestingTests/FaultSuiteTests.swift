@@ -52,6 +52,10 @@ struct FaultSuiteTests {
             ("steps: [{ at: 1, do: 'flap' }]", "chaos 'my plan.json5'"),
             ("steps: [{ at: 1, do: 'slowDisk', files: 'wal-' }]", "chaos 'my plan.json5'"),
             ("steps: [{ at: 1, do: 'diskFull', value: 1 }]", "chaos 'my plan.json5'"),
+            (
+                "nemeses: ['overload'], healSeconds: 60, operationIntervalMilliseconds: 400",
+                "chaos 'my plan.json5'"
+            ),
             ("nemeses: ['flap', 'weekPasses']", "chaos does not have \"weekPasses\""),
             ("steps: [{ at: 1, do: 'pause', value: 1 }]", nil),
             ("steps: [{ at: 1, do: 'noise', value: 51 }]", nil),
