@@ -88,7 +88,7 @@ struct Options {
           --plan PLAN        the same as PLAN (default: everything)
           --raft             one replicated log in many configurations: faster, needs no plan
           --log              one node's write-ahead log and its disk: faster still
-          --history          one node's runs, with a crash at every point of a scenario
+          --history          one node's message files, with a crash at every point of a scenario
           --verbose          print every event
           --into FOLDER      write history.jsonl and plan.json5 of one seed of a plan there
           --once             run each seed once; by default twice, and both runs must be equal

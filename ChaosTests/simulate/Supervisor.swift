@@ -170,7 +170,7 @@ struct Supervisor {
             for line in finding.lines { print("  \(line)") }
             print("")
         }
-        if seedsCount > 0 { print(effort) }
+        if seedsCount > 1 { print(effort) }
         print(sentence)
         for finding in findings {
             let kind = options.subject.options(plan: options.plan).map(\.shellWord)
@@ -198,10 +198,12 @@ struct Supervisor {
     }
 
     private func reportCoverage() {
+        // The counts show how much a search has covered, and say little about one seed.
+        guard seedsCount > 1 || options.isVerbose else { return }
         var lines: [String] = []
         if !reached.isEmpty {
             let counts = GrowthCase.all.map { "\($0.name) \(reached[$0.name] ?? 0)" }
-            lines.append("reached: " + counts.joined(separator: ", "))
+            lines.append("Changes tested, and how often: " + counts.joined(separator: ", "))
         }
         let hasCorrespondents = CheckedCase.required.contains { checked[$0.rawValue] ?? 0 > 0 }
         let hasBucket = checked[CheckedCase.bucketRequests.rawValue] ?? 0 > 0
@@ -211,12 +213,16 @@ struct Supervisor {
                 || hasBucket && CheckedCase.ofBuckets.contains($0)
         }.filter { !SimulationResult.casesInFindings.contains($0) }
         if !cases.isEmpty {
-            lines.append(
-                "checked: "
-                    + cases.map { "\($0) \(checked[$0.rawValue] ?? 0)" }.joined(separator: ", "))
+            let counts: [String] = cases.map { met in
+                let words: String =
+                    met == .shedMessages
+                    ? "messages refused under overload"
+                    : met.rawValue.map { $0.isUppercase ? " " + $0.lowercased() : "\($0)" }.joined()
+                return "\(words) \(checked[met.rawValue] ?? 0)"
+            }
+            lines.append("Also tested, and how often: " + counts.joined(separator: ", "))
         }
         guard !lines.isEmpty else { return }
-        print("How often the seeds that passed met special situations. These are no failures:")
         print(lines.joined(separator: "\n") + "\n")
     }
 

@@ -110,7 +110,9 @@ class Clusters(Checkout):
             self.assertRegex(said, r"The cluster is healthy\. .* share one machine")
             pasted = said.rpartition("\n\n")[2]
             (self.root / folder / "pasted").write_text(pasted)
-            read = json.loads(self.say("bash -eu pasted", folder=folder).splitlines()[-1])
+            answers = self.say("bash -eu pasted", folder=folder).splitlines()
+            repeated, read = map(json.loads, answers[-2:])
+            self.assertTrue(repeated["duplicate"])
             self.assertEqual([entry.get("text") for entry in read["entries"]], [None, "Hello"])
         self.assertIn("n1 is down", self.say(re.search("end: (.*)", said)[1], folder=folder))
 

@@ -98,7 +98,7 @@ class BothSuites(InOwnFolder):
     def test_the_simulator_sums_up_several_seeds_and_plans(self):
         plan = self.write("my.json5", SMALL | {"steps": [{"at": 4, "do": "pause"}]})
         output = self.say("simulate", plan, "--seeds", "1..2", "--once")
-        self.assertRegex(output, r"\npause +2\n(?s:.*)\nElectionSafety +ok +2 seeds\n")
+        self.assertRegex(output, r"\npause +2\n(?s:.*)\nElectionSafety +ok +a term .* 2 seeds\n")
         self.assertNotIn("notGreen", output)
         self.assertIn("2 plans passed, 0 failed.", self.say("simulate", plan, plan, "--once"))
 

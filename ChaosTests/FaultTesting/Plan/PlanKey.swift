@@ -99,8 +99,8 @@ public struct PlanKey: Sendable {
         PlanKey(
             "keyPercent", .count(\.keyPercent, 0...100),
             "calls with server keys, and their revocation"),
-        PlanKey("scenes", .count(\.scenes, 0...200), "scenes that try the rules of privacy"),
-        PlanKey("push", .flag(\.hasPush), "push services, and scenes that try notifications"),
+        PlanKey("scenes", .count(\.scenes, 0...200), "short scripts that test privacy rules"),
+        PlanKey("push", .flag(\.hasPush), "push services, and users who test notifications"),
         PlanKey("live", .flag(\.isLive), "a hook gets all events, and one user is away"),
         PlanKey("wholeChats", .flag(\.readsWholeChats), "short chats, read from their start"),
         PlanKey("tls", .flag(\.usesTLS), "all ports need TLS"),

@@ -31,6 +31,9 @@ extension PlanLibrary {
             take a plan: one of these names, or the path of a file of your own.
 
             \(ReportTable(columns: columns, rows: rows).text)
+            Common faults for a plan of your own: killOne, killLeader, powerOffOne, pause, isolate,
+            partition, slowLinks, diskStall, slowDisk, diskFull and wallJump (a wrong clock).
+
             On real processes, in about a minute:  \(chaos) leader_kills
             Simulated, and exactly repeatable:     \(FaultSuite.simulate.command) leader_kills
             On a copy of your own cluster:         \(chaos) --config FILE leader_kills

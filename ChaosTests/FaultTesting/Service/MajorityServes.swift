@@ -70,7 +70,7 @@ struct MajorityServes {
         }
         finding.lookedAt =
             "\(sent.count.groupedDigits) probes, \((requests.count + sends.count).groupedDigits)"
-            + " operations; longest wait \(Nanoseconds.inSeconds(longest))"
+            + " operations; longest wait at an unharmed node \(Nanoseconds.inSeconds(longest))"
         // A refusal ends a wait, so a group that refuses everything would pass.
         for group in checker.allGroups {
             let own = Probe.all(of: group, in: record.history)

@@ -29,7 +29,10 @@ enum ListCommand {
             ("steps", "faults at fixed times, such as { at: 5, do: \"pause\", on: 2, seconds: 3 }"),
             ("nemeses", "faults at random times; the ordinary ones in a plan without steps"),
             ("settings", "sections of a configuration file, with numbers"),
-            ("smallLimitsProbability: 0.5", "the share of seeds with small seals, logs and queues"),
+            (
+                "smallLimitsProbability: 0.5",
+                "the share of seeds with small history files, logs and queues"
+            ),
         ]
         let simple = PlanKey.all.map { ("\($0.name): \($0.text(in: usual))", $0.meaning) }
         return (others + simple).map { ("  " + $0, $1) }

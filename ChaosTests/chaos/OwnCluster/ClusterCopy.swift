@@ -156,7 +156,8 @@ public struct ClusterCopy: Sendable {
         let others: [String] = inRun.filter { $1 != inFile[$0] }.map { "\($0) \($1)" }.sorted()
         var lines: [String] = [
             "A temporary copy of \(file) on this machine: \(shapeInWords).",
-            "  Copied settings: \(copied.isEmpty ? "none" : copied.joined(separator: ", "))",
+            "  Copied from the file: "
+                + (["its nodes and groups"] + copied).joined(separator: ", "),
             "  Set by the plan or by chaos: \(others.joined(separator: ", "))",
         ]
         for reason in CopyRule.Reason.allCases {

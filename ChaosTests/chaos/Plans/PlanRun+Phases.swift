@@ -56,6 +56,7 @@ extension PlanRun {
 
     private func injectFaults() throws(ChaosFailure) {
         log.faultsBegan = now
+        say("the faults begin; the plan's `at` counts from now")
         schedule.begin()
         while !schedule.isOver {
             try schedule.performOperatorsStep()

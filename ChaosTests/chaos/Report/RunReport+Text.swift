@@ -15,12 +15,11 @@ extension RunReport {
         var blocks = [facts.joined()]
         let faults = record.log.faults
         if !faults.isEmpty {
-            blocks.append(
-                faults.count > ReportTable.singleFaultsMaximum
-                    ? faultsByKind.text : table(of: faults).text
-            )
+            let shown: ReportTable =
+                faults.count > ReportTable.singleFaultsMaximum ? faultsByKind : table(of: faults)
+            blocks += [shown.text, Self.faultsLegend]
         }
-        blocks += [checkers.text, messages.text] + violationBlocks
+        blocks += [checkers.text, messages.text, Self.totalsLegend] + violationBlocks
         if !doubts.isEmpty { blocks.append(Self.list("Doubts:", doubts, indent: "")) }
         let repetition = command.isEmpty ? "" : "Repeat:  \(command)\n"
         blocks.append(

@@ -114,6 +114,21 @@ public struct RunReport {
 
     // MARK: Tables
 
+    /// Explains the table of faults.
+    static let faultsLegend: String = """
+        longest pause: the longest time in which a message group answered no test request
+        p99: 99 % of the messages were acknowledged within this time, with their clients' retries
+        problems listed: by "clusterctl problems", which lists most only after some seconds
+
+        """
+
+    /// Explains `totals`.
+    static let totalsLegend: String = """
+        refused: broke a rule of its chat. unknown: never acknowledged, so it may be stored or not.
+        Neither is a failure. p50, p99: time until the acknowledgement, with retries.
+
+        """
+
     var checkers: ReportTable { ReportTable(verdict.findings) }
 
     /// What became of the workload's messages. The last three count violations.

@@ -1,7 +1,7 @@
 import FaultTesting
 
 extension SimulationResult {
-    /// These counts appear in words among the findings, and not in the line `checked:`.
+    /// These counts appear in words among the findings, and not in the line `Also tested`.
     static let casesInFindings: [CheckedCase] = [
         .green, .notGreen, .outagesTold, .oneNodeLost, .severalNodesLost, .nothingToLose,
         .oldChatsServed, .overloadsSurvived,
@@ -16,7 +16,7 @@ extension SimulationResult {
         }
         let (answers, outages): (Int, Int) = (count(.green, .notGreen), count(.outagesTold))
         let loss: String =
-            count(.oneNodeLost, .severalNodesLost) > 0 ? ", and a loss that it called harmless" : ""
+            count(.oneNodeLost, .severalNodesLost) > 0 ? ", and one trial that stops nodes" : ""
         return findings + [
             finding("ElectionSafety", electionsCount, electionsCount.counting("election")),
             finding("LogsMatch", electionsCount, "the Raft logs of all replicas"),

@@ -53,7 +53,7 @@ extension GroupSummary {
         .init("REPLICAS", means: "the nodes that have answered with a replica"),
         .init(
             "LAG",
-            means: "0, or each replica that is down or behind, with its unconfirmed log entries"),
+            means: "0, or each replica that is behind (by so many log entries) or does not answer"),
         .init(
             "PARTITIONS",
             means: "its range of the 1,024 partitions into which chats and accounts are hashed"),
@@ -86,8 +86,9 @@ extension GroupSummary {
         let behind = members.map { (node: $0.node, lag: lag(of: $0) ?? 0) }
             .filter { $0.lag > 0 || down.contains($0.node) }.sorted { $0.lag > $1.lag }
         guard !behind.isEmpty else { return "0" }
-        let named = behind.prefix(Self.laggingNamesMaximum).map { node, lag in
-            "\(node): \(lag)" + (down.contains(node) ? " (down)" : "")
+        let named = behind.prefix(Self.laggingNamesMaximum).map { node, lag -> String in
+            guard down.contains(node) else { return "\(node): \(lag)" }
+            return lag == 0 ? "\(node): no answer" : "\(node): \(lag) (no answer)"
         }
         let rest = behind.count - named.count
         return named.joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")

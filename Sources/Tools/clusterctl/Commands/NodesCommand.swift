@@ -44,7 +44,7 @@ enum NodeTable {
         .init("MEMORY", .right, means: "resident memory"),
         .init("CLIENTS", .right, means: "open connections of clients"),
         .init(
-            "MAX LOOP TIME", .right,
+            "LONGEST STALL", .right,
             means: "the longest pass of its event loop so far, during which all else had to wait"),
         .url,
     ]

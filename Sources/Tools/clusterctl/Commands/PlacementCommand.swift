@@ -11,8 +11,8 @@ struct PlacementCommand: Command {
         columns: columns,
         details: """
             The controller assigns them in the coordination tree. Queries all nodes and shows the
-            newest answer of a node that is not fenced. Exits with 1 if only fenced nodes answer, or
-            a table in the tree cannot be decoded.
+            newest answer of a node that is not fenced (cut off). Exits with 1 if only fenced nodes
+            answer, or a table in the tree cannot be decoded.
             JSON: {node, fenced, partitions_epoch, groups: [{group, kind, shard, partitions,
             assignment: {epoch, voters, preferred}, voters, leader}], undecodable}.
             """)

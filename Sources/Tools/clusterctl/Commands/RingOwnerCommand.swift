@@ -16,7 +16,7 @@ struct RingOwnerCommand: Command {
             The hash of the user's id selects an arc of the ring, and the arc's owner is the home
             node. The epoch is the version of the ring.
             Every number has a home node, even without an account; a name is looked up. The answer
-            is that of a node with the newest ring that is not fenced.
+            is that of a node with the newest ring that is not fenced (cut off from the majority).
             JSON: {user, arc, owner, url, epoch, node, fenced}; node is the node that answered.
             """)
 

@@ -12,7 +12,8 @@ struct SettingsCommand: Command {
         details: """
             These count instead of the values in the configuration files; "clusterctl status" names
             files that differ. Change them with "clusterctl set". All nodes are asked; the newest
-            answer of a node that is not fenced is shown. Exits with 1 if only fenced nodes answer.
+            answer of a node that is not fenced (cut off) is shown.
+            Exits with 1 if only fenced nodes answer.
             JSON: {node, fenced, revision, settings: [{key, value}]}.
             """)
 

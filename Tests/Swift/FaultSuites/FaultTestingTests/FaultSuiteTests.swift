@@ -92,6 +92,11 @@ struct FaultSuiteTests {
         #expect(failure?.description.hasSuffix("(did you mean \"power_cuts\"?)") == true)
     }
 
+    @Test func `the introduction names faults that exist`() throws {
+        let words = try library.introduction().split { !$0.isLetter }.map(String.init)
+        #expect(words.compactMap(NemesisKind.init(rawValue:)).count >= 11)
+    }
+
     @Test func `the introduction has a dozen plans, each with its suite`() throws {
         let rows = try library.introduction().split(separator: "\n").map {
             $0.split(separator: " ").prefix(2).joined(separator: " ")

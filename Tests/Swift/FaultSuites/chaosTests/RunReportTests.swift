@@ -122,6 +122,14 @@ struct RunReportTests {
         #expect(!Self.report(nothing).text.contains(" ok "))
     }
 
+    @Test("The text explains its figures, and says what each checker checks")
+    func legends() {
+        let report = Self.report(Self.record(faultsCount: 1))
+        #expect(report.text.contains("\nlongest pause: ") && report.text.contains(" unknown: "))
+        #expect(report.text.contains("  no message is stored twice  "))
+        #expect(report.text.contains("  names are unique  "))
+    }
+
     @Test("A run that never began has a report")
     func empty() {
         var record = RunRecord(

@@ -10,7 +10,7 @@ struct ClusterCommandTests {
     private static let healthy = """
         cluster test: 3 of 3 nodes ready, 2 of 2 groups have a leader
 
-        NODE  STATE   PID  UPTIME   CPU   MEMORY  CLIENTS  MAX LOOP TIME  URL                   ZONE
+        NODE  STATE   PID  UPTIME   CPU   MEMORY  CLIENTS  LONGEST STALL  URL                   ZONE
         n1    ready  4001   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:201  a
         n2    ready  4002   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:202  a
         n3    ready  4003   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:203  a
@@ -69,8 +69,8 @@ struct ClusterCommandTests {
         let rows = try TestCluster([script, nil, Scripts.answering(3)]).run("groups").output
             .split(separator: "\n")
         try #require(rows.count == 3)
-        #expect(rows[1].contains("  n1 n3     n2: 0 (down)  "))
-        #expect(rows[2].contains("  n1 n3     n3: 5, n2: 0 (down)  "))
+        #expect(rows[1].contains("  n1 n3     n2: no answer  "))
+        #expect(rows[2].contains("  n1 n3     n3: 5, n2: no answer  "))
     }
 
     @Test("a group has no leader if the leader that followers name does not answer")
