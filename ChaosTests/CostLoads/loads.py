@@ -285,7 +285,7 @@ def purge(scene: Scene) -> Steps:
 
 def sweep(scene: Scene) -> Steps:
     """the hourly check whether a recently sent file is still in use"""
-    # With this setting, a sweep at every third full second checks the files of 60 to 120 s ago.
+    # With this setting, a sweep in every third second checks the files of 60 to 120 s ago.
     scene.restart(history={"unusedAttachmentSeconds": 60})
     cluster, user = scene.cluster, scene.reader
 
@@ -301,9 +301,12 @@ def sweep(scene: Scene) -> Steps:
         while has_unused_file():
             expect(cluster.now < end, "no sweep has removed the unused file")
             cluster.run(100 * MILLISECOND)
+    # `Counter.measure` begins to count 110 ms after a full second.
+    sweep_second = (cluster.now - 110 * MILLISECOND) // SECOND * SECOND
     scene.upload(user, 1, 100, [])
     files = scene.upload(scene.writer, 200, 100, scene.reader_chats)
     cluster.run(SECOND)
+    cluster.run((sweep_second - SECOND - cluster.now) % (3 * SECOND))
     yield 0
     # In the idle copy, these files stay too young for a check.
     cluster.tell("skip", 60)
