@@ -153,9 +153,9 @@ class ColdFiles(unittest.TestCase):
                 break
         # A missing object makes the node read its secret without a signal.
         other.objects = {}
-        self.cluster.give_key(self.bucket.environment)
         # A whole download would read ahead, and a late miss of that could cut off the next one.
         self.assertEqual(self.status_of_download(), 503)
+        self.cluster.give_key(self.bucket.environment)
         self.assert_served(self.cluster)
 
 
