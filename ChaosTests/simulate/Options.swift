@@ -109,7 +109,7 @@ struct Options {
         Exit code: 0 if all seeds passed (with --plant: if the fault was found), 1 if not, 2 for a
         wrong plan or command line.
 
-        Examples: simulate leader_kills
+        Examples: simulate power_cuts
                   simulate my.json5 --seeds 1..100
                   simulate --raft --seeds 1..5000
         """

@@ -34,9 +34,9 @@ extension PlanLibrary {
             Common faults for a plan of your own: killOne, killLeader, powerOffOne, pause, isolate,
             partition, slowLinks, diskStall, slowDisk, diskFull and wallJump (a wrong clock).
 
-            On real processes, in about a minute:  \(chaos) leader_kills
-            Simulated, and exactly repeatable:     \(FaultSuite.simulate.command) leader_kills
-            On a copy of your own cluster:         \(chaos) --config FILE leader_kills
+            On real processes, in about a minute:  \(chaos) power_cuts
+            Simulated, and exactly repeatable:     \(FaultSuite.simulate.command) power_cuts
+            On a copy of your own cluster:         \(chaos) --config FILE power_cuts
             All plans and faults:                  \(chaos) --list
             How to write a plan, and all options:  \(chaos) --help
 

@@ -155,7 +155,8 @@ struct OperationRequest: Sendable {
     func id<ID: Identifier>(_ position: Int = 0) throws(ErrorReport) -> ID
     where ID.RawValue == UInt64 {
         guard let number = ids[position].decimalNumber else {
-            throw ErrorReport(.notFound, "an id in the path must be a number: 1, not c1 or a name")
+            throw ErrorReport(
+                .notFound, "an id in the path must be a number below 2^64: 1, not c1 or a name")
         }
         return ID(rawValue: number)
     }
