@@ -301,7 +301,7 @@ def sweep(scene: Scene) -> Steps:
         while has_unused_file():
             expect(cluster.now < end, "no sweep has removed the unused file")
             cluster.run(100 * MILLISECOND)
-    # `Counter.measure` begins to count 110 ms after a full second.
+    # `Meter.measure` begins to count 110 ms after a full second.
     sweep_second = (cluster.now - 110 * MILLISECOND) // SECOND * SECOND
     scene.upload(user, 1, 100, [])
     files = scene.upload(scene.writer, 200, 100, scene.reader_chats)
