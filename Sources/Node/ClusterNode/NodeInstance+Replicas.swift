@@ -77,7 +77,7 @@ extension NodeInstance {
             }
             start = batch.end
             guard isHere else { continue }
-            monitor.call { $0.endTiming(batch.group, replicas: replicas, at: moment.monotonic) }
+            endTiming(batch.group, at: moment.monotonic)
             takeEffects(of: batch.group, at: moment)
             if isRemoved { removeReplica(of: batch.group, at: moment, into: &directives) }
         }

@@ -260,7 +260,7 @@ public struct NodeInstance: Sendable {
         for group in buffers.groups {
             let clock = peers.clock(for: router.voters(of: group), at: moment)
             drive(group, .turnEnded(clock: clock), at: moment)
-            monitor.call { $0.beginTiming(group, replicas: replicas, at: moment.monotonic) }
+            beginTiming(group, at: moment.monotonic)
         }
     }
 

@@ -1,6 +1,7 @@
 public import AdminWire
 public import Base
 public import Gateway
+import NodeReplicas
 import Peering
 import Replication
 import Settings
@@ -12,6 +13,24 @@ extension NodeInstance {
     ///   - replicasCount: `replicas` of the configuration file.
     public mutating func beginMonitoring(pages: [StaticPage], replicasCount: Int) {
         monitor.call { $0.begin(pages: pages, replicasCount: replicasCount) }
+    }
+
+    /// The group's leader may have proposed a batch.
+    ///
+    /// Here and in `endTiming`, the monitor gets only numbers. A closure that used `replicas` would
+    /// copy them for each batch.
+    mutating func beginTiming(_ group: ReplicaGroupID, at now: Instant) {
+        guard monitor.read({ $0.isOn && !$0.commits.isTiming(group) }) else { return }
+        let last = replicas.lastIndex(of: group)
+        guard replicas.applied(of: group) < last else { return }
+        monitor.call { $0.commits.begin(group, through: last, at: now) }
+    }
+
+    /// The replica may have applied entries.
+    mutating func endTiming(_ group: ReplicaGroupID, at now: Instant) {
+        guard monitor.read({ $0.commits.isTiming(group) }) else { return }
+        let applied = replicas.isLeader(of: group) ? replicas.applied(of: group) : nil
+        monitor.call { $0.commits.end(group, applied: applied, at: now) }
     }
 
     mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {

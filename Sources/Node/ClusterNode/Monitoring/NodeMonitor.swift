@@ -20,7 +20,7 @@ struct NodeMonitor: Sendable {
 
     /// The files of the operator's page.
     private(set) var pages: [StaticPage] = []
-    private var isOn = false
+    private(set) var isOn = false
     /// `replicas` of the configuration file.
     private var replicasCount = Int.max
     private var history = SampleHistory()
@@ -35,7 +35,7 @@ struct NodeMonitor: Sendable {
     private var changes = ChangeWatch()
     private var nextVersionCheck = Instant(nanoseconds: 0)
     private var elections = SortedMap<ReplicaGroupID, UInt64>()
-    private var commits = CommitTimer()
+    var commits = CommitTimer()
     private var gatherings = Gatherings()
 
     mutating func begin(pages: [StaticPage], replicasCount: Int) {
@@ -117,16 +117,6 @@ struct NodeMonitor: Sendable {
     }
 
     // MARK: Replicas
-
-    /// The group's leader may have proposed a batch.
-    mutating func beginTiming(_ group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant) {
-        if isOn { commits.begin(group, replicas: replicas, at: now) }
-    }
-
-    /// The replica may have applied entries.
-    mutating func endTiming(_ group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant) {
-        commits.end(group, replicas: replicas, at: now)
-    }
 
     mutating func becameCandidate(in group: ReplicaGroupID) { elections[group, default: 0] += 1 }
 
