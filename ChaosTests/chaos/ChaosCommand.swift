@@ -7,7 +7,7 @@ import SystemIO
 enum ChaosCommand {
     private static let help = """
         usage: chaos PLAN... [OPTIONS]        run plans, by name or from a file
-               chaos                          print a dozen plans to try first
+               chaos                          start here: without arguments, print a dozen plans
                chaos all [OPTIONS]            run every plan that comes with chaos
                chaos check FOLDER             check a run again, from its files alone
                chaos export --elle FOLDER     print its history for elle-cli --model list-append

@@ -95,7 +95,7 @@ public enum HistoryChecker {
     private static func ofContents(_ history: History, _ logs: Logs) -> [Finding] {
         var current = run(
             "MessagesAreCurrent", history.amendments.count,
-            "amendments, \(history.pages.count) pages"
+            "edits, deletions or reactions, \(history.pages.count) pages"
         ) {
             MessagesAreCurrent.check(history, logs: logs, into: &$0)
         }
@@ -120,10 +120,10 @@ public enum HistoryChecker {
 
     private static func ofDeliveries(_ history: History) -> [Finding] {
         [
-            run("PushesBeginAtWelcome", history.firstPushes.count, "first pushes") {
+            run("PushesBeginAtWelcome", history.firstPushes.count, "new connections") {
                 PushesBeginAtWelcome.check(history, into: &$0)
             },
-            run("MessagesArriveInTime", history.arrivals.count, "pushes", atEndOf: history) {
+            run("MessagesArriveInTime", history.arrivals.count, "deliveries", atEndOf: history) {
                 MessagesArriveInTime.check(history, into: &$0)
             },
             run("HooksGetEverything", history.hook.accepted.count, "events", atEndOf: history) {
@@ -145,7 +145,7 @@ public enum HistoryChecker {
         return [
             Finding(
                 "PushesAreWhole", isExercised: !history.showings.isEmpty,
-                lookedAt: "the pushes of \(history.showings.count) entries"),
+                lookedAt: "\(history.showings.count) entries delivered live"),
             Finding(
                 "AnswersAreWellFormed", isExercised: hasAnswers,
                 lookedAt: "\(answers), and all frames"),

@@ -40,7 +40,13 @@ extension FaultPlan {
         for member in members { reader.plan.lines[member.key] = member.line }
         reader.plan.shape = shape
         reader.read()
-        let problems = reader.root.problems.map { PlanFailure.Problem(line: $0.line, $0.message) }
+        let problems = reader.root.problems.map { problem -> PlanFailure.Problem in
+            var message: String = problem.message
+            if message.hasPrefix("unknown key"), message.hasSuffix(" in \"steps\"") {
+                message += "; a step takes at, do, on, to, seconds, files, value and run"
+            }
+            return PlanFailure.Problem(line: problem.line, message)
+        }
         guard problems.isEmpty else { throw PlanFailure(file: file, problems) }
         self = reader.plan
     }

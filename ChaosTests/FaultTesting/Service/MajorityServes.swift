@@ -69,7 +69,8 @@ struct MajorityServes {
             if part.waited > limit { finding.violations.append(checker.violation(wait, part)) }
         }
         finding.lookedAt =
-            "\(sent.count.groupedDigits) probes, \((requests.count + sends.count).groupedDigits)"
+            "\(sent.count.groupedDigits) test requests,"
+            + " \((requests.count + sends.count).groupedDigits)"
             + " operations; longest wait at an unharmed node \(Nanoseconds.inSeconds(longest))"
         // A refusal ends a wait, so a group that refuses everything would pass.
         for group in checker.allGroups {

@@ -15,6 +15,8 @@ enum ListCommand {
                 ("plans", try plans()),
             ]
             for (title, rows) in sections { print("\(title):\n\(TextTable.text(rows))") }
+            // Scripts take each line after "plans:" for a plan.
+            StandardError.write("For a short list to start with, run chaos without arguments.\n")
             return 0
         } catch {
             StandardError.write("chaos: \(error)\n")

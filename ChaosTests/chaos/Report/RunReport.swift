@@ -117,7 +117,8 @@ public struct RunReport {
     /// Explains the table of faults.
     static let faultsLegend: String = """
         longest pause: the longest time in which a message group answered no test request
-        p99: 99 % of the messages were acknowledged within this time, with their clients' retries
+        p99: how long users waited: 99 % of the messages were acknowledged within this time. It
+          can exceed the pause, because clients of a harmed node time out, reconnect and retry
         problems listed: by "clusterctl problems", which lists most only after some seconds
 
         """

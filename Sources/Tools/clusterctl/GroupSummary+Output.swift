@@ -56,7 +56,7 @@ extension GroupSummary {
             means: "0, or each replica that is behind (by so many log entries) or does not answer"),
         .init(
             "PARTITIONS",
-            means: "its range of the 1,024 partitions into which chats and accounts are hashed"),
+            means: "which of the 1,024 hash slots for chats or accounts this group stores"),
         .init("ACCOUNTS", .right, means: "how many a membership group has"),
     ]
 
@@ -80,15 +80,21 @@ extension GroupSummary {
         member.match.map { last.rawValue - min($0, last).rawValue }
     }
 
+    /// A new leader does not know the log of a replica that has confirmed nothing to it.
+    func lagText(of member: GroupMember) -> String {
+        guard let lag = lag(of: member) else { return Table.nothing }
+        return lag > 0 && member.match?.rawValue == 0 ? "unknown" : "\(lag)"
+    }
+
     /// A replica that is down is named also without lag, which an idle group would never show.
     private func lagText(down: [NodeID]) -> String {
         guard replicas.contains(where: { $0.role == .leader }) else { return Table.nothing }
-        let behind = members.map { (node: $0.node, lag: lag(of: $0) ?? 0) }
+        let behind = members.map { (node: $0.node, lag: lag(of: $0) ?? 0, text: lagText(of: $0)) }
             .filter { $0.lag > 0 || down.contains($0.node) }.sorted { $0.lag > $1.lag }
         guard !behind.isEmpty else { return "0" }
-        let named = behind.prefix(Self.laggingNamesMaximum).map { node, lag -> String in
-            guard down.contains(node) else { return "\(node): \(lag)" }
-            return lag == 0 ? "\(node): no answer" : "\(node): \(lag) (no answer)"
+        let named = behind.prefix(Self.laggingNamesMaximum).map { node, lag, text -> String in
+            guard down.contains(node) else { return "\(node): \(text)" }
+            return lag == 0 ? "\(node): no answer" : "\(node): \(text) (no answer)"
         }
         let rest = behind.count - named.count
         return named.joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")

@@ -29,14 +29,14 @@ struct GroupListCommand: Command {
         .init("LAG", .right, means: "how many entries of the leader's log it has not confirmed"),
         .init(
             "REPLICA ID",
-            means: "drawn when the replica is created; a rebuilt one gets a new id"),
+            means: "a random number that tells this copy from an earlier one on the same node"),
     ]
 
     /// Runs in place of this command with `--digests`.
     private let digests: GroupsCommand?
 
-    init(_ arguments: CommandArguments) {
-        digests = arguments.has("--digests") ? GroupsCommand(arguments) : nil
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        digests = arguments.has("--digests") ? try GroupsCommand(arguments) : nil
     }
 
     func run(
@@ -73,7 +73,7 @@ struct GroupListCommand: Command {
                 table.append([
                     "\(group.group)", group.kind.rawValue, "\(member.node)",
                     member.standing.rawValue, leads, member.match?.digits ?? Table.nothing,
-                    group.lag(of: member).map { "\($0)" } ?? Table.nothing, "\(member.replica)",
+                    group.lagText(of: member), "\(member.replica)",
                 ])
             }
             if group.members.isEmpty {

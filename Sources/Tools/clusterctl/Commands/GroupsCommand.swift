@@ -6,13 +6,14 @@ import Configuration
 struct GroupsCommand: Command {
     static let description = CommandDescription(
         path: ["groups"], summary: "Shows each Raft group's leader, term, replicas and lag.",
+        operands: [.init("GROUP", isOptional: true, help: "only this group, such as 100 or g100")],
         options: [
             .init("--digests", help: "show each replica with the digest of its state")
         ],
         isWatchable: true, columns: GroupSummary.columns + digestColumns,
         details: """
             A line is what the group's leader reports, or the most advanced replica if none leads.
-            A new leader counts its whole log as the lag of a replica that has not answered it yet.
+            The lag is unknown while a replica has confirmed nothing to the present leader.
             Three other views add to it:
               group list  a line for each replica, with its match index and its id
               shards      how many chats and entries each message group has
@@ -44,8 +45,14 @@ struct GroupsCommand: Command {
     ]
 
     private let showsDigests: Bool
+    private let chosen: ReplicaGroupID?
 
-    init(_ arguments: CommandArguments) { showsDigests = arguments.has("--digests") }
+    init(_ arguments: CommandArguments) throws(ControlFailure) {
+        showsDigests = arguments.has("--digests")
+        chosen =
+            arguments.operands.isEmpty
+            ? nil : try CommandArguments.id(arguments.operands[0], "a group's number")
+    }
 
     func run(
         _ options: GlobalOptions, _ console: inout some Console
@@ -57,7 +64,13 @@ struct GroupsCommand: Command {
         }
         let groups = GroupSummary.summarize(
             responses.answered.flatMap(\.value), planned: endpoints.plannedGroups,
-            queried: endpoints.nodes.map(\.id).sorted())
+            queried: endpoints.nodes.map(\.id).sorted()
+        ).filter { chosen == nil || $0.group == chosen }
+        if let chosen, groups.isEmpty {
+            responses.writeErrors(to: &console)
+            console.writeError("no node has reported a group \(chosen)")
+            return responses.status == .good ? .bad : responses.status
+        }
         console.write(text(groups, down: responses.down, options))
         responses.writeErrors(to: &console)
         let differing = groups.filter { !$0.differing.isEmpty }

@@ -44,8 +44,8 @@ enum NodeTable {
         .init("MEMORY", .right, means: "resident memory"),
         .init("CLIENTS", .right, means: "open connections of clients"),
         .init(
-            "LONGEST STALL", .right,
-            means: "the longest pass of its event loop so far, during which all else had to wait"),
+            "MAX EVENT LOOP STALL", .right,
+            means: "the longest time so far in which one task made all others wait"),
         .url,
     ]
 

@@ -55,6 +55,10 @@ struct RingOwnerCommand: Command {
             throw error.asControlFailure("node \(informed.id.digits): ")
         }
         console.write(options.printsJSON ? found.encoded().line : Self.table(found).text)
+        if tables.responses.down.contains(found.owner) {
+            console.writeError(
+                "\(found.owner) does not answer: if it stays down, its users get another home node")
+        }
         guard found.isFenced else { return .good }
         console.writeError(
             "node \(found.node.digits) is fenced: its ring may be out of date")
@@ -63,8 +67,11 @@ struct RingOwnerCommand: Command {
 
     private static func table(_ found: RingOwnerStatus) -> Table {
         .facts([
-            ("user", "\(found.user)"), ("arc", found.arc.digits), ("home node", "\(found.owner)"),
-            ("url", found.url.isEmpty ? Table.nothing : found.url), ("epoch", found.epoch.digits),
+            ("user", "\(found.user)"),
+            ("arc", "\(found.arc.digits) (the part of the ring to which the user's id hashes)"),
+            ("home node", "\(found.owner)"),
+            ("url", found.url.isEmpty ? Table.nothing : found.url),
+            ("epoch", "\(found.epoch.digits) (the version of the ring)"),
             ("reported by", "\(found.node)"),
         ])
     }

@@ -10,6 +10,8 @@ struct ShardsCommand: Command {
         isWatchable: true,
         columns: columns,
         details: """
+            A shard is a message group. Each chat hashes to one of 1,024 slots, called partitions,
+            and each shard stores a range of them.
             Prints what the group's leader reports, or the replica with most entries if none leads.
             JSON: a list of {shard, group, ...}; shard 4 is group 104.
             """)
@@ -20,7 +22,7 @@ struct ShardsCommand: Command {
         .init("REPLICAS", means: "the nodes that have a replica"),
         .init(
             "PARTITIONS", .right,
-            means: "how many it has of the 1,024 partitions into which chats are hashed"),
+            means: "how many of the 1,024 hash slots for chats it stores"),
         .init("CHATS", .right, means: "how many chats it has"),
         .init("ENTRIES", .right, means: "the messages and other entries of all its chats"),
         .init(

@@ -97,6 +97,7 @@ struct PlanTests {
             ("steps: [{ at: 1, do: 'pause', on: 'leader of g2000' }]", "no group g2000"),
             ("steps: [{ at: 15, do: 'pause', seconds: 6 }]", "raise \"faultSeconds\""),
             ("steps: [{ at: 1, do: 'pause', secs: 6 }]", "unknown key \"secs\""),
+            ("steps: [{ at: 1, do: 'pause', duration: 6 }]", "a step takes at, do, on, to, sec"),
             ("steps: [{ at: 1, do: 'command', run: [] }]", "a list like"),
         ])
     func refusing(key: String, words: String) {

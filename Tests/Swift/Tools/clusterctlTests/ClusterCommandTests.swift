@@ -10,10 +10,10 @@ struct ClusterCommandTests {
     private static let healthy = """
         cluster test: 3 of 3 nodes ready, 2 of 2 groups have a leader
 
-        NODE  STATE   PID  UPTIME   CPU   MEMORY  CLIENTS  LONGEST STALL  URL                   ZONE
-        n1    ready  4001   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:201  a
-        n2    ready  4002   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:202  a
-        n3    ready  4003   3m12s  1.3s  15.0MiB        3          840us  http://127.0.0.1:203  a
+        NODE  STATE   PID  UPTIME   CPU   MEMORY  CLIENTS  MAX EVENT LOOP STALL  URL                   ZONE
+        n1    ready  4001   3m12s  1.3s  15.0MiB        3                 840us  http://127.0.0.1:201  a
+        n2    ready  4002   3m12s  1.3s  15.0MiB        3                 840us  http://127.0.0.1:202  a
+        n3    ready  4003   3m12s  1.3s  15.0MiB        3                 840us  http://127.0.0.1:203  a
 
         GROUP  KIND        LEADER  TERM  COMMIT  VOTERS    LEARNERS  REPLICAS  LAG  PARTITIONS  ACCOUNTS
         g1     membership  n1         2       9  n1 n2 n3  -         n1 n2 n3  0    -                  -
@@ -71,6 +71,22 @@ struct ClusterCommandTests {
         try #require(rows.count == 3)
         #expect(rows[1].contains("  n1 n3     n2: no answer  "))
         #expect(rows[2].contains("  n1 n3     n3: 5, n2: no answer  "))
+    }
+
+    @Test("groups shows one group, and no lag for a replica that has confirmed nothing")
+    func showsUnknownLag() throws {
+        var leading = Scripts.replicas(on: 1, leader: 1)
+        leading[1].members[1].match = LogIndex(0)
+        let script = [
+            "GET /admin/v1/groups": [AdminResponder.Reply(body: GroupStatus.encodeList(leading))]
+        ]
+        let cluster = try TestCluster([script, nil, Scripts.answering(3)])
+        let rows = cluster.run("groups", "g100").output.split(separator: "\n")
+        try #require(rows.count == 2)
+        #expect(rows[1].hasPrefix("g100 ") && rows[1].contains("  n2: unknown (no answer)  "))
+        let (status, _, errors) = cluster.run("groups", "g7")
+        #expect(status == .bad && errors.contains("no node has reported a group g7"))
+        #expect(cluster.run("groups", "leaders").status == .usage)
     }
 
     @Test("a group has no leader if the leader that followers name does not answer")

@@ -60,7 +60,7 @@ struct HelpTests {
     func arranges() {
         let overview = output(of: ["help"])
         let common = overview.split(separator: "\n").drop { $0 != "Common commands:" }.dropFirst()
-        for (line, name) in zip(common, ["groups", "ring", "ring owner USER", "status"]) {
+        for (line, name) in zip(common, ["groups [GROUP]", "ring", "ring owner USER", "status"]) {
             #expect(line.hasPrefix("  \(name)  "))
         }
         #expect(common.first?.hasSuffix("leader, term, replicas and lag.") == true)

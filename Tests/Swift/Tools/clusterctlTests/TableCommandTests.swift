@@ -144,10 +144,10 @@ struct TableCommandTests {
         #expect(
             output == """
                 user         u17
-                arc          10611
+                arc          10611 (the part of the ring to which the user's id hashes)
                 home node    n2
                 url          http://127.0.0.1:202
-                epoch        8
+                epoch        8 (the version of the ring)
                 reported by  n1
 
                 """)
@@ -179,6 +179,17 @@ struct TableCommandTests {
         #expect(cluster.run("ring", "owner", "anna", "--id").status == .usage)
         #expect(cluster.run("ring", "owner", "1", "--id", "--name").status == .usage)
         #expect(cluster.run("ring", "owner").status == .usage)
+    }
+
+    @Test("ring owner warns of a home node that does not answer")
+    func warnsOfSilentOwner() throws {
+        let request = "GET /admin/v1/ring/owner?user=17"
+        let cluster = try TestCluster([
+            [Self.request: [Self.reply(Self.ring(from: 1))], request: [Self.owner(17)]], nil,
+        ])
+        let (status, output, errors) = cluster.run("ring", "owner", "17")
+        #expect(status == .good && output.contains("home node    n2\n"))
+        #expect(errors == "n2 does not answer: if it stays down, its users get another home node\n")
     }
 
     @Test("ring owner queries the node with the newest ring that is not fenced")
