@@ -53,7 +53,7 @@ extension GroupSummary {
         .init("REPLICAS", means: "the nodes that have answered with a replica"),
         .init(
             "LAG",
-            means: "0, or each replica that is behind (by so many log entries) or does not answer"),
+            means: "0, or each replica that is behind (in log entries) or does not answer"),
         .init(
             "PARTITIONS",
             means: "which of the 1,024 hash slots for chats or accounts this group stores"),
@@ -75,7 +75,7 @@ extension GroupSummary {
         return table
     }
 
-    /// How many entries of the leader's log the replica has not confirmed. Only the leader knows it.
+    /// The entries of the leader's log that the replica has not confirmed. Only the leader knows.
     func lag(of member: GroupMember) -> UInt64? {
         member.match.map { last.rawValue - min($0, last).rawValue }
     }
