@@ -27,7 +27,7 @@ struct RequestWindow: Sendable {
     /// A longer queue endangers the renewals of the nodes' sessions, which take the same links.
     private static var longQueueNanoseconds: Int64 { 1_000_000_000 }
     /// The fixed shares of all routes that use the same nodes add up to this.
-    private static var shared: Load { Load(count: 1_024, bytes: 4 << 20) }
+    private static var shared: Load { Load(count: 512, bytes: 4 << 20) }
     private static var shareCountMinimum: Int { 4 }
     private static var halvingsMaximum: Int { 10 }
 
@@ -83,7 +83,7 @@ struct RequestWindow: Sendable {
     /// the delay.
     private var sharedCount: Int {
         let usual = Int(usualNanoseconds / 1_000_000)
-        let count = (Self.shared.count + Self.shared.count * usual / 1_000) >> halvingsCount
+        let count = (Self.shared.count + Self.shared.count * usual / 500) >> halvingsCount
         let tolerated = min(usualNanoseconds + Self.longQueueNanoseconds, usualNanosecondsMaximum)
         guard delayNanoseconds > tolerated else { return count }
         let once = Self.scale(count, to: tolerated, from: delayNanoseconds)
