@@ -40,8 +40,11 @@ struct LimitedShell: Sendable {
 
     /// So reading and refusing a message costs about a twentieth of storing it.
     private static let byteNanoseconds: Int64 = 800
-    /// What a turn reads of each peer, and of all clients together.
+    /// What a turn reads of all clients together.
     private static let readBytes: Int = 512
+    /// A real turn also reads far more of a peer than of a waiting client. With less, a leader's
+    /// own clients would starve its peers.
+    private static let peerReadBytes: Int = 4 << 10
     private static let overdueBytesPerTurn: Int = 8 << 10
     private static let overdueWait: Int64 = 200 * Nanoseconds.millisecond
     /// How long heartbeats, timers and the disk's reports wait for a turn that has work.
@@ -49,7 +52,7 @@ struct LimitedShell: Sendable {
     private static let turnMaximum: Int64 = 20 * Nanoseconds.millisecond
     /// A new leader appends at once all that has waited in its own router. A real node does that
     /// in a fraction of a second, whatever the count.
-    private static let workMaximum: Int64 = Nanoseconds.second
+    static let workMaximum: Int64 = Nanoseconds.second
 
     private var peers: [Socket] = []
     /// The first one is read next.
@@ -95,11 +98,11 @@ struct LimitedShell: Sendable {
         clients.removeAll { $0.connection == connection }
     }
 
-    /// Reads a little from each peer, then from the overdue clients, then from the next ones.
+    /// Reads from each peer, then from the overdue clients, then from the next ones.
     mutating func beginTurn(at now: WorldTime, into events: inout [NodeEvent]) {
         guard workEnds <= now else { return }
         for index in peers.indices {
-            turnBytes += peers[index].read(bytes: Self.readBytes, until: now, into: &events)
+            turnBytes += peers[index].read(bytes: Self.peerReadBytes, until: now, into: &events)
         }
         peers.removeAll(where: \.unread.isEmpty)
         shed(before: now.advanced(by: -Self.overdueWait), into: &events)

@@ -44,6 +44,8 @@ struct Senders: Caller {
         }
         slowDisks(byMilliseconds: 0)
         world.workload.limitSessions(to: Array(cluster.nodes.indices), in: world.cluster)
+        // A message may wait for the work of the leader, and for that of the reader's node.
+        world.workload.history.pushDelayMaximum += 2 * LimitedShell.workMaximum
         world.isHeld = false
     }
 
