@@ -8,12 +8,13 @@ public import Replication
 
 extension ClusterResponse {
     /// This node sent the client's only request twice: a message that it found is the one that it
-    /// has added itself, unless that is older than the request. If the sender is no member now, the
-    /// first attempt may still have stored the message.
+    /// has added itself, unless that is older than the request. If the sender is no member now, or
+    /// the id has expired, the first attempt may still have stored the message.
     ///
     /// - Parameter wait: since the client's request.
     public mutating func excuseRepeat(at now: WallTime, after wait: Duration) {
         if case .message(.refused(.notFound)) = self { self = .failed(.timeout) }
+        if case .message(.refused(.clientIDExpired)) = self { self = .failed(.timeout) }
         guard case .message(.posted(var posted)) = self, posted.isDuplicate else { return }
         let waitedMilliseconds = (wait + Self.clockDifferenceMaximum).nanoseconds / 1_000_000
         let age = now.milliseconds.subtractingReportingOverflow(posted.time.milliseconds)

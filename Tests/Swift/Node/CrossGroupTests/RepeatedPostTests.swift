@@ -16,6 +16,10 @@ struct RepeatedPostTests {
         #expect(excused(.notFound) == .failed(.timeout))
     }
 
+    @Test func `an id that has expired since may have been stored`() {
+        #expect(excused(.clientIDExpired(time: WallTime(milliseconds: 0))) == .failed(.timeout))
+    }
+
     @Test func `a refusal that follows the search for its id holds`() {
         #expect(excused(.tooLong) == .message(.refused(.tooLong)))
     }
