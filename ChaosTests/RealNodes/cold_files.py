@@ -22,7 +22,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Nodes"))
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Loads"))
 
 from bucket_backups import MinIO
 from harness.cold_files import PART_BYTES, ColdCluster

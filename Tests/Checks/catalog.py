@@ -10,12 +10,12 @@ from units import Preparation, Sharing, Tier, Unit
 BACKGROUND, SHARED, EXCLUSIVE = Sharing.BACKGROUND, Sharing.SHARED, Sharing.EXCLUSIVE
 REQUIRED, FURTHER = Tier.REQUIRED, Tier.FURTHER
 
-PACKAGES = Preparation("install/packages", "scripts/test-packages", (), SHARED)
+PACKAGES = Preparation("install/packages", "scripts/test packages", (), SHARED)
 RELEASE = Preparation("build/release", "scripts/build", (), SHARED)
 TESTS = Preparation("build/tests", "scripts/build --tests", (RELEASE,), BACKGROUND)
 QUICK = Preparation("build/quick", "scripts/test --quick --build-only", (), BACKGROUND)
 PLANTED = Preparation("build/planted-faults", "scripts/build --planted-faults simulate")
-PLANTED_TESTS = Preparation("build/planted-tests", "scripts/test-planted --build-only")
+PLANTED_TESTS = Preparation("build/planted-tests", "scripts/test planted --build-only")
 PLAIN = Preparation("build/plain", "swift build && swift build --build-tests")
 PORTABLE = Preparation("build/portable", "scripts/build --portable")
 DEBIAN = Preparation("build/debian-package", "need dpkg-shlibdeps; debian_package")
@@ -56,7 +56,7 @@ def ci_parts(rotation: int) -> list[Part]:
         required(
             "kills", "leaders die under load", "scripts/chaos --built kills", (RELEASE,), EXCLUSIVE
         ),
-        required("npm", "the JavaScript package", "scripts/test-npm --built", NODES, SHARED),
+        required("npm", "the JavaScript package", "scripts/test npm --built", NODES, SHARED),
         required("manual", "the manual's examples", "test_manual", NODES, SHARED),
         Part("nodes", "each file of Tests/Nodes", node_units(rotation)),
         Part("swift", "each module's Swift tests", swift_units()),
@@ -74,7 +74,7 @@ def required(
 def readme_units() -> Iterator[Unit]:
     yield Unit("readme/test", "scripts/test --quick", (QUICK,), EXCLUSIVE, REQUIRED)
     # In a release, many modules do not check Swift's rule of exclusive access at run time.
-    nodes = "ROOKERY_PROGRAMS=.build-quick/debug scripts/test-nodes --jobs 1"
+    nodes = "ROOKERY_PROGRAMS=.build-quick/debug scripts/test nodes --jobs 1"
     yield Unit("readme/demo", f"{nodes} demo", (QUICK,), SHARED, REQUIRED)
     yield Unit("readme/nodes", f"{nodes} amendments erasures", (QUICK,), SHARED, FURTHER)
     # It replaces the test program of "readme/test", so it must not run beside that.
@@ -86,7 +86,7 @@ def node_units(rotation: int) -> Iterator[Unit]:
     others = sorted(names - {*LONGEST_FILES, *UPGRADE_FILES})
     for index, name in enumerate(LONGEST_FILES + others):
         tier = REQUIRED if index % 2 == rotation % 2 else FURTHER
-        yield Unit(f"nodes/{name}", f"scripts/test-nodes {name}", NODES, SHARED, tier)
+        yield Unit(f"nodes/{name}", f"scripts/test nodes {name}", NODES, SHARED, tier)
 
 
 def swift_units() -> Iterator[Unit]:
@@ -115,14 +115,14 @@ def has_slow_tests(folder: Path) -> bool:
 def chromium_units(rotation: int) -> Iterator[Unit]:
     for third in [1, 2, 3]:
         tier = REQUIRED if third == rotation % 3 + 1 else Tier.LONG
-        command = f"scripts/test-web --built --third={third}"
+        command = f"scripts/test web --built --third={third}"
         yield Unit(f"chromium/{third}", command, NODES, EXCLUSIVE, tier)
 
 
 def seed_units() -> Iterator[Unit]:
     tiers = {"first": REQUIRED, "mixed": FURTHER, "further": FURTHER, "tenth": FURTHER}
     for name, tier in tiers.items():
-        yield Unit(f"seeds/{name}", f"scripts/test-seeds --{name}", (RELEASE,), BACKGROUND, tier)
+        yield Unit(f"seeds/{name}", f"scripts/test seeds --{name}", (RELEASE,), BACKGROUND, tier)
 
 
 def long_parts() -> list[Part]:
@@ -143,16 +143,12 @@ def real_nodes(program: str) -> str:
     return f"python3 -B ChaosTests/RealNodes/{program}"
 
 
-def load(program: str) -> str:
-    return f"python3 -B Tests/Loads/{program}"
-
-
 def simulator_parts() -> Iterator[Part]:
-    tenths = {str(tenth): f"scripts/test-seeds --deep {tenth}" for tenth in range(1, 11)}
+    tenths = {str(tenth): f"scripts/test seeds --deep {tenth}" for tenth in range(1, 11)}
     yield long("deep-seeds", "many more seeds of the plans that find most", tenths, (RELEASE,))
-    mixed = {tenth: f"scripts/test-seeds --mixed {tenth}" for tenth in tenths}
+    mixed = {tenth: f"scripts/test seeds --mixed {tenth}" for tenth in tenths}
     yield long("mixed-seeds", "1,000 seeds that draw their own plans", mixed, (RELEASE,))
-    yield long("random-seeds", "new seeds of each plan", "scripts/test-seeds --random", (RELEASE,))
+    yield long("random-seeds", "new seeds of each plan", "scripts/test seeds --random", (RELEASE,))
     large = {
         plan.stem: f"scripts/simulate --built --plan {plan} --seed 1 --once"
         for plan in sorted(Path("ChaosTests/LargePlans").glob("*.json"))
@@ -178,7 +174,7 @@ def planted_units() -> Iterator[Unit]:
         only = " ".join(f"--only {fault}" for fault in faults[start : start + FAULTS_PER_UNIT])
         command = f"scripts/simulate --built --planted-faults {only}"
         yield Unit(f"planted-faults/{start // FAULTS_PER_UNIT + 1}", command, (PLANTED,))
-    yield Unit("planted-faults/swift", "scripts/test-planted", (PLANTED_TESTS,))
+    yield Unit("planted-faults/swift", "scripts/test planted", (PLANTED_TESTS,))
 
 
 def chaos_units() -> Iterator[Unit]:
@@ -208,7 +204,7 @@ def fault_parts() -> Iterator[Part]:
 
 
 def client_parts() -> Iterator[Part]:
-    web = "scripts/test-web --built"
+    web = "scripts/test web --built"
     yield long("firefox", "the main checks of the web client in Firefox", f"{web} --firefox")
     yield long("webkit", "the same in WebKitGTK", f"{web} --webkit")
     thirds = {third: f"{web} --axe --third={third}" for third in "123"}
@@ -216,30 +212,30 @@ def client_parts() -> Iterator[Part]:
     yield long("tour", "the first ten minutes of three people", f"{web} --tour")
     yield long("phones", "when phones ring beside the page, in real time", f"{web} --phones")
     yield long("operator-page", "each problem on the operator's page", f"{web} --operator")
-    openapi = "scripts/test-openapi --built"
+    openapi = "scripts/test openapi --built"
     yield long("openapi", "/openapi.json with validators and generated clients", openapi)
     package = "python3 -B Tests/Manual/package.py --verbose"
     yield long("package", "a new Swift package uses this one by its git address", package)
-    portable = "ROOKERY_PROGRAMS=.build/release scripts/test-portable"
+    portable = "ROOKERY_PROGRAMS=.build/release scripts/test portable"
     yield long("portable", "the Swift library as for phones", portable, (RELEASE, PORTABLE))
 
 
 def platform_parts() -> Iterator[Part]:
     yield long("swift-test", 'plain "swift build" and "swift test"', "swift test", (PLAIN,))
-    yield long("arm64", "the checksum in an emulator", "scripts/test-arm64", ())
+    yield long("arm64", "the checksum in an emulator", "scripts/test arm64", ())
     yield long("installation", "the package on bare systems", "test_installation", (DEBIAN,))
     installed = 'package="$(debian_package)"; Tests/Nodes/import_installed.sh "$package"'
     yield long("installed-import", "an import with the package alone", installed, (DEBIAN,))
-    chart = "scripts/test-kubernetes --built"
+    chart = "scripts/test kubernetes --built"
     gates = {"chart": chart, "default-gates": f"{chart} --default-gates"}
     yield long("kubernetes", "the Helm chart on a real control plane", gates)
     yield Part("earlier-releases", "upgrades from them, and their clients", upgrade_units())
-    alerts = "need promtool; scripts/test-nodes monitoring"
+    alerts = "need promtool; scripts/test nodes monitoring"
     yield long("alerts", "the metrics and alerts with promtool", alerts)
-    completions = "need zsh fish; scripts/test-nodes install"
+    completions = "need zsh fish; scripts/test nodes install"
     yield long("completions", "the completions of clusterctl in zsh and fish", completions)
     yield Part("buckets", "backups and old attachments in MinIO and rclone", bucket_units())
-    newest = "need micromamba; scripts/test-libraries"
+    newest = "need micromamba; scripts/test libraries"
     versions = {"debian-13": f"{newest} 8.14", "newest": newest}
     yield long("libraries", "newer versions of libcurl and OpenSSL", versions)
     yield long("proxies", "nginx, HAProxy and Caddy before the nodes", real_nodes("proxies.py"))
@@ -260,30 +256,34 @@ def bucket_units() -> Iterator[Unit]:
 
 def upgrade_units() -> Iterator[Unit]:
     commands = {
-        "growth": 'ROOKERY_PREVIOUS_DIR="$releases/f2280241" ' + load("upgrade_and_grow.py"),
-        "operator-page": "scripts/test-web --built --operator an_upgrade_is_left_unfinished",
+        "growth": 'ROOKERY_PREVIOUS_DIR="$releases/f2280241" ' + real_nodes("upgrade_and_grow.py"),
+        "operator-page": "scripts/test web --built --operator an_upgrade_is_left_unfinished",
     }
     for name in ["accounts", "expiry", "import_again", *UPGRADE_FILES]:
-        commands[name] = f"scripts/test-nodes {name}"
+        commands[name] = f"scripts/test nodes {name}"
     needs = (*NODES, FORMAT_2, FORMAT_3, FORMAT_4)
     for name, command in commands.items():
         yield Unit(f"earlier-releases/{name}", f"use_built_releases; {command}", needs)
-    command = 'ROOKERY_LAST_RELEASE="$releases/b5b12212/.build/release" scripts/test-nodes upgrade'
+    command = 'ROOKERY_LAST_RELEASE="$releases/b5b12212/.build/release" scripts/test nodes upgrade'
     yield Unit("earlier-releases/upgrade-from-0.7", command, (*NODES, FORMAT_5))
 
 
 def load_parts() -> Iterator[Part]:
     imports = {
-        "time": load("import_large.py time"),
-        "memory": load("import_large.py memory"),
-        "seeds": "ROOKERY_LONG=1 scripts/test-nodes import_again import_threads",
+        "time": real_nodes("import_large.py time"),
+        "memory": real_nodes("import_large.py memory"),
+        "seeds": "ROOKERY_LONG=1 scripts/test nodes import_again import_threads",
     }
     yield long("imports", "more seeds of imports, and large ones", imports)
-    yield long("sealed-chat", "a large sealed chat while leaders die", load("large_sealed_chat.py"))
-    yield long("large-split", "a split under load; it needs 15 GiB of disk", load("large_split.py"))
-    yield long("large-store", "expiries and deletions in a large store", load("large_store.py"))
-    storms = {place: load(f"retry_storm.py {place}") for place in ["leader", "gateways"]}
+    sealed = real_nodes("large_sealed_chat.py")
+    yield long("sealed-chat", "a large sealed chat while leaders die", sealed)
+    split = real_nodes("large_split.py")
+    yield long("large-split", "a split under load; it needs 15 GiB of disk", split)
+    store = real_nodes("large_store.py")
+    yield long("large-store", "expiries and deletions in a large store", store)
+    storms = {place: real_nodes(f"retry_storm.py {place}") for place in ["leader", "gateways"]}
     yield long("retry-storm", "three times the capacity, from clients that repeat", storms)
-    yield long("reconnect", "all nodes restart under 18,000 clients", load("reconnect.py"))
-    yield long("android", "how long phones wait for notifications", load("android_rings.py"))
-    yield long("load-shedding", "twice the load that a cluster can take", load("load_shedding.py"))
+    yield long("reconnect", "all nodes restart under 18,000 clients", real_nodes("reconnect.py"))
+    yield long("android", "how long phones wait for notifications", real_nodes("android_rings.py"))
+    shedding = real_nodes("load_shedding.py")
+    yield long("load-shedding", "twice the load that a cluster can take", shedding)

@@ -15,8 +15,8 @@ from units import Outcome, Preparation, Sharing, Unit
 
 LOGS = Path(".build/logs")
 POLL_SECONDS = 1
-# scripts/parts.sh shows the log of a failure, and ends all processes that a unit leaves behind.
-AS_PART = 'source scripts/parts.sh; start_part "$@" >/dev/null; await_parts'
+# parts.sh shows the log of a failure, and ends all processes that a unit leaves behind.
+AS_PART = 'source scripts/parts/parts.sh; start_part "$@" >/dev/null; await_parts'
 # A unit that cannot run at all says so at its end: in its own words, or those of test-nodes or of
 # unittest. Earlier lines with "skipped" are about single tests.
 SKIPPED_UNIT = re.compile(

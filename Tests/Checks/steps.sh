@@ -56,7 +56,7 @@ test_installation() {
         mv "$bare.new" "$bare"
     fi
     package="$(debian_package)"
-    scripts/test-install "$bare" "$package"
+    scripts/test install "$bare" "$package"
 }
 
 # Builds the programs of commit $1 that the tests need.

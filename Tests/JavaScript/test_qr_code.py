@@ -12,7 +12,7 @@ sys.path.insert(0, str(ROOT / ".build/python"))
 try:
     import zxingcpp
 except ModuleNotFoundError as failure:
-    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test-packages") from failure
+    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 # Source: ISO/IEC 18004, table 7. The bytes that fit into versions 1 to 20 at level M.
 CAPACITIES = [14, 26, 42, 62, 84, 106, 122, 152, 180, 213]

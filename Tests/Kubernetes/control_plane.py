@@ -1,4 +1,4 @@
-"""A real control plane and MinIO, in the network namespace of scripts/test-kubernetes."""
+"""A real control plane and MinIO, in the network namespace of scripts/test kubernetes."""
 
 import base64
 import hashlib
@@ -73,7 +73,7 @@ class ControlPlane:
 
     def make_network(self):
         links = json.loads(run("ip", "-json", "address"))
-        assert not any(link["addr_info"] for link in links), "run scripts/test-kubernetes"
+        assert not any(link["addr_info"] for link in links), "run scripts/test kubernetes"
         # "ip netns" keeps its names below /run.
         run("mount", "--types", "tmpfs", "none", "/run")
         run("ip", "link", "set", "lo", "up")

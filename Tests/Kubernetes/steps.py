@@ -1,4 +1,4 @@
-"""The steps of scripts/test-kubernetes. Each can run alone."""
+"""The steps of scripts/test kubernetes. Each can run alone."""
 
 import argparse
 import functools
@@ -552,7 +552,7 @@ class Steps:
 
 
 def main():
-    parser = argparse.ArgumentParser(prog="scripts/test-kubernetes")
+    parser = argparse.ArgumentParser(prog="scripts/test kubernetes")
     parser.add_argument("--keep", action="store_true")
     parser.add_argument("--default-gates", action="store_true")
     parser.add_argument("--earlier", type=pathlib.Path)

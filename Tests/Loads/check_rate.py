@@ -50,7 +50,7 @@ def measure(name: str, options: argparse.Namespace, hooks: list[dict[str, object
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser("scripts/bench-check", description=__doc__)
+    parser = argparse.ArgumentParser("scripts/bench check", description=__doc__)
     for name, default, meaning in [
         ("delay", 20, "milliseconds until the check answers"),
         ("connections", 64, "sending sockets, each with a chat of its own"),

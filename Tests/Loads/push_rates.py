@@ -272,7 +272,7 @@ async def measure(options, pushing, plain):
 
 
 def main():
-    parser = argparse.ArgumentParser("scripts/bench-push", description=__doc__)
+    parser = argparse.ArgumentParser("scripts/bench push", description=__doc__)
     for name, default, meaning in [
         ("sends", 2000, "messages a second"),
         ("notifications", 1000, "how many of them ring"),

@@ -1,4 +1,4 @@
-"""Clients from the manual's commands, against a node. scripts/test-openapi runs this."""
+"""Clients from the manual's commands, against a node. `scripts/test openapi` runs this."""
 
 import json
 import pathlib

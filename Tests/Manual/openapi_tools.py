@@ -1,4 +1,4 @@
-"""The tools of others on /openapi.json and a cluster. scripts/test-openapi runs this."""
+"""The tools of others on /openapi.json and a cluster. `scripts/test openapi` runs this."""
 
 import json
 import os

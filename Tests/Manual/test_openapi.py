@@ -14,7 +14,7 @@ from probing import ProbingCaller
 from scene import EVENTS, AppCluster
 from tour import Tour
 
-needs_validator = unittest.skipUnless(CAN_VALIDATE, "needs jsonschema: run scripts/test-packages")
+needs_validator = unittest.skipUnless(CAN_VALIDATE, "needs jsonschema: run scripts/test packages")
 # Where a codec writes or reads a member.
 MEMBER = re.compile(r'\b(?:members?|key|fields\.\w+)\(\s*"(\w+)"')
 # Members that a codec reads only to refuse them.
@@ -23,7 +23,7 @@ REFUSED = {"ConversationRequest": {"expire_s"}, "GroupEditRequest": {"sealed"}}
 REFUSED["AssertionRequest"] = {"issuer", "name"}
 # Nested types whose last name is that of another schema.
 RENAMED = {"SessionsAnswer.LogIn": "ListedLogIn"}
-# What the generators of scripts/test-openapi read rightly or safely ignore. Try new ones there.
+# What the generators of `scripts/test openapi` read rightly or safely ignore. Try new ones there.
 KEYWORDS = set(
     """$ref type format const enum pattern minLength maxLength minimum maximum items maxItems
     properties required additionalProperties description""".split()

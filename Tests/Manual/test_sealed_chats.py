@@ -23,7 +23,7 @@ SECRET, TITLE = "quillwort", "A title is no secret"
 Json = dict[str, Any]
 
 needs_mls = unittest.skipUnless(
-    importlib.util.find_spec("mls_rs_uniffi"), "needs mls-rs: run scripts/test-packages on x86-64"
+    importlib.util.find_spec("mls_rs_uniffi"), "needs mls-rs: run scripts/test packages on x86-64"
 )
 
 

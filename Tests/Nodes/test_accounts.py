@@ -31,7 +31,7 @@ try:
     from cryptography.hazmat.primitives import serialization
     from cryptography.hazmat.primitives.asymmetric import ed25519
 except ModuleNotFoundError as failure:
-    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test-packages") from failure
+    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 JSON = dict[str, Any]
 PREVIOUS = os.environ.get("ROOKERY_PREVIOUS_DIR", "")

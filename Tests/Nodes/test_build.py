@@ -25,10 +25,10 @@ class Checkout(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         # The script works in the folder above its own, so a copy sees no other build's progress.
         self.root, self.cache = self.folder / "my checkout", ""
-        (self.root / "scripts").mkdir(parents=True)
+        (self.root / "scripts/parts").mkdir(parents=True)
         (self.root / "Package.swift").write_text('Module(name: "Raft", subject: .consensus)')
-        for name in ["build", "build-cache.sh"]:
-            shutil.copy(ROOT / "scripts" / name, self.root / "scripts")
+        for name in ["build", "parts/build-cache.sh"]:
+            shutil.copy(ROOT / "scripts" / name, self.root / "scripts" / name)
         self.stand_in("swift", SWIFT)
         self.stand_in("swiftc", """#!/bin/sh\necho '"triple": "a-linux-gnu",'""")
 

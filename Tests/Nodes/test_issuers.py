@@ -25,7 +25,7 @@ try:
     from cryptography.hazmat.primitives import serialization
     from cryptography.hazmat.primitives.asymmetric import ec, rsa
 except ModuleNotFoundError as failure:
-    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test-packages") from failure
+    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 JSON = dict[str, Any]
 SECRET, VERIFIER = "a secret: with+signs", "v" * 43
@@ -72,7 +72,7 @@ def web(token_endpoint: str) -> JSON:
 
 @unittest.skipUnless(
     (ROOT / ".build/python/oauth2_provider").exists(),
-    "needs django-oauth-toolkit: run scripts/test-packages",
+    "needs django-oauth-toolkit: run scripts/test packages",
 )
 class Issuers(unittest.TestCase):
     @classmethod

@@ -17,10 +17,10 @@ class Checkout(unittest.TestCase):
 
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
-        for folder in ["scripts", "cluster-configs", ".build"]:
+        for folder in ["scripts", "scripts/parts", "cluster-configs", ".build"]:
             (self.root / folder).mkdir()
-        for name in ["cluster", "chaos", "simulate", "fault-suite.sh"]:
-            shutil.copy(nodes.ROOT / "scripts" / name, self.root / "scripts")
+        for name in ["cluster", "chaos", "simulate", "parts/fault-suite.sh"]:
+            shutil.copy(nodes.ROOT / "scripts" / name, self.root / "scripts" / name)
 
     def say(self, line, status=0, folder=".", **variables):
         own = {key: value for key, value in os.environ.items() if not key.startswith("ROOKERY_")}

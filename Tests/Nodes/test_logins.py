@@ -22,7 +22,7 @@ try:
     from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
     from standardwebhooks import Webhook, WebhookVerificationError
 except ModuleNotFoundError as failure:
-    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test-packages") from failure
+    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 KEYS = {
     "RS256": rsa.generate_private_key(65_537, 2_048),

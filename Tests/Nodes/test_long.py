@@ -9,7 +9,7 @@ from pathlib import Path
 
 from harness.nodes import PROGRAMS, ROOT
 
-# Each of these parts has one unit, which calls scripts/test-PART.
+# Each of these parts has one unit, which calls scripts/parts/test-PART.
 PARTS = ["openapi", "portable", "arm64"]
 
 
@@ -20,13 +20,13 @@ class Checkout(unittest.TestCase):
         self.outside = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.root, self.table = self.outside / "checkout", self.outside / "rookery/checks.tsv"
         shutil.copytree(ROOT / "Tests/Checks", self.root / "Tests/Checks")
-        (self.root / "scripts").mkdir()
-        for name in ["scripts/test", "scripts/parts.sh", ".gitignore"]:
+        (self.root / "scripts/parts").mkdir(parents=True)
+        for name in ["scripts/test", "scripts/parts/parts.sh", ".gitignore"]:
             shutil.copy(ROOT / name, self.root / name)
-        for name in ["build", "test-packages"]:
+        for name in ["build", "parts/test-packages"]:
             self.stand_in(name, "true")
         for part in PARTS:
-            self.stand_in(f"test-{part}", f"echo {part} >>../calls; . ../{part}")
+            self.stand_in(f"parts/test-{part}", f"echo {part} >>../calls; . ../{part}")
             self.behave(part, "true")
         self.git("init")
         self.commit()
@@ -88,7 +88,7 @@ class Outcomes(Checkout):
         self.assertIn("skipped: portable arm64\n1 passed", self.long(*PARTS).stdout)
 
     def test_a_unit_fails_with_its_first_command(self):
-        self.stand_in("test-nodes", "true")
+        self.stand_in("parts/test-nodes", "true")
         with (self.root / "Tests/Checks/steps.sh").open("a") as steps:
             steps.write("need() { false; }")
         self.assertIn("failed: alerts\n", self.long("alerts").stdout)
@@ -195,6 +195,6 @@ class Catalog(unittest.TestCase):
     def test_every_check_has_a_caller(self):
         callers = ["Tests/Checks/catalog.py", "Tests/Checks/steps.sh"]
         text = "".join((ROOT / caller).read_text() for caller in callers)
-        checks = [*ROOT.glob("scripts/test-*"), *ROOT.glob("ChaosTests/RealNodes/*.py")]
+        checks = [*ROOT.glob("scripts/parts/test-*"), *ROOT.glob("ChaosTests/RealNodes/*.py")]
         self.assertGreater(len(checks), 15)
         self.assertEqual([check.name for check in checks if check.name not in text], [])

@@ -9,7 +9,7 @@ try:
 except ModuleNotFoundError as failure:
     if failure.name not in ["h2", "h11", "http_ece", "jwt", "cryptography"]:
         raise
-    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test-packages") from failure
+    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 
 class OutgoingProxy(unittest.TestCase):

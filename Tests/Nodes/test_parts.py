@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-PARTS = Path(__file__).resolve().parents[2] / "scripts/parts.sh"
+PARTS = Path(__file__).resolve().parents[2] / "scripts/parts/parts.sh"
 
 FAILING_TEST = """
 import unittest

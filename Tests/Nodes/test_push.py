@@ -26,7 +26,7 @@ try:
 except ModuleNotFoundError as failure:
     if failure.name not in ["h2", "h11", "http_ece", "jwt", "cryptography"]:
         raise
-    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test-packages") from failure
+    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 # In every text, so that a search of the log finds any of them.
 PRIVATE = "rendezvous"

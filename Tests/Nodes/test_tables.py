@@ -1,6 +1,6 @@
 """The manual's tables of metrics, problems and commands are what clusterctl prints.
 
-`REWRITE=1 scripts/test-nodes tables` updates them. It starts no cluster.
+`REWRITE=1 scripts/test nodes tables` updates them. It starts no cluster.
 """
 
 import json

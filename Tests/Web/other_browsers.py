@@ -1,4 +1,4 @@
-"""The main checks in Firefox or WebKitGTK. Run them with scripts/test-web --firefox or --webkit."""
+"""The main checks in Firefox or WebKitGTK. Run them with scripts/test web --firefox or --webkit."""
 
 import io
 import os

@@ -1,4 +1,4 @@
-"""Whether phones ring beside the real page, in real time. Run it with scripts/test-web --phones.
+"""Whether phones ring beside the real page, in real time. Run it with scripts/test web --phones.
 
 The node's clock cannot be set ahead, so these checks wait for a quarter of an hour.
 """

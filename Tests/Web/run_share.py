@@ -1,4 +1,4 @@
-"""Runs one process's share of the checks. scripts/test-web starts several such processes.
+"""Runs one process's share of the checks. `scripts/test web` starts several such processes.
 
 usage: run_share.py CLAIMS_FOLDER THIRD UNITTEST_ARGUMENT...
 

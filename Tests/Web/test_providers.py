@@ -18,7 +18,7 @@ CHANGE_VISIT = """(member) => {
 }"""
 
 
-@unittest.skipUnless(HAS_PROVIDER, "needs django-oauth-toolkit: run scripts/test-packages")
+@unittest.skipUnless(HAS_PROVIDER, "needs django-oauth-toolkit: run scripts/test packages")
 class Providers(Check):
     @classmethod
     def setUpClass(cls) -> None:

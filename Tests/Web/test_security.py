@@ -19,7 +19,7 @@ try:
     import pyotp
     import zxingcpp
 except ModuleNotFoundError as failure:
-    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test-packages") from failure
+    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 from harness.mail import MailCluster
 
@@ -30,7 +30,7 @@ REFRESH = """() => fetch("v1/sessions/refresh", {
 }).then(({ ok }) => ok)"""
 
 
-@unittest.skipUnless(HAS_PROVIDER, "needs django-oauth-toolkit: run scripts/test-packages")
+@unittest.skipUnless(HAS_PROVIDER, "needs django-oauth-toolkit: run scripts/test packages")
 class Security(Check):
     def setUp(self) -> None:
         self.tabs, self.errors = [], []

@@ -160,7 +160,7 @@ class Shop(Check):
 
     @unittest.skipUnless(RUNS_AXE, "runs with --axe")
     def test_the_shop_in_pictures(self):
-        """`REWRITE=1 scripts/test-web --axe shop_in_pictures` renews the tutorial's picture."""
+        """`REWRITE=1 scripts/test web --axe shop_in_pictures` renews the tutorial's picture."""
         anna, annas = self.visit("anna", self.new_device(viewport={"width": 980, "height": 680}))
         sam, sams = self.visit("sam", self.new_device(**PHONE))
         sam.picture("screens/shop-phone-orders")

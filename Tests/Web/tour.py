@@ -1,4 +1,4 @@
-"""The first ten minutes of three people on a new cluster. Run it with scripts/test-web --tour.
+"""The first ten minutes of three people on a new cluster. Run it with scripts/test web --tour.
 
 Each step leaves a light and a dark picture in .build/web/pictures/screens/tour.
 """
@@ -56,7 +56,7 @@ def choose_photos(tab):
 
 class Readme(Check):
     def test_web_client(self):
-        """`REWRITE=1 scripts/test-web --tour Readme` renews the picture of the README."""
+        """`REWRITE=1 scripts/test web --tour Readme` renews the picture of the README."""
         walk = create_chats(self.anna, self.mara, self.chat)
         tab, mara = self.log_in(self.anna, walk), self.log_in(self.mara, walk)
         tab.button("No, thanks").click()

@@ -22,7 +22,7 @@ sys.path.insert(0, str(ROOT / ".build/python"))
 try:
     from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
 except ModuleNotFoundError as failure:
-    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test-packages") from failure
+    raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 SENDER, USER, SECRET = "chat@rookery.example", "postmaster", "open sesame 4711"
 # aiosmtpd warns of its own deprecated attribute at each log-in.

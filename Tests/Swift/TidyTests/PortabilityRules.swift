@@ -1,4 +1,4 @@
-/// Keeps the client library buildable on systems other than Linux. `scripts/test-portable` shows
+/// Keeps the client library buildable on systems other than Linux. `scripts/test portable` shows
 /// more, but takes minutes.
 enum PortabilityRules {
     private static let linuxCondition = "#if os(Linux) && !PORTABLE"

@@ -64,7 +64,7 @@ struct Project {
             "README.md", "CHANGELOG.md", "Sources/README.md", "Sources/Glossary.md",
             "Sources/ChangeIt.md", "Sources/Measurements.md",
         ]
-        let folders = ["scripts", "cluster-configs"].flatMap { folder in
+        let folders = ["scripts", "scripts/parts", "cluster-configs"].flatMap { folder in
             Self.entries(folder).map { "\(folder)/\($0)" }
         }
         return (read + pages + folders).map {

@@ -136,7 +136,8 @@ import Testing
 
     @Test("every script says what it does, gives an example, and stops at the first error")
     func scripts() {
-        for entry in Project.entries("scripts") {
+        let parts = Project.entries("scripts/parts").map { "parts/\($0)" }
+        for entry in Project.entries("scripts") + parts where entry != "parts" {
             let lines = Project.text("scripts/\(entry)").components(separatedBy: "\n")
             #expect(lines.dropFirst().first?.contains("Example: ") == true, "scripts/\(entry)")
             guard lines.first != "#!/usr/bin/env python3" else { continue }

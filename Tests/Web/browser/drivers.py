@@ -1,6 +1,6 @@
 """Firefox and WebKitGTK behind one interface. Playwright drives only its own builds of them.
 
-Each class imports its package itself, since scripts/test-web installs only the one that it needs.
+Each class imports its package itself, since `scripts/test web` installs only the needed one.
 """
 
 import shutil
@@ -66,7 +66,7 @@ class Firefox:
 
 
 class WebKit:
-    """It needs a display, which scripts/test-web provides."""
+    """It needs a display, which `scripts/test web` provides."""
 
     FLAGS = [
         "--automation",

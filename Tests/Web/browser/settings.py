@@ -1,4 +1,4 @@
-"""Where things are, and the options of scripts/test-web."""
+"""Where things are, and the options of scripts/test web."""
 
 import os
 

@@ -48,7 +48,7 @@ extension PlanCosts {
         static let filePart = 176.0
     }
 
-    /// The bound that `Tests/Loads/large_store.py` checks for a file of one part.
+    /// The bound that `ChaosTests/RealNodes/large_store.py` checks for a file of one part.
     static let filePartMemoryBytes = 400.0
     /// The bound that `ChaosTests/RealNodes/cold_files.py` checks for such a file in a bucket.
     static let coldPartMemoryBytes = 250.0

@@ -10,11 +10,10 @@ import subprocess
 import sys
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
-from common import memory_mib
 from harness.nodes import NO_SPLITS_BY_SIZE
-from storms import WatchedCluster, conclude, elections, fences
+from storms import WatchedCluster, conclude, elections, fences, peak_mib
 
 # The load program creates its users over a few connections. The limits on new sessions stay.
 GATEWAY = {"messagesPerSecond": 100_000, "messagesBurst": 100_000}
@@ -46,7 +45,7 @@ def measure(cluster: WatchedCluster, connections: int) -> dict[str, float]:
         "fences": sum(event["time"] > ready_ms[event["node"]] for event in fences(events)),
         "further_elections": len(elected) - len(set(elected)),
         "longest_turn_us": max(node["longest_turn_us"] for node in cluster.order("nodes")),
-        "peak_mib": max(memory_mib(node.pid, "VmHWM") for node in cluster.running.values()),
+        "peak_mib": peak_mib(cluster),
     }
 
 

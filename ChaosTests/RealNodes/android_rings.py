@@ -1,7 +1,7 @@
 """Measures how long Android phones wait for 100 messages in six chats, at the stand-ins.
 
 It exits with 1 if Chrome, Chromium or an app with `data_only` waits for 5 s or more. It needs
-`scripts/test-packages`.
+`scripts/test packages`.
 """
 
 import argparse
@@ -9,7 +9,7 @@ import pathlib
 import sys
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
 from harness.push_cluster import PushCluster
 from harness.push_delivery import Delivery

@@ -13,11 +13,10 @@ import pathlib
 import subprocess
 import sys
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
-from common import memory_mib
 from harness.nodes import NO_SPLITS_BY_SIZE, Cluster, attempts
-from storms import conclude
+from storms import conclude, peak_mib
 
 # The load program creates its users over a few connections, and keeps them at any node.
 GATEWAY = {
@@ -54,7 +53,7 @@ def measure(cluster: Cluster, options: argparse.Namespace) -> dict[str, float]:
         "elections": total(cluster, "elections_total") - elections,
         "shed": total(cluster, "shed_total"),
         "overloaded_nodes": total(cluster, "overloaded"),
-        "peak_mib": max(memory_mib(node.pid, "VmHWM") for node in cluster.running.values()),
+        "peak_mib": peak_mib(cluster),
     }
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Chooses the build for scripts/chaos and scripts/simulate. Example: source scripts/fault-suite.sh
+# Chooses the build for scripts/chaos and scripts/simulate. Example: source scripts/parts/fault-suite.sh
 set -euo pipefail
-root="$(dirname "$(dirname "$(realpath "${BASH_SOURCE[0]}")")")"
+root="$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")"
 suite="$(basename "$(realpath "$0")")"
 # The programs may lie outside the checkout, and run in the user's folder.
 export ROOKERY_PLANS="$root/ChaosTests/Plans"

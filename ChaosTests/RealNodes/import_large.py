@@ -1,7 +1,7 @@
 """Imports a large export into three nodes, and fails if it misses its bound.
 
-usage: python3 Tests/Loads/import_large.py time [MESSAGES]      Slack's zip file, within a minute
-       python3 Tests/Loads/import_large.py memory [MEGABYTES]   one chat of Telegram, within 500 MB
+usage: import_large.py time [MESSAGES]      Slack's zip file, within a minute
+       import_large.py memory [MEGABYTES]   one chat of Telegram, within 500 MB
 
 The defaults are a million messages and 1,000 MB. The run for memory kills its first import.
 Run it on a quiet machine.
@@ -16,7 +16,7 @@ import sys
 import time
 import zipfile
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
 from harness.nodes import Cluster
 

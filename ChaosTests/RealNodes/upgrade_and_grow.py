@@ -10,7 +10,7 @@ import shutil
 import sys
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
 from harness import nodes
 from harness.chatting import ChatCluster

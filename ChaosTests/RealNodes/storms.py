@@ -1,11 +1,11 @@
-"""What the checks of overload share: what the log says of leaders and fences, and a verdict."""
+"""What the checks of overload share: elections and fences in the log, memory, and a verdict."""
 
 import json
 import pathlib
 import sys
 from typing import Any
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
 from harness.nodes import Cluster, attempts
 
@@ -48,6 +48,12 @@ def elections(events: list[Event]) -> list[Event]:
 
 def fences(events: list[Event]) -> list[Event]:
     return [event for event in events if event["event"] == "node.fenced"]
+
+
+def peak_mib(cluster: Cluster) -> float:
+    """The most resident memory that any running node has had."""
+    files = [pathlib.Path(f"/proc/{node.pid}/status") for node in cluster.running.values()]
+    return max(int(file.read_text().split("VmHWM:")[1].split()[0]) for file in files) / 1024
 
 
 def conclude(figures: dict[str, float], verdicts: dict[str, bool]) -> None:

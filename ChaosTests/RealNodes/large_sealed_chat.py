@@ -1,6 +1,6 @@
 """Takes one sealed chat through its hard cases with mls-rs, while leaders are killed.
 
-It runs the program of the manual's page "Sealed chats", and needs `scripts/test-packages`.
+It runs the program of the manual's page "Sealed chats", and needs `scripts/test packages`.
 """
 
 import argparse
@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Manual"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Manual"))
 
 from manual import url
 from test_sealed_chats import MEMBERSHIP_GROUP, MESSAGE_GROUP, leader, load_program

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lets a script run its parts side by side, and prints their times. Example: source scripts/parts.sh
+# Lets a script run its parts side by side, and prints their times. Example: source scripts/parts/parts.sh
 #
 #   start_part NAME COMMAND...   runs in the background, with its output in $part_logs
 #   run_part NAME COMMAND...     shows its output, and waits for it

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lets scripts/build share its work between checkouts. Example: source scripts/build-cache.sh
+# Lets scripts/build share its work between checkouts. Example: source scripts/parts/build-cache.sh
 #
 # The folder in $ROOKERY_CACHE has:
 #

@@ -14,12 +14,11 @@ import subprocess
 import sys
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Tests/Nodes"))
 
-from common import memory_mib
 from harness.nodes import NO_SPLITS_BY_SIZE
 from load_shedding import GATEWAY, MEMORY_MIB_MAXIMUM
-from storms import WatchedCluster, conclude, elections, fences
+from storms import WatchedCluster, conclude, elections, fences, peak_mib
 
 VOTERS_COUNT, GATEWAYS_COUNT = 3, 2
 MESSAGE_GROUP = 100
@@ -78,7 +77,7 @@ def measure(cluster: SlowCluster, options: argparse.Namespace) -> dict[str, floa
     return figures | {
         "elections": len(elections(events)),
         "fences": len(fences(events)),
-        "peak_mib": max(memory_mib(node.pid, "VmHWM") for node in cluster.running.values()),
+        "peak_mib": peak_mib(cluster),
     }
 
 
