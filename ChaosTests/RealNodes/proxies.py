@@ -1,6 +1,6 @@
 """Tries the manual's nginx, HAProxy and Caddy before real nodes. Skips those that are missing.
 
-The configurations come from Manual/deployment.md, with other addresses, ports and paths.
+The configurations come from Manual/proxy.md, with other addresses, ports and paths.
 
 usage: python3 -B ChaosTests/RealNodes/proxies.py [nginx] [haproxy] [caddy]
 """
@@ -78,7 +78,7 @@ class Proxy:
                     break
 
     def configuration(self, nodes):
-        page = (ROOT / "Sources/Manual/deployment.md").read_text()
+        page = (ROOT / "Sources/Manual/proxy.md").read_text()
         (text,) = re.findall(rf"```{self.name}\n(.*?)```", page, re.DOTALL)
         changes = {
             "listen 443": f"listen 127.0.0.1:{self.port}",

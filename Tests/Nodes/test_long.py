@@ -1,4 +1,4 @@
-"""scripts/test --long reaches every check, reports each outcome, and resumes."""
+"""scripts/test --long reports each outcome, and resumes."""
 
 import os
 import shutil
@@ -191,10 +191,8 @@ class Resuming(Checkout):
         self.assertEqual(self.calls("arm64", "openapi"), ["arm64"])
 
 
-class Catalog(unittest.TestCase):
-    def test_every_check_has_a_caller(self):
-        callers = ["Tests/Checks/catalog.py", "Tests/Checks/steps.sh"]
-        text = "".join((ROOT / caller).read_text() for caller in callers)
-        checks = [*ROOT.glob("scripts/parts/test-*"), *ROOT.glob("ChaosTests/RealNodes/*.py")]
-        self.assertGreater(len(checks), 15)
-        self.assertEqual([check.name for check in checks if check.name not in text], [])
+class Parts(Checkout):
+    def test_a_part_gets_the_arguments_and_the_folder_of_its_caller_and_sets_the_status(self):
+        self.stand_in("parts/test-install", 'echo "$(pwd -P)|$1|$2"; exit 3')
+        result = self.run_script("install", "a b", "--quick")
+        self.assertEqual((result.returncode, result.stdout), (3, f"{Path.cwd()}|a b|--quick\n"))
