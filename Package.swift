@@ -338,7 +338,7 @@ for (offset, user) in modules.enumerated() {
 /// The client library uses these modules only on Linux.
 let linuxModules: Set<String> = ["CSystem", "SystemIO"]
 
-/// `ROOKERY_PORTABLE` builds the library on Linux as for other systems, see scripts/test portable.
+/// `ROOKERY_PORTABLE` builds the library on Linux as for other systems: `scripts/test portable`.
 /// `Gateway` is left out too, because only one comparison in the tests needs that large module.
 let isPortable = Context.environment["ROOKERY_PORTABLE"] != nil
 let omitted: Set<String> = isPortable ? linuxModules.union(["Gateway"]) : []

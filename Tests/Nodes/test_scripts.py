@@ -14,6 +14,7 @@ import catalog
 
 PARTS = ROOT / "scripts/parts"
 REAL_NODES = set(ROOT.glob("ChaosTests/RealNodes/*.py"))
+HAS_PACKAGES = (ROOT / ".build/python/h2").exists()
 PATH = re.compile(r"(?<![\w/.-])(?:scripts|Tests|ChaosTests|\.ci)/[\w/.+*-]*[\w*]")
 PART_CALL = re.compile(r"scripts/(test|bench) ([a-z]\w*)")
 
@@ -51,17 +52,17 @@ class Catalog(unittest.TestCase):
         # The checks of overload import this module.
         self.assertEqual([check.name for check in checks - self.called], ["storms.py"])
 
+    @unittest.skipUnless(HAS_PACKAGES, "needs h2: run scripts/test packages")
     def test_every_long_check_finds_its_imports(self):
         # Each needs a process of its own, or it would profit from the search path of another.
         program = """
-import ast, contextlib, pathlib, sys, unittest
+import ast, pathlib, sys
 file = pathlib.Path(sys.argv[1])
 sys.path[0] = str(file.parent)
 tree = ast.parse(file.read_text())
 while not isinstance(tree.body[-1], ast.Import | ast.ImportFrom):
     tree.body.pop()
-with contextlib.suppress(unittest.SkipTest):
-    exec(compile(tree, file, "exec"), {"__file__": str(file)})
+exec(compile(tree, file, "exec"), {"__file__": str(file)})
 """
         for check in sorted(REAL_NODES):
             with self.subTest(check.name):

@@ -12,7 +12,7 @@ struct PageProgramTests {
         "names the same owners as clusterctl ring owner, by the same epoch",
         .enabled(
             if: PythonProgram.canRun && LiveCluster.program != nil,
-            "needs chatnode beside the tests, and kazoo: run scripts/test packages and scripts/test"
+            "needs chatnode beside the tests (scripts/test), and kazoo (scripts/test packages)"
         ))
     func agrees() throws {
         let cluster = try LiveCluster(nodes: 3)
