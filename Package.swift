@@ -439,8 +439,21 @@ func tests(_ module: Module) -> Target {
         swiftSettings: common + unoptimized + withoutLineTables)
 }
 
+/// Has the linker put the node's hot functions side by side; see CodeLayout.md in `chatnode.docc`.
+func codeLayout(of module: Module) -> [Target] {
+    guard module.name == "chatnode" else { return [] }
+    let (path, list) = ("Sources/Node/CodeLayout", "hot-functions.txt")
+    let flags: [String] = [
+        "-static-stdlib", "-use-ld=lld", "-Xlinker", "--no-export-dynamic",
+        "-Xlinker", "--symbol-ordering-file=\(Context.packageDirectory)/\(path)/\(list)",
+        "-Xlinker", "--no-warn-symbol-ordering",
+    ]
+    let settings: [LinkerSetting] = [.unsafeFlags(flags, .when(configuration: .release))]
+    return [.target(name: "CodeLayout", path: path, exclude: [list], linkerSettings: settings)]
+}
+
 let programs: [Product] = built.filter(\.isProgram).map {
-    .executable(name: $0.name, targets: [$0.name])
+    .executable(name: $0.name, targets: [$0.name] + codeLayout(of: $0).map(\.name))
 }
 let libraries: [Product] = built.filter { $0.name == "ChatClient" }.map {
     .library(name: $0.name, targets: [$0.name])
@@ -472,11 +485,13 @@ let tidyTests: Target = .testTarget(
     swiftSettings: common)
 let testTargets: [Target] = tested.map(tests) + (isWanted("Tidy") ? [tidyTests] : [])
 
+let moduleTargets: [Target] = built.map(target) + built.flatMap(codeLayout)
+
 let package = Package(
     name: "Rookery",
     // For the library `ChatClient`. The programs need Linux.
     platforms: [.iOS(.v18), .macOS(.v15)],
     products: programs + libraries + preloadedProducts,
-    targets: built.map(target) + plugins + preloadedTargets + cTargets + testTargets
+    targets: moduleTargets + plugins + preloadedTargets + cTargets + testTargets
         + (testTargets.isEmpty ? [] : [testSupport])
 )

@@ -25,14 +25,15 @@ CASES = {
 }
 SAMPLES_PER_SECOND = 15_000
 # The hot functions of a case are the fewest that have this share of its samples.
-HOT_SHARE = 0.98
+HOT_SHARE = 0.99
 STALE_SHARE_MAXIMUM = 0.1
 
 
-def function_bytes() -> dict[str, int]:
-    symbols = run("nm", "--defined-only", "--print-size", PROGRAMS / "chatnode")
+def functions() -> list[tuple[str, int]]:
+    """The names and bytes of the node's functions, in the order of their addresses."""
+    symbols = run("nm", "--defined-only", "--print-size", "--numeric-sort", PROGRAMS / "chatnode")
     rows = (line.split() for line in symbols.splitlines())
-    return {row[3]: int(row[1], 16) for row in rows if len(row) == 4 and row[2] in "tTW"}
+    return [(row[3], int(row[1], 16)) for row in rows if len(row) == 4 and row[2] in "tTW"]
 
 
 def sample(cases: str, options: str) -> collections.Counter[str]:
@@ -66,7 +67,7 @@ def write_list() -> None:
     for tool in "perf", "wrk", "openssl":
         if not shutil.which(tool):
             sys.exit(f"the list of hot functions needs {tool}, which is not installed")
-    sizes = function_bytes()
+    sizes = dict(functions())
     hot = (hot_functions(sample(cases, options), sizes) for cases, options in CASES.items())
     names = dict.fromkeys(name for group in hot for name in group)
     LIST.write_text("".join(f"{name}\n" for name in names))
@@ -78,14 +79,19 @@ def write_list() -> None:
 
 def check_list() -> None:
     names = LIST.read_text().split()
-    stale = set(names) - function_bytes().keys()
+    places = {name: place for place, (name, _) in enumerate(functions())}
+    stale = set(names) - places.keys()
     print(f"{len(stale):,} of the {len(names):,} hot functions no longer exist")
     if len(stale) >= STALE_SHARE_MAXIMUM * len(names):
-        sys.exit("that is a tenth or more; scripts/bench --layout writes a new list")
+        sys.exit("that is a tenth or more; scripts/bench layout writes a new list")
+    # Aliases lie among them, so the hot functions take more places than the list has.
+    found = [places[name] for name in names if name in places]
+    if max(found) - min(found) > len(places) / 2:
+        sys.exit("the hot functions are scattered, so the linker has not used the list")
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser("scripts/bench --layout", description=__doc__)
+    parser = argparse.ArgumentParser("scripts/bench layout", description=__doc__)
     parser.add_argument("--check", action="store_true", help="only fail if the list is stale")
     if parser.parse_args().check:
         check_list()
