@@ -5,7 +5,6 @@ It samples the built release with perf under several loads, for about three minu
 
 import argparse
 import collections
-import pathlib
 import shutil
 import sys
 import tempfile
@@ -40,9 +39,9 @@ def sample(cases: str, options: str) -> collections.Counter[str]:
     say(f"sampling {cases}")
     record = f"perf record --no-buildid --event cpu-clock:u --freq {SAMPLES_PER_SECOND}".split()
     report = "perf report --quiet --no-demangle --dsos chatnode --fields sample,symbol".split()
-    load = f"--built --only rookery --rounds 1 --warm-up 1 {options}".split()
+    load = f"--built --only rookery --rounds 1 --warm-up 1 {options} --cases".split()
     with tempfile.TemporaryDirectory() as folder:
-        run(*record, "--output", "data", ROOT / "scripts/bench", *load, "--cases", cases, cwd=folder)
+        run(*record, "--output", "data", ROOT / "scripts/bench", *load, cases, cwd=folder)
         lines = run(*report, "--input", "data", cwd=folder).splitlines()
     counts: collections.Counter[str] = collections.Counter()
     for row in filter(None, map(str.split, lines)):

@@ -1,5 +1,6 @@
 """What a node writes when it crashes."""
 
+import os
 import signal
 import unittest
 
@@ -9,8 +10,8 @@ from harness.nodes import Cluster
 class CrashReport(unittest.TestCase):
     def test_it_names_the_functions_of_the_node(self):
         with Cluster(1) as cluster:
+            # Looking up the lines would take many seconds.
+            cluster.environment = lambda _: os.environ | {"SWIFT_BACKTRACE": "symbolicate=fast"}
             cluster.start()
-            node = cluster.running.pop(0)
-            node.send_signal(signal.SIGABRT)
-            node.wait(300)
-            self.assertIn("NodeShell.run()", cluster.log())
+            cluster.running[0].send_signal(signal.SIGABRT)
+            cluster.await_line("NodeShell.run()")
