@@ -1,4 +1,4 @@
-"""Prints the README's table from the medians of `chatbench --json compare` on standard input."""
+"""Prints a summary of the medians that `chatbench --json compare` gives on standard input."""
 
 import dataclasses
 import json
