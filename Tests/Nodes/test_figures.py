@@ -33,13 +33,13 @@ class Tables(unittest.TestCase):
                 self.assertTrue("/" not in word or (ROOT / word).exists(), word)
 
     def test_figures_are_rounded_to_significant_digits(self):
-        for value, text in {38_455: "38,000", 996: "1,000", 0.114: "0.11", 0: "0"}.items():
+        for value, text in {38_455: "38,000", 996: "1,000", 0.114: "0.11", 6: "6.0", 0: "0"}.items():
             self.assertEqual(pages.rounded(value, 2), text)
 
     def test_a_target_is_judged_before_rounding(self):
         for ours, bound, cells in [
-            (1.999, {"at_least": 2}, ["2", "≥ 2, **missed**"]),
-            (2, {"at_least": 2}, ["2", "≥ 2, met"]),
+            (1.999, {"at_least": 2}, ["2.0", "≥ 2, **missed**"]),
+            (2, {"at_least": 2}, ["2.0", "≥ 2, met"]),
             (0.81, {"at_most": 0.8}, ["0.81", "≤ 0.8, **missed**"]),
             (0.79, {"at_most": 0.8}, ["0.79", "≤ 0.8, met"]),
         ]:
@@ -61,12 +61,30 @@ class Outputs(unittest.TestCase):
 
     def test_the_overhead_is_read_from_the_total_of_each_role(self):
         with contextlib.redirect_stdout(io.StringIO()) as output:
+            small = {"instructions": 2e7, "frames": 0, "memory": 3}
+            overhead.print_row("sessions of 20 nodes", small | {"frames": 999})
             for role, frames in ("learner", 1000), ("leader", 2000):
                 print(f"\noverhead of a {role} of g0")
-                overhead.print_row("sessions", {"instructions": 1, "frames": 2, "memory": 3})
+                for part in *overhead.growth(small, small, small, small), "sessions":
+                    overhead.print_row(part, small)
                 overhead.print_row("all", {"instructions": 2e8, "frames": frames, "memory": 5e6})
         figures = measuring.summarize("overhead", ROWS["overhead"].read(output.getvalue()))
-        self.assertEqual(list(figures.values()), [[11.6], [13.2], [1000], [5e6]])
+        self.assertEqual(list(figures.values()), [[1], [1], [1], [11.6], [13.2], [1000], [5e6]])
+
+    def test_an_object_is_found_between_other_lines(self):
+        output = 'filling\n{\n  "case": "direct",\n  "ops_s": 2.5\n}\nok: no election\n'
+        self.assertEqual(outputs.json_object(output), {"ops_s": [2.5]})
+
+    def test_each_fault_must_have_taken_effect(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+        def read(*faults):
+            (folder / "report.json").write_text(json.dumps({"faults": faults}))
+            return outputs.fault_pauses(f"Report:  {folder}/report.html\n")
+
+        fault = {"do": "isolate", "took_effect": True, "longest_pause_ns": 5e8}
+        self.assertEqual(read(fault, fault), {"isolate_ms": [500, 500]})
+        self.assertRaises(results.Failure, read, fault, fault | {"took_effect": False})
 
 
 class Command(unittest.TestCase):
@@ -108,6 +126,10 @@ class Command(unittest.TestCase):
         self.assertRegex(readme, r"\| 0\.78 s \|.*\| 9\.9; ")
         self.assertIn("| 0.888 s | `kill`, 9.9 |", measurements)
         self.assertIn(f"`{ROWS['kill'].command}` | 0123456789ab |", measurements)
+
+    def test_a_program_without_a_commit_is_not_measured(self):
+        self.script(".build/release/chatnode", "echo 'chatnode 9.9 (commit unknown)'")
+        self.assertIn("names no commit", self.bench("--figures kill --built", 1))
 
     def test_a_trial_records_nothing(self):
         self.script("scripts/chaos", self.GAP)

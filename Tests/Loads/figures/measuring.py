@@ -18,7 +18,7 @@ from postgres import find_programs
 
 from .lines import figures_of
 from .outputs import Runs
-from .results import ROOT, Failure, Result
+from .results import FILE, ROOT, Failure, Result
 from .rows import Row
 
 IDLE_SHARE_MINIMUM = 0.85
@@ -44,9 +44,15 @@ def peer_version(peer: str) -> str:
 def version_and_commit() -> tuple[str, str]:
     """Asks the program, which may be older than the checkout."""
     text = run(PROGRAMS / "chatnode", "--version").strip()
-    if not (found := re.fullmatch(r"chatnode (\S+) \(commit (.+)\)", text)):
+    if not (found := re.fullmatch(r"chatnode (\S+) \(commit ([0-9a-f]{8,})\)", text)):
         raise Failure(f'"{text}" names no commit: build it with scripts/build in a git checkout')
-    return found[1], found[2]
+    return found[1], found[2] + (", with local changes" if has_local_changes() else "")
+
+
+def has_local_changes() -> bool:
+    """Pages and the data file do not count, because each run changes them."""
+    words = ["git", "status", "--porcelain", "-uno", ":!*.md", f":!{FILE.relative_to(ROOT)}"]
+    return (ROOT / ".git").exists() and bool(run(*words, cwd=ROOT))
 
 
 def is_idle_for_a_second() -> bool:

@@ -6,6 +6,8 @@ import pathlib
 import re
 from collections.abc import Callable
 
+from .results import Failure
+
 Runs = dict[str, list[float]]
 Reader = Callable[[str], Runs]
 
@@ -31,8 +33,9 @@ def fault_pauses(output: str) -> Runs:
     runs: Runs = collections.defaultdict(list)
     for folder in re.findall(r"(/.*)/report\.html", output)[-1:]:
         for fault in json.loads(pathlib.Path(folder, "report.json").read_text())["faults"]:
-            if fault["took_effect"] and fault["longest_pause_ns"] is not None:
-                runs[f"{fault['do']}_ms"].append(fault["longest_pause_ns"] / 1e6)
+            if not fault["took_effect"] or fault["longest_pause_ns"] is None:
+                raise Failure(f"a fault {fault['do']} took no effect, or met no probe")
+            runs[f"{fault['do']}_ms"].append(fault["longest_pause_ns"] / 1e6)
     return dict(runs)
 
 

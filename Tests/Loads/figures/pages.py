@@ -22,8 +22,10 @@ README_PEERS = {
 
 
 def rounded(value: float, digits: int) -> str:
-    """Rounds to significant digits. It adds no zeros after the point, which might be unmeasured."""
-    return f"{float(f'{value:.{digits}g}'):,f}".rstrip("0").rstrip(".")
+    """Rounds to significant digits. It pads to only two, since older results have no more."""
+    number = float(f"{value:.{digits}g}")
+    text = f"{number:,f}".rstrip("0").rstrip(".")
+    return f"{number:#.2g}" if len(text.lstrip("0.")) == 1 else text
 
 
 def median_text(line: Line, figure: str, results: Results, digits: int) -> str:

@@ -29,14 +29,14 @@ def bench(cases: str, rounds: int, seconds: int, *peers: str, trial: str = "") -
 def kills(how: str) -> Row:
     command = f"scripts/chaos --built kills --kills 15 --rate 1500 --how {how}"
     read = phrases(median_ms="that leader.*median # ms", longest_ms="that leader.*longest # ms")
-    return Row(command, read, "--kills 1 --rate 100", program="chaos")
+    return Row(command, read, "--kills 1 --rate 100", program="chaos", conditions="15 times")
 
 
 ROWS = {
     "sends": bench("16x16_any", 5, 2, "etcd", "nats"),
     "single": bench("1x1", 3, 2, "etcd", "nats"),
     "batches": bench("16x128_any", 3, 3, "nats"),
-    "direct": bench("direct", 1, 8, "ejabberd", "nats", trial="--connections 200"),
+    "direct": bench("direct", 3, 5, "ejabberd", "nats", trial="--connections 200"),
     "direct_busy": bench("direct_busy", 3, 5, "nats", trial="--connections 2000"),
     "idle": bench("idle", 1, 10, "ejabberd", "nats", trial="--connections 600"),
     "groups": bench('"group1000 group1000_read"', 1, 5),
@@ -48,7 +48,7 @@ ROWS = {
         "scripts/chaos --built Tests/Loads/figures/silent_leaders.json5",
         fault_pauses,
         program="chaos",
-        conditions="median of five losses",
+        conditions="median of five; may be up to 0.25 s too low",
     ),
     "regions": Row("scripts/chaos --built lost_region", fault_pauses, program="chaos"),
     "history": Row(
@@ -74,6 +74,9 @@ ROWS = {
     "overhead": Row(
         "scripts/costs --built --overhead",
         phrases(
+            nodes_pct=r"^200 nodes with .* #%",
+            groups_pct=r"further groups .* #%",
+            sessions_pct=r"^sessions  .* #%",
             average_pct=r"overhead of a learner(?s:.*?)^all .* #%",
             leader_pct=r"overhead of a leader(?s:.*?)^all .* #%",
             average_frames=r"overhead of a learner(?s:.*?)^all +\S+ +([\d,]+)",
