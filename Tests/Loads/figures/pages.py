@@ -22,10 +22,10 @@ README_PEERS = {
 
 
 def rounded(value: float, digits: int) -> str:
-    """Rounds to significant digits. It pads to only two, since older results have no more."""
+    """Rounds to significant digits. It writes 6.0, but not 0.70: that zero may be unmeasured."""
     number = float(f"{value:.{digits}g}")
     text = f"{number:,f}".rstrip("0").rstrip(".")
-    return f"{number:#.2g}" if len(text.lstrip("0.")) == 1 else text
+    return f"{number:#.2g}" if len(text) == 1 and number else text
 
 
 def median_text(line: Line, figure: str, results: Results, digits: int) -> str:
