@@ -440,6 +440,7 @@ func tests(_ module: Module) -> Target {
 }
 
 /// Has the linker put the node's hot functions side by side; see CodeLayout.md in `chatnode.docc`.
+/// scripts/package repeats these flags. Without `--no-export-dynamic`, unused code would stay.
 func codeLayout(of module: Module) -> [Target] {
     guard module.name == "chatnode" else { return [] }
     let (path, list) = ("Sources/Node/CodeLayout", "hot-functions.txt")

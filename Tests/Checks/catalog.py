@@ -222,7 +222,7 @@ def client_parts() -> Iterator[Part]:
 
 def platform_parts() -> Iterator[Part]:
     yield long("swift-test", 'plain "swift build" and "swift test"', "swift test", (PLAIN,))
-    layout = "scripts/bench layout --built --check"
+    layout = "need nm; scripts/bench layout --built --check"
     yield long("layout", "the hot functions still exist, side by side", layout, (RELEASE,))
     yield long("arm64", "the checksum in an emulator", "scripts/test arm64", ())
     yield long("installation", "the package on bare systems", "test_installation", (DEBIAN,))

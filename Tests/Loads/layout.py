@@ -26,13 +26,18 @@ SAMPLES_PER_SECOND = 15_000
 # The hot functions of a case are the fewest that have this share of its samples.
 HOT_SHARE = 0.99
 STALE_SHARE_MAXIMUM = 0.1
+PAGE_BYTES = 4096
+SPREAD_MAXIMUM = 1.5
 
 
-def functions() -> list[tuple[str, int]]:
-    """The names and bytes of the node's functions, in the order of their addresses."""
-    symbols = run("nm", "--defined-only", "--print-size", "--numeric-sort", PROGRAMS / "chatnode")
-    rows = (line.split() for line in symbols.splitlines())
-    return [(row[3], int(row[1], 16)) for row in rows if len(row) == 4 and row[2] in "tTW"]
+def function_addresses() -> dict[str, range]:
+    symbols = run("nm", "--defined-only", "--print-size", "--radix=d", PROGRAMS / "chatnode")
+    rows = (row for row in map(str.split, symbols.splitlines()) if len(row) == 4)
+    return {
+        name: range(int(start), int(start) + int(size))
+        for start, size, kind, name in rows
+        if kind in "tTW"
+    }
 
 
 def sample(cases: str, options: str) -> collections.Counter[str]:
@@ -63,35 +68,35 @@ def hot_functions(samples: collections.Counter[str], sizes: dict[str, int]) -> l
 
 
 def write_list() -> None:
-    for tool in "perf", "wrk", "openssl":
+    for tool in "nm", "perf", "wrk", "openssl":
         if not shutil.which(tool):
             sys.exit(f"the list of hot functions needs {tool}, which is not installed")
-    sizes = dict(functions())
+    sizes = {name: len(addresses) for name, addresses in function_addresses().items()}
     hot = (hot_functions(sample(cases, options), sizes) for cases, options in CASES.items())
     names = dict.fromkeys(name for group in hot for name in group)
     LIST.write_text("".join(f"{name}\n" for name in names))
-    # SwiftPM does not know that the program depends on the list.
-    (PROGRAMS / "chatnode").unlink()
     kibibytes = sum(sizes[name] for name in names) // 1024
     print(f"wrote {len(names):,} functions of {kibibytes:,} KiB; scripts/build links them")
 
 
 def check_list() -> None:
     names = LIST.read_text().split()
-    places = {name: place for place, (name, _) in enumerate(functions())}
-    stale = set(names) - places.keys()
+    addresses = function_addresses()
+    stale = set(names) - addresses.keys()
     print(f"{len(stale):,} of the {len(names):,} hot functions no longer exist")
     if len(stale) >= STALE_SHARE_MAXIMUM * len(names):
         sys.exit("that is a tenth or more; scripts/bench layout writes a new list")
-    # Aliases lie among them, so the hot functions take more places than the list has.
-    found = [places[name] for name in names if name in places]
-    if max(found) - min(found) > len(places) / 2:
-        sys.exit("the hot functions are scattered, so the linker has not used the list")
+    hot = [addresses[name] for name in names if name in addresses]
+    pages = {address // PAGE_BYTES for function in hot for address in function}
+    spread = len(pages) * PAGE_BYTES / sum(map(len, hot))
+    print(f"the others touch {len(pages):,} pages, which is {spread:.2f} times their size")
+    if spread > SPREAD_MAXIMUM:
+        sys.exit("they are scattered; build the release with scripts/build")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser("scripts/bench layout", description=__doc__)
-    parser.add_argument("--check", action="store_true", help="only fail if the list is stale")
+    parser.add_argument("--check", action="store_true", help="fail if the list is stale or unused")
     if parser.parse_args().check:
         check_list()
     else:

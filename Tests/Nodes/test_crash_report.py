@@ -14,4 +14,6 @@ class CrashReport(unittest.TestCase):
             cluster.environment = lambda _: os.environ | {"SWIFT_BACKTRACE": "symbolicate=fast"}
             cluster.start()
             cluster.running[0].send_signal(signal.SIGABRT)
-            cluster.await_line("NodeShell.run()")
+            # The report's last line. Its writer would hang if the node were killed earlier.
+            cluster.await_line("Backtrace took")
+            self.assertIn("NodeShell.run()", cluster.log())
