@@ -157,10 +157,16 @@ let modules: [Module] = [
             "Placement", "ChatTypes", "Settings", "Base",
         ]),
     Module(
-        name: "Gateway", subject: .edge, kind: .pure,
+        name: "ClientOperations", subject: .edge, kind: .pure,
         uses: [
             "ClusterRequests", "MessageWire", "MembershipWire", "ChatWire", "HTTPWire",
-            "Credentials", "Placement", "PushWire", "ChatSchema", "ChatTypes", "Base", "Settings",
+            "Credentials", "PushWire", "ChatSchema", "ChatTypes", "Base", "Settings",
+        ]),
+    Module(
+        name: "Gateway", subject: .edge, kind: .pure,
+        uses: [
+            "ClientOperations", "ClusterRequests", "MessageWire", "MembershipWire", "ChatWire",
+            "HTTPWire", "Credentials", "Placement", "ChatTypes", "Base", "Settings",
         ], testUses: ["Membership", "Messages"]),
 
     Module(
@@ -169,7 +175,7 @@ let modules: [Module] = [
     Module(
         name: "ChatClient", subject: .clients, kind: .io,
         uses: ["ClientCore", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base"],
-        servesClients: true, testUses: ["Gateway", "Credentials"], testFiles: ["Folders"]),
+        servesClients: true, testUses: ["ClientOperations", "Credentials"], testFiles: ["Folders"]),
     Module(
         name: "WebClient", subject: .clients, kind: .pure, uses: ["Base"], optimization: .size,
         embedsFiles: true),
@@ -208,7 +214,7 @@ let modules: [Module] = [
         name: "ClusterNode", subject: .node, kind: .pure,
         uses: [
             "NodeRoster", "EntryDelivery", "CrossGroup", "NodeReplicas", "Hooks", "Gateway",
-            "Replication",
+            "ClientOperations", "Replication",
             "HistoryStorage", "Peering", "Controller", "CoordinationService", "Coordination",
             "Messages", "Membership", "ClusterRequests", "MessageWire", "MembershipWire",
             "AdminWire", "HTTPWire", "PushWire", "ZooKeeperWire", "Placement", "Credentials",
@@ -227,7 +233,8 @@ let modules: [Module] = [
         uses: [
             "ClusterNode", "Configuration", "Hooks", "Gateway", "HTTPWire", "HistoryStorage",
             "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
-            "CSystem", "ChatSchema", "ChatWire", "Peering", "S3Client", "Base", "Settings",
+            "CSystem", "ChatSchema", "ChatWire", "Peering", "S3Client", "ClientOperations", "Base",
+            "Settings",
         ], isProgram: true,
         testUses: [
             "NodeRoster", "Raft", "Controller", "CoordinationService", "ZooKeeperWire",
@@ -267,7 +274,7 @@ let modules: [Module] = [
         name: "simulate", subject: .faultSuites, kind: .test,
         uses: [
             "FaultTesting", "ClusterNode", "NodeRoster", "Backup", "Hooks", "Gateway",
-            "Replication", "Messages",
+            "ClientOperations", "Replication", "Messages",
             "HistoryStorage", "Peering", "CoordinationService", "ClientCore", "Configuration",
             "Coordination", "MessageWire", "AdminWire", "ChatWire", "HTTPWire", "ZooKeeperWire",
             "Placement", "Raft", "LogStorage", "PushWire", "Credentials", "ChatTypes", "Base",
@@ -339,9 +346,9 @@ for (offset, user) in modules.enumerated() {
 let linuxModules: Set<String> = ["CSystem", "SystemIO"]
 
 /// `ROOKERY_PORTABLE` builds the library on Linux as for other systems, see scripts/test-portable.
-/// `Gateway` is left out too, because only one comparison in the tests needs that large module.
+/// `ClientOperations` is left out too, because only one comparison in the tests needs it.
 let isPortable = Context.environment["ROOKERY_PORTABLE"] != nil
-let omitted: Set<String> = isPortable ? linuxModules.union(["Gateway"]) : []
+let omitted: Set<String> = isPortable ? linuxModules.union(["ClientOperations"]) : []
 
 func dependencies(_ names: [String]) -> [Target.Dependency] {
     names.filter { !omitted.contains($0) }.map {

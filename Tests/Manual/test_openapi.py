@@ -133,7 +133,8 @@ class OpenAPI(unittest.TestCase):
         for name in coded.keys() & schemas.keys():
             described = self.description.members(schemas[name], depth=1)
             self.assertEqual(coded[name] - described, REFUSED.get(name, set()), name)
-        reports = [one for one in declarations("Edge/Gateway/Apps") if one[0] == "ReportedEntry"]
+        operations = declarations("Edge/ClientOperations")
+        reports = [one for one in operations if one[0] == "ReportedEntry"]
         senders = [*declarations("Edge/Hooks"), *declarations("Edge/Gateway/Notices"), *reports]
         hooks = "".join(source for _, source in senders)
         self.assertEqual(
@@ -143,7 +144,7 @@ class OpenAPI(unittest.TestCase):
 
     def test_contracts_have_what_their_operations_read_and_answer(self) -> None:
         found = set()
-        for name, source in declarations("Edge/Gateway"):
+        for name, source in declarations("Edge/ClientOperations"):
             if not re.match(r": Operation\b", source):
                 continue
             with self.subTest(name):

@@ -1,10 +1,11 @@
 import Base
 import ChatTypes
-import ChatWire
+public import ChatWire
+public import MembershipWire
 
 /// The method and the path of an operation, and who may use it.
-struct Endpoint: Sendable {
-    enum Access: Sendable { case anyone, user }
+public struct Endpoint: Sendable {
+    public enum Access: Sendable { case anyone, user }
 
     /// Whether a server key may make the call on behalf of a user.
     enum KeyAccess: Sendable {
@@ -21,15 +22,17 @@ struct Endpoint: Sendable {
     let segments: [Bytes]
     /// The indices of the segments that are `{id}` or `{key}`.
     private let idPositions: [Int]
-    let access: Access
+    public let access: Access
     let onBehalf: KeyAccess
+    /// The first cluster format that has the call.
+    private let firstFormat: ClusterFormat
     /// Without this parameter in the query, the endpoint does not match.
     let requiredParameter: StaticString?
 
     /// `onBehalf` has no default, so that each new endpoint must say what a key needs.
     init(
         _ route: String, _ access: Access, onBehalf: KeyAccess,
-        requiring requiredParameter: StaticString? = nil
+        since firstFormat: ClusterFormat = .first, requiring requiredParameter: StaticString? = nil
     ) {
         self.route = route
         let parts = Bytes(route).split(at: UInt8(ascii: " "), maximum: 2)
@@ -39,6 +42,7 @@ struct Endpoint: Sendable {
             \.offset)
         self.access = access
         self.onBehalf = onBehalf
+        self.firstFormat = firstFormat
         self.requiredParameter = requiredParameter
     }
 
@@ -52,5 +56,27 @@ struct Endpoint: Sendable {
             guard segments[index] == path[index] else { return nil }
         }
         return idPositions.map { path[$0] }
+    }
+
+    /// Until an upgrade is finished, all nodes answer a new call as the previous release does.
+    func requireAvailable(in format: ClusterFormat) throws(ErrorReport) {
+        guard format >= firstFormat else { throw .unknownOperation(route) }
+    }
+
+    /// Refuses a key that may not make this call on behalf of this user.
+    public func checkRights(of key: ServerKey, for subject: KeySubject) throws(ErrorReport) {
+        guard case .needs(let right) = onBehalf else {
+            throw ErrorReport(.notAllowed, "no key may make this call on behalf of a user")
+        }
+        guard key.rights.contains(right) else { throw .lacking(right) }
+        switch subject {
+        case .active: break
+        case .disabled:
+            guard right != .write, right != .members else {
+                throw ErrorReport(MembershipRefusal.disabled)
+            }
+        case .missing: throw ErrorReport(.notFound, "On-Behalf-Of: user not found")
+        case .otherBot: throw ErrorReport(.notAllowed, "On-Behalf-Of: is the bot of another key")
+        }
     }
 }

@@ -1,8 +1,9 @@
-import Base
-import ChatWire
+public import Base
+public import ChatWire
+public import HTTPWire
 
 /// The result of a request, before it becomes an HTTP response or a frame.
-enum OperationResult: Hashable, Sendable {
+public enum OperationResult: Hashable, Sendable {
     case sent(SendReceipt)
     /// An encoded `EntryPage` or `ConversationPage`.
     case page(Bytes)
@@ -14,10 +15,15 @@ enum OperationResult: Hashable, Sendable {
     /// A success in which some fields of the request have not taken effect. See `ignoring`.
     indirect case partial(OperationResult, IgnoredFields)
 
-    static let noContent = OperationResult.body(status: 204, Bytes())
+    /// Of each HTTP response with a `document`.
+    public static let documentHeaders: HTTPHeaders = [
+        "Content-Type": "application/json", "Cache-Control": "no-store",
+        "X-Content-Type-Options": "nosniff",
+    ]
+    public static let noContent = OperationResult.body(status: 204, Bytes())
 
     /// This result, also naming these fields as ignored. A refusal names none.
-    func ignoring(_ fields: [String]) -> OperationResult {
+    public func ignoring(_ fields: [String]) -> OperationResult {
         if case .refused = self { return self }
         guard !fields.isEmpty else { return self }
         var (result, ignored) = (self, IgnoredFields())
@@ -27,7 +33,7 @@ enum OperationResult: Hashable, Sendable {
     }
 
     /// The refresh token for a cookie.
-    var cookie: Bytes? {
+    public var cookie: Bytes? {
         switch self {
         case .signedIn(_, _, let cookie): cookie
         case .partial(let result, _): result.cookie
@@ -37,7 +43,7 @@ enum OperationResult: Hashable, Sendable {
 
     /// The status and the body of an answer. Frames have no headers, so `ignored` is in this body
     /// even with 204.
-    var document: (status: Int, body: Bytes) {
+    public var document: (status: Int, body: Bytes) {
         switch self {
         case .sent(let receipt): (receipt.isDuplicate ? 200 : 201, receipt.encoded())
         case .page(let page): (200, page)
@@ -48,23 +54,10 @@ enum OperationResult: Hashable, Sendable {
         }
     }
 
-    /// Writes the answer to a frame.
-    func writeFrame(id: FrameID, isCall: Bool, into writer: inout ByteWriter) {
-        switch self {
-        case .refused(let report): ServerFrame.error(id: id, report).encode(into: &writer)
-        case .sent(let receipt) where !isCall:
-            ServerFrame.writeOK(id: id, receipt: receipt, into: &writer)
-        case .page(let page) where !isCall: ServerFrame.writeOK(id: id, page: page, into: &writer)
-        case .sent, .page, .body, .signedIn, .partial:
-            let (status, body) = document
-            ServerFrame.ok(id: id, .called(status: status, body: body.isEmpty ? nil : body))
-                .encode(into: &writer)
-        }
-    }
 }
 
 extension ErrorReport {
-    func encodedDocument() -> Bytes {
+    public func encodedDocument() -> Bytes {
         var writer = ByteWriter(reserving: 128)
         encode(into: &writer)
         return writer.take()

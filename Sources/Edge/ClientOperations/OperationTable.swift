@@ -1,10 +1,13 @@
-import Base
+public import Base
 public import ChatSchema
 import ChatTypes
-import ChatWire
+public import ChatWire
 
 /// All operations of the HTTP API. `call` frames use the same table.
 public enum OperationTable {
+    /// The place of an operation in `endpoints`.
+    public typealias Route = UInt8
+
     static let all: [any Operation.Type] =
         appOperations + accountOperations + profileOperations + chatOperations + readOperations
         + postOperations + accessOperations
@@ -35,14 +38,14 @@ public enum OperationTable {
     /// Longer targets match no operation.
     private static let targetBytesMaximum = 8 << 10
 
-    struct Match: Sendable {
-        let type: any Operation.Type
-        let route: GatewayTraffic.Route
-        let ids: [Bytes]
-        let query: Query
+    public struct Match: Sendable {
+        public let type: any Operation.Type
+        public let route: Route
+        public let ids: [Bytes]
+        public let query: Query
     }
 
-    static func find(method: Bytes, target: Bytes) -> Match? {
+    public static func find(method: Bytes, target: Bytes) -> Match? {
         guard target.count <= targetBytesMaximum else { return nil }
         let parts = target.cut(at: UInt8(ascii: "?"))
         guard parts.before.count >= 4, parts.before.slice(0..<4).equals("/v1/") else { return nil }
@@ -52,7 +55,7 @@ public enum OperationTable {
             guard rows[route].method == method, let ids = rows[route].match(path) else { continue }
             if let name = rows[route].requiredParameter, !query.has(name) { continue }
             return Match(
-                type: all[route], route: GatewayTraffic.Route(route), ids: ids, query: query)
+                type: all[route], route: Route(route), ids: ids, query: query)
         }
         return nil
     }

@@ -38,6 +38,7 @@ public struct UserView: Sendable {
         (request.time, request.format) = (time, format)
         request.identity = Identity(user: user, device: Identity.nobody.device)
         do throws(ErrorReport) {
+            try found.type.endpoint.requireAvailable(in: format)
             var started: any RunningOperation = try found.type.init(request)
             let step = started.start()
             operation = started

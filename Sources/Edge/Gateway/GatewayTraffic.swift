@@ -1,12 +1,11 @@
 public import Base
 import ChatWire
+import ClientOperations
 
 /// What metrics say of clients beyond `GatewayCounters`. Counting a message allocates nothing.
 public struct GatewayTraffic: Sendable {
-    /// The place of an operation in `OperationTable`.
-    typealias Route = UInt8
     /// Pages, probes, unknown paths, and requests that are refused before their path is read.
-    static let otherRoute = Route.max
+    static let otherRoute = OperationTable.Route.max
 
     /// Of accepted messages, without duplicates.
     public internal(set) var sends = Histogram()
@@ -51,7 +50,7 @@ public struct GatewayTraffic: Sendable {
         ErrorCode.allCases.map { ($0.rawValue, $0.status >= 429, refusalCounts[$0] ?? 0) }
     }
 
-    mutating func responded(_ status: Int, on route: Route) {
+    mutating func responded(_ status: Int, on route: OperationTable.Route) {
         responseCounts[Int(route) << 16 | status, default: 0] += 1
     }
 

@@ -1,4 +1,5 @@
 public import Base
+public import ClientOperations
 public import Settings
 
 /// Work for another thread. A password takes about 30 ms of processor time.
@@ -24,4 +25,16 @@ public enum GatewayWorkResult: Hashable, Sendable {
     case messageChecked(CheckResponse)
     /// The worker failed.
     case failed
+}
+
+extension OperationWorkResult {
+    /// Nil if the worker has failed, or has done work that no operation asks for.
+    init?(_ result: GatewayWorkResult) {
+        switch result {
+        case .hashed(let hash): self = .hashed(hash)
+        case .verified(let isRight): self = .verified(isRight)
+        case .checked(let answer): self = .checked(answer)
+        case .posted, .messageChecked, .failed: return nil
+        }
+    }
 }

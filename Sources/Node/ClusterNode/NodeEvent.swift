@@ -1,4 +1,5 @@
 public import Base
+public import ClientOperations
 public import Gateway
 public import HistoryStorage
 public import Hooks

@@ -1,4 +1,5 @@
 import Base
+import ClientOperations
 import Controller
 import CoordinationService
 import Credentials

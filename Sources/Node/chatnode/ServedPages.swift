@@ -1,5 +1,6 @@
 import Base
 import ChatSchema
+import ClientOperations
 import Gateway
 import Manual
 import SystemIO

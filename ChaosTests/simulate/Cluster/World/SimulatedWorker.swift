@@ -1,6 +1,6 @@
 import Base
+import ClientOperations
 import ClusterNode
-import Gateway
 
 /// Does the work of a node's workers at once. The cluster simulates the duration.
 ///

@@ -36,7 +36,7 @@ struct CreateUser: Operation {
 
     func start() -> Step { password.hash(unlike: [request.name, email]) }
 
-    func next(_ result: GatewayWorkResult) -> Step? {
+    func next(_ result: OperationWorkResult) -> Step? {
         guard case .hashed(let hash) = result else { return nil }
         let (name, shown) = (request.name, request.displayName?.asShownName ?? "")
         return .ask(

@@ -14,7 +14,8 @@ extension OperationTable {
 
 /// Sends another code. It needs no proof, because the address was entered with one.
 struct RequestConfirmation: Operation {
-    static let endpoint = Endpoint("POST /v1/users/me/email", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "POST /v1/users/me/email", .user, onBehalf: .needs(.users), since: .fourth)
     static let contract = Contract("requestConfirmation", answers: [204: .nothing])
 
     private let user: UserID
@@ -22,7 +23,6 @@ struct RequestConfirmation: Operation {
     private let isFromApp: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         (user, isFromApp) = (request.user, request.isKey(with: .users))
     }
 
@@ -43,7 +43,8 @@ struct RequestConfirmation: Operation {
 /// It needs the user's token besides the code. So neither a program that opens the links in mails
 /// nor the owner of a mistyped address can confirm it.
 struct ConfirmEmail: Operation {
-    static let endpoint = Endpoint("PUT /v1/users/me/email", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "PUT /v1/users/me/email", .user, onBehalf: .needs(.users), since: .fourth)
     static let contract = Contract(
         "confirmEmail", body: .object("ConfirmationRequest", ["code": .text]),
         answers: [204: .nothing], errors: [.wrongCredentials, .nameTaken])
@@ -53,7 +54,6 @@ struct ConfirmEmail: Operation {
     private let code: AccountCode
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         let text = try request.body(ConfirmationRequest.self).code.filter { !$0.isWhitespace }
         guard let code = AccountCode(text: text) else { throw .wrongMailedCode }
         (user, caller, self.code) = (request.user, request.caller, code)

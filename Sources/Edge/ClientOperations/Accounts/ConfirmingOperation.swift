@@ -27,7 +27,7 @@ struct ConfirmingOperation: RunningOperation {
     }
 
     mutating func start() -> Step { operation.start() }
-    mutating func next(_ result: GatewayWorkResult) -> Step? { operation.next(result) }
+    mutating func next(_ result: OperationWorkResult) -> Step? { operation.next(result) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         guard let result else { return operation.next(answer).map { following($0) } }

@@ -14,7 +14,8 @@ extension OperationTable {
 
 /// Makes a secret for the user's authenticator app. It counts once `EnableFactor` has a code of it.
 struct BeginFactor: Operation, ProvenOperation {
-    static let endpoint = Endpoint("POST /v1/users/me/totp", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "POST /v1/users/me/totp", .user, onBehalf: .needs(.users), since: .fourth)
     static let contract = Contract(
         "beginSecondFactor", body: .proof, isBodyOptional: true,
         answers: [201: .object("FactorSecret", ["secret": .text, "uri": .text])],
@@ -27,7 +28,6 @@ struct BeginFactor: Operation, ProvenOperation {
     private var secret = Bytes()
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         (user, service, check) = (request.user, request.serviceName, try ProofCheck(request))
     }
 
@@ -51,7 +51,8 @@ struct BeginFactor: Operation, ProvenOperation {
 
 /// Turns the second factor on, ends the other log-ins, and shows the recovery codes once.
 struct EnableFactor: Operation, ProvenOperation {
-    static let endpoint = Endpoint("PUT /v1/users/me/totp", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "PUT /v1/users/me/totp", .user, onBehalf: .needs(.users), since: .fourth)
     static let revokesTokens = true
     static let contract = Contract(
         "enableSecondFactor",
@@ -64,7 +65,6 @@ struct EnableFactor: Operation, ProvenOperation {
     private var recoveryCodes: [String] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         let body = try request.body(Proof.self)
         guard let code = body.otp.flatMap(OneTimeCode.init(typed:)) else {
             throw .invalidField("otp", "is missing")
@@ -87,7 +87,8 @@ struct EnableFactor: Operation, ProvenOperation {
 }
 
 struct RemoveFactor: Operation, ProvenOperation {
-    static let endpoint = Endpoint("DELETE /v1/users/me/totp", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/users/me/totp", .user, onBehalf: .needs(.users), since: .fourth)
     static let contract = Contract(
         "removeSecondFactor", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])
@@ -95,7 +96,6 @@ struct RemoveFactor: Operation, ProvenOperation {
     var check: ProofCheck
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         check = try ProofCheck(request)
     }
 

@@ -13,7 +13,8 @@ extension OperationTable {
 }
 
 struct ListIdentities: Operation {
-    static let endpoint = Endpoint("GET /v1/users/me/identities", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/users/me/identities", .user, onBehalf: .needs(.read), since: .fourth)
     static let contract = Contract(
         "listIdentities",
         answers: [200: .object("IdentitiesAnswer", ["identities": .list(.linkedIdentity)])])
@@ -22,7 +23,6 @@ struct ListIdentities: Operation {
     private let seesExternalIDs: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         (user, seesExternalIDs) = (request.user, request.seesExternalIDs)
     }
 
@@ -46,7 +46,8 @@ struct ListIdentities: Operation {
 /// Nothing is merged, or linked by an e-mail address: the holder of that address at any provider
 /// would get the account.
 struct LinkIdentity: Operation {
-    static let endpoint = Endpoint("POST /v1/users/me/identities", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "POST /v1/users/me/identities", .user, onBehalf: .needs(.users), since: .fourth)
     static let contract = Contract(
         "linkIdentity", body: .linkRequest, answers: [201: .linkedIdentity],
         errors: [.wrongCredentials, .nameTaken])
@@ -106,7 +107,7 @@ struct ProvenLink: ProvenOperation {
         linking.next(answer).map(addingProof)
     }
 
-    mutating func resume(_ result: GatewayWorkResult) -> Step? {
+    mutating func resume(_ result: OperationWorkResult) -> Step? {
         linking.next(result).map(addingProof)
     }
 
@@ -118,7 +119,7 @@ struct ProvenLink: ProvenOperation {
 
 struct UnlinkIdentity: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/users/me/identities/{key}", .user, onBehalf: .needs(.users))
+        "DELETE /v1/users/me/identities/{key}", .user, onBehalf: .needs(.users), since: .fourth)
     static let contract = Contract(
         "unlinkIdentity", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])
@@ -127,7 +128,6 @@ struct UnlinkIdentity: Operation, ProvenOperation {
     private let id: String
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         (id, check) = (try request.key(), try ProofCheck(request))
     }
 

@@ -15,7 +15,7 @@ extension OperationTable {
 /// Sends a code for a forgotten password. The answer does not wait for hooks or mail, and is the
 /// same for every name.
 struct RequestResetCode: Operation {
-    static let endpoint = Endpoint("POST /v1/passwords", .anyone, onBehalf: .never)
+    static let endpoint = Endpoint("POST /v1/passwords", .anyone, onBehalf: .never, since: .third)
     static let contract = Contract(
         "requestResetCode", body: .object("ResetCodeRequest", ["name": .accountName]),
         answers: [200: .emptyAnswer])
@@ -24,7 +24,6 @@ struct RequestResetCode: Operation {
     private let isFromApp: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         name = try request.body(ResetCodeRequest.self).name
         isFromApp = request.isKey(with: .users)
     }
@@ -49,7 +48,7 @@ struct RequestResetCode: Operation {
 
 /// Checks the code, hashes the new password, and removes all devices.
 struct ResetPassword: Operation {
-    static let endpoint = Endpoint("PUT /v1/passwords", .anyone, onBehalf: .never)
+    static let endpoint = Endpoint("PUT /v1/passwords", .anyone, onBehalf: .never, since: .third)
     static let revokesTokens = true
     static let contract = Contract(
         "resetPassword",
@@ -63,7 +62,6 @@ struct ResetPassword: Operation {
     private var account: Account?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         let body = try request.body(PasswordResetRequest.self)
         guard let code = AccountCode(text: body.code) else { throw .wrongMailedCode }
         (name, self.code) = (body.name, code)
@@ -89,7 +87,7 @@ struct ResetPassword: Operation {
         }
     }
 
-    func next(_ result: GatewayWorkResult) -> Step? {
+    func next(_ result: OperationWorkResult) -> Step? {
         guard let account, case .hashed(let hash) = result else { return nil }
         let change = AccessChange.resetPassword(
             hash: hash, replacing: PasswordMark(account.hash), codesEnded: account.access.codesEnded
@@ -119,7 +117,7 @@ struct ChangePassword: Operation, ProvenOperation {
 
     func begin() -> Step { check.account.map(new.hash(for:)) ?? .end(.refused(.unexpectedAnswer)) }
 
-    func resume(_ result: GatewayWorkResult) -> Step? {
+    func resume(_ result: OperationWorkResult) -> Step? {
         guard case .hashed(let hash) = result, let account = check.account else { return nil }
         return check.decide(.setPassword(hash: hash, replacing: PasswordMark(account.hash)))
     }
@@ -127,7 +125,8 @@ struct ChangePassword: Operation, ProvenOperation {
 
 /// For a user who logs in at a provider from now on.
 struct RemovePassword: Operation, ProvenOperation {
-    static let endpoint = Endpoint("DELETE /v1/users/me/password", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/users/me/password", .user, onBehalf: .needs(.users), since: .fourth)
     static let revokesTokens = true
     static let contract = Contract(
         "removePassword", body: .proof, isBodyOptional: true, answers: [204: .nothing],
@@ -137,7 +136,6 @@ struct RemovePassword: Operation, ProvenOperation {
     private let user: UserID
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         (user, check) = (request.user, try ProofCheck(request))
     }
 

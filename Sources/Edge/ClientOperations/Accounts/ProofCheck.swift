@@ -41,7 +41,7 @@ struct ProofCheck: Sendable {
     }
 
     /// Nil if the password is right, or the worker has failed.
-    mutating func next(_ result: GatewayWorkResult) -> Step? {
+    mutating func next(_ result: OperationWorkResult) -> Step? {
         guard case .verified(let isRight) = result, let account else { return nil }
         guard isRight else { return verifyNext() }
         isDone = true
@@ -69,12 +69,12 @@ protocol ProvenOperation: RunningOperation {
     /// The first step after the check.
     mutating func begin() -> Step
     mutating func resume(_ answer: ClusterResponse) -> Step?
-    mutating func resume(_ result: GatewayWorkResult) -> Step?
+    mutating func resume(_ result: OperationWorkResult) -> Step?
 }
 
 extension ProvenOperation {
     mutating func resume(_ answer: ClusterResponse) -> Step? { answer.recorded }
-    mutating func resume(_ result: GatewayWorkResult) -> Step? { nil }
+    mutating func resume(_ result: OperationWorkResult) -> Step? { nil }
 
     mutating func start() -> Step { check.start() ?? begin() }
 
@@ -82,7 +82,7 @@ extension ProvenOperation {
         check.isDone ? resume(answer) : check.next(answer)
     }
 
-    mutating func next(_ result: GatewayWorkResult) -> Step? {
+    mutating func next(_ result: OperationWorkResult) -> Step? {
         guard !check.isDone else { return resume(result) }
         if let step = check.next(result) { return step }
         return check.isDone ? begin() : nil

@@ -14,7 +14,8 @@ import MembershipWire
 struct SearchDirectory: Operation {
     private enum Stage { case contacts, matchingContacts, accounts, profiles }
 
-    static let endpoint = Endpoint("GET /v1/users", .user, onBehalf: .needs(.read), requiring: "q")
+    static let endpoint = Endpoint(
+        "GET /v1/users", .user, onBehalf: .needs(.read), since: .third, requiring: "q")
     static let contract = Contract(
         "findUsers", query: ["q?": .text(bytes: textBytes), "cursor?": .cursor],
         answers: [200: .usersAnswer])
@@ -34,7 +35,6 @@ struct SearchDirectory: Operation {
     private var profiles: [UserID: Profile] = [:]
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         guard request.hasDirectory else {
             throw ErrorReport(.notAllowed, "this cluster has no directory (accounts.directory)")
         }

@@ -29,9 +29,10 @@ struct CreateAttachment: Operation {
             throw ErrorReport(.notAllowed, "this cluster takes no uploads")
         }
         guard body.size <= limits.bytesMaximum else {
-            var report = GatewayLimit.attachmentSize(limits)
-            report.field = "size"
-            throw report
+            let limit = ReachedLimit(
+                of: .attachment, limits.bytesMaximum, "bytes",
+                setting: "gateway.attachmentBytesMaximum")
+            throw ErrorReport(.tooLarge, in: "size", limit.description)
         }
         guard limits.allows(body.type) else {
             let types = limits.typesAllowed.joined(separator: ", ")

@@ -1,11 +1,11 @@
-import Base
+public import Base
 import ChatWire
-import ClusterRequests
-import HTTPWire
+public import ClusterRequests
+public import HTTPWire
 import MessageWire
 
 /// The response with an attachment, as far as it has not been sent.
-struct Download: Sendable {
+public struct Download: Sendable {
     /// Browsers may show these. None can have a script; everything else is only saved.
     private static let shownTypes: Set<Bytes> = [
         "image/png", "image/apng", "image/jpeg", "image/gif", "image/webp", "image/avif",
@@ -25,10 +25,10 @@ struct Download: Sendable {
     let id: AttachmentID
     private let upload: Upload
     /// It is sent with the first bytes, so that a failure to read these still gets its status.
-    var head: HTTPResponse?
-    var rest: Range<Int>
+    public var head: HTTPResponse?
+    public var rest: Range<Int>
     /// When the last part was given to the socket.
-    var sentAt: Instant?
+    public var sentAt: Instant?
     private var slowUntil: Instant?
 
     init(_ id: AttachmentID, _ upload: Upload, range: String?) {
@@ -43,7 +43,7 @@ struct Download: Sendable {
                 "Content-Range", "bytes \(part.lowerBound)-\(part.upperBound - 1)/\(size)")
             (head, rest) = (HTTPResponse(status: 206, headers: headers), part)
         case .unsatisfiable:
-            headers = GatewayInstance.documentHeaders
+            headers = OperationResult.documentHeaders
             headers.append("Content-Range", "bytes */\(size)")
             let report = ErrorReport.invalidField("Range", "must begin within \(size) bytes")
             head = HTTPResponse(status: 416, headers: headers, body: report.encodedDocument())
@@ -52,7 +52,7 @@ struct Download: Sendable {
     }
 
     /// Source: RFC 9110 §13.2.2 — `If-None-Match` counts first, and both before `Range`.
-    mutating func apply(_ conditions: HTTPConditions) {
+    public mutating func apply(_ conditions: HTTPConditions) {
         let tag = Self.entityTag(of: id)
         if conditions.hasCopy(of: tag) {
             head = HTTPResponse(status: 304, headers: Self.headers(of: id, upload))
@@ -82,13 +82,13 @@ struct Download: Sendable {
     }
 
     /// The socket has room for the next part.
-    mutating func resume(at now: Instant) {
+    public mutating func resume(at now: Instant) {
         if let sentAt, now - sentAt > Self.slowWait { slowUntil = now + Self.slowDuration }
         if let end = slowUntil, end <= now { slowUntil = nil }
     }
 
     /// The answer has one part at most. A larger count lets the node read cold parts ahead.
-    var nextQuestion: ClusterRequest {
+    public var nextQuestion: ClusterRequest {
         let count = slowUntil == nil ? rest.count : min(rest.count, AttachmentPart.bytesMaximum)
         let query = AttachmentQuery.bytes(
             id, offset: UInt32(rest.lowerBound), count: UInt32(count))

@@ -1,10 +1,9 @@
 import Base
 import ChatWire
-import ClusterRequests
+public import ClusterRequests
 import Credentials
 import MembershipWire
-import MessageWire
-import Settings
+public import MessageWire
 
 /// Runs the rest of an operation that holds attachments, and has the holds settled when it ends.
 struct HoldingOperation: RunningOperation {
@@ -24,7 +23,9 @@ struct HoldingOperation: RunningOperation {
         noting(operation.next(answer) ?? .end(.refused(ErrorReport(answer))))
     }
 
-    mutating func next(_ result: GatewayWorkResult) -> Step? { operation.next(result).map(noting) }
+    mutating func next(_ result: OperationWorkResult) -> Step? {
+        operation.next(result).map(noting)
+    }
     mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(noting) }
     mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(noting) }
 
@@ -36,33 +37,16 @@ struct HoldingOperation: RunningOperation {
     }
 }
 
-extension GatewayInstance {
-    /// Before format 3 there are no holds, so the claim is made at once.
-    mutating func hold(
-        _ claim: AttachmentClaim, for operation: any RunningOperation, _ context: RequestContext
-    ) {
-        guard format >= .third else { return ask(.claim(claim), .operation(operation, context)) }
-        let hold = AttachmentHold(claim, ticket: HoldTicket(random.next()))
-        ask(.hold(hold), .operation(HoldingOperation(operation, adding: hold), context))
-    }
-
-    /// Makes claims of the holds, unless the call was refused. The client need not wait for that:
-    /// if the command is lost, the hold keeps the attachment until a sweep has asked its place.
-    mutating func settle(_ holds: [AttachmentHold], after result: OperationResult) {
-        var isRefused = false
-        if case .refused(let report) = result { isRefused = !report.isOutcomeUnknown }
-        if isPlanted(.refusedCallClaimsFile) { isRefused = false }
-        for hold in holds { ask(isRefused ? .withdraw(hold) : .claim(hold.claim), .unanswered) }
-    }
-
-    private mutating func ask(_ command: AttachmentCommand, _ pending: PendingOperation) {
-        ask(ClusterRequest(command), pending)
+extension RunningOperation {
+    /// The rest of this operation, which has `hold` settled when it ends.
+    public func holding(_ hold: AttachmentHold) -> any RunningOperation {
+        HoldingOperation(self, adding: hold)
     }
 }
 
 extension ClusterRequest {
     /// - Precondition: the command names one attachment.
-    init(_ command: AttachmentCommand) {
+    public init(_ command: AttachmentCommand) {
         let wrapped = MessageCommand.attachment(command)
         guard let route = wrapped.chat else { unreachable("\(command) names no attachment") }
         self = .command(wrapped, chat: route)

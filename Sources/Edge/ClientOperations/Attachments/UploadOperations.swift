@@ -8,7 +8,8 @@ import MessageWire
 
 /// A page of the user's uploads. One message group has them all.
 struct ListUploads: Operation {
-    static let endpoint = Endpoint("GET /v1/attachments", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/attachments", .user, onBehalf: .needs(.read), since: .third)
     static let contract = Contract(
         "listUploads", query: ["cursor?": .cursor],
         answers: [
@@ -23,7 +24,6 @@ struct ListUploads: Operation {
     private let place: UploadPlace?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         user = request.user
         let cursor = try request.query.value(of: "cursor") ?? Bytes()
         place = cursor.isEmpty ? nil : try UploadPlace(cursor: cursor)
@@ -45,7 +45,8 @@ struct ListUploads: Operation {
 /// Ends one of the user's uploads, or anybody's for a key that moderates. One that has ended
 /// already is no error.
 struct DeleteUpload: Operation {
-    static let endpoint = Endpoint("DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write))
+    static let endpoint = Endpoint(
+        "DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write), since: .third)
     static let contract = Contract("deleteUpload", answers: [204: .nothing])
     private let user: UserID
     private let id: AttachmentID
@@ -55,7 +56,6 @@ struct DeleteUpload: Operation {
     private var owner: UserID
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         (user, id, now) = (request.user, try request.attachment(), request.time)
         (owner, keyName) = (user, request.moderatesAsKey ? request.serverKey?.name : nil)
         guard keyName == nil else { return }

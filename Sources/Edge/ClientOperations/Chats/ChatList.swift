@@ -1,7 +1,7 @@
 import Base
 import ChatTypes
-import ChatWire
-import ClusterRequests
+public import ChatWire
+public import ClusterRequests
 import MessageWire
 
 /// One page of a user's chat list, the most recent chats first.
@@ -140,13 +140,13 @@ struct ChatList: Sendable {
 }
 
 extension SyncCursor {
-    var headsPositions: [HeadsPosition] {
+    public var headsPositions: [HeadsPosition] {
         groups.map { HeadsPosition(group: $0.group, index: $0.index, timeline: $0.timeline) }
     }
 
     /// The cursor's positions and the new ones. The higher one counts for each group. A position of
     /// another timeline stays, so that it leads to a `reset`. Groups that have ended drop out.
-    func raised(by found: ListedChats) -> [GroupPosition] {
+    public func raised(by found: ListedChats) -> [GroupPosition] {
         var merged: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
         for next in headsPositions + found.positions where !found.ended.contains(next.group) {
             let known = merged[next.group] ?? next

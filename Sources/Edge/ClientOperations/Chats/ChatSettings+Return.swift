@@ -1,8 +1,8 @@
-import Base
+public import Base
 import ChatTypes
-import ClusterRequests
-import MembershipWire
-import MessageWire
+public import ClusterRequests
+public import MembershipWire
+public import MessageWire
 
 extension ChatSettings {
     /// The row's `active` and its preview, if they have brought the chat back from the archive.
@@ -15,7 +15,8 @@ extension ChatSettings {
     }
 
     /// Ends the archiving if the chat has returned. The result is the command that stores this.
-    mutating func noteReturn(in row: ChatHead, of user: UserID, at now: WallTime) -> ClusterRequest?
+    public mutating func noteReturn(in row: ChatHead, of user: UserID, at now: WallTime)
+        -> ClusterRequest?
     {
         guard let point = returnPoint(in: row, at: now) else { return nil }
         var change = ChatSettingsChange()
@@ -27,14 +28,14 @@ extension ChatSettings {
 
 extension ClusterRequest {
     /// Asks for a row whose `active` leaves out the messages of these users.
-    static func row(of chat: ChatID, for user: UserID, blocking blocked: [UserID]) -> Self {
+    public static func row(of chat: ChatID, for user: UserID, blocking blocked: [UserID]) -> Self {
         .query(.shownRow(chat: chat, user: user, cleared: .zero, blocked: blocked), chat: chat)
     }
 }
 
 extension ClusterResponse {
     /// The answer to `ClusterRequest.row`.
-    var row: ChatHead? {
+    public var row: ChatHead? {
         if case .page(.listIn(_, _, let rows, _, _)) = self { rows.first } else { nil }
     }
 }

@@ -13,14 +13,14 @@ import MessageWire
 /// deletes it there directly. The membership group must miss the chat after the message group has
 /// described it: otherwise it could be a chat that was created between the two answers.
 struct DeleteChat: Operation {
-    static let endpoint = Endpoint("DELETE /v1/chats/{id}", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "DELETE /v1/chats/{id}", .user, onBehalf: .needs(.members), since: .fourth)
     static let contract = Contract("deleteChat", answers: [204: .nothing])
     private let command: GroupCommand
     /// For a chat that seems lost, the version of the last change that its message group applied.
     private var version: UInt64?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         command = request.groupCommand(.delete, in: try request.id())
     }
 

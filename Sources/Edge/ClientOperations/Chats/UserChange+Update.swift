@@ -1,10 +1,10 @@
 import Base
-import ChatWire
-import MembershipWire
+public import ChatWire
+public import MembershipWire
 
 extension UserChange {
     /// Nil for an update of which devices are not told.
-    init?(_ update: UserUpdate) {
+    public init?(_ update: UserUpdate) {
         switch update {
         case .left(let chat): self = .chat(ConversationChange(chat: chat, change: .removed))
         case .friend(let user, let change): self = .friend(user, FriendEvent(change))

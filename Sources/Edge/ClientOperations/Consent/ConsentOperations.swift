@@ -12,12 +12,12 @@ extension OperationTable {
 }
 
 struct AcceptChat: Operation {
-    static let endpoint = Endpoint("POST /v1/chats/{id}/accept", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "POST /v1/chats/{id}/accept", .user, onBehalf: .needs(.members), since: .third)
     static let contract = Contract("acceptChat", answers: [204: .nothing])
     private let command: PrivacyCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         command = .accept(try request.id(), by: request.user)
     }
 
@@ -26,12 +26,12 @@ struct AcceptChat: Operation {
 }
 
 struct DeclineChat: Operation {
-    static let endpoint = Endpoint("POST /v1/chats/{id}/decline", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "POST /v1/chats/{id}/decline", .user, onBehalf: .needs(.members), since: .third)
     static let contract = Contract("declineChat", answers: [204: .nothing])
     private let command: PrivacyCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         command = .decline(try request.id(), by: request.user)
     }
 
@@ -41,14 +41,14 @@ struct DeclineChat: Operation {
 
 /// Declines all requests of one sender.
 struct DeclineSender: Operation {
-    static let endpoint = Endpoint("DELETE /v1/requests/{id}", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/requests/{id}", .user, onBehalf: .needs(.users), since: .third)
     static let contract = Contract("declineSender", answers: [204: .nothing])
     private let user: UserID
     private let sender: UserID
     private var settlement: Settlement?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         (user, sender) = (request.user, try request.id())
     }
 

@@ -1,6 +1,6 @@
 import Base
 import ChatTypes
-import ChatWire
+public import ChatWire
 import Credentials
 import MembershipWire
 import Settings
@@ -16,11 +16,11 @@ extension ErrorReport {
         }
     }
 
-    static let noConfirmationCodes = ErrorReport(
+    public static let noConfirmationCodes = ErrorReport(
         .notAllowed,
         "the cluster sends no mail, and no hook has the event \(HookSettings.emailConfirmation)")
 
-    static let wrongMailedCode = ErrorReport(
+    public static let wrongMailedCode = ErrorReport(
         .wrongCredentials, in: "code", "is wrong, used or expired: ask for a new one")
 
     init(_ code: ErrorCode, in field: String, _ reason: String) {

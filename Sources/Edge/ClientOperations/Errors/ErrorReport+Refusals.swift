@@ -1,14 +1,14 @@
-import Base
+public import Base
 import ChatTypes
-import ChatWire
-import ClusterRequests
+public import ChatWire
+public import ClusterRequests
 import MembershipWire
-import MessageWire
+public import MessageWire
 
 // Errors of the client protocol for refusals of the state machines and for failures.
 extension ErrorReport {
     /// - Parameter limits: those in force. Only refusals of a text need them.
-    init(_ refusal: MessageRefusal, under limits: MachineLimits = MachineLimits()) {
+    public init(_ refusal: MessageRefusal, under limits: MachineLimits = MachineLimits()) {
         switch refusal {
         case .notFound: self.init(.notFound, "chat not found")
         case .silenced(let end): self.init(.notAllowed, "the user is silenced until \(end)")
@@ -148,7 +148,7 @@ extension ErrorReport {
     }
 
     /// The error for an answer that an operation does not expect.
-    init(_ answer: ClusterResponse) {
+    public init(_ answer: ClusterResponse) {
         switch answer {
         case .failed(let failure): self.init(failure)
         case .membership(.refused(let refusal)), .found(.refused(let refusal)): self.init(refusal)
@@ -159,14 +159,14 @@ extension ErrorReport {
 
     /// A client whose message has waited in vain for an overloaded leader pauses for as long again.
     /// An earlier repeat would meet the same queue, and its refusal would take time from others.
-    init(_ answer: ClusterResponse, afterWaitOf wait: Duration) {
+    public init(_ answer: ClusterResponse, afterWaitOf wait: Duration) {
         self.init(answer)
         guard case .failed(.overloaded) = answer, let usual = afterMilliseconds else { return }
         let pause: Duration = min(wait, .seconds(5))
         afterMilliseconds = max(usual, Int(pause.nanoseconds / 1_000_000))
     }
 
-    init(_ failure: GatewayFailure) {
+    public init(_ failure: GatewayFailure) {
         switch failure {
         case .noQuorum:
             self.init(
@@ -192,14 +192,14 @@ extension ErrorReport {
 
     /// The answer does not belong to the request. This is a fault in the server, but no reason to
     /// stop.
-    static var unexpectedAnswer: ErrorReport {
+    public static var unexpectedAnswer: ErrorReport {
         ErrorReport(.internal, "internal error", afterMilliseconds: 1_000)
     }
 
     /// Whether the request may have taken effect in spite of this error.
-    var isOutcomeUnknown: Bool { code == .timeout || code == .internal }
+    public var isOutcomeUnknown: Bool { code == .timeout || code == .internal }
 
-    static func unknownOperation(_ name: String) -> ErrorReport {
+    public static func unknownOperation(_ name: String) -> ErrorReport {
         ErrorReport(.unknownOperation, "unknown operation: \(name)")
     }
 }

@@ -31,7 +31,7 @@ struct ExplainedOperation: RunningOperation {
         return noting(step)
     }
 
-    mutating func next(_ result: GatewayWorkResult) -> Step? {
+    mutating func next(_ result: OperationWorkResult) -> Step? {
         operation.next(result).map { noting($0) }
     }
 

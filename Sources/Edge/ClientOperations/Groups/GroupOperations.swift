@@ -180,7 +180,8 @@ struct RevokeInvite: Operation {
 }
 
 struct ListBans: Operation {
-    static let endpoint = Endpoint("GET /v1/chats/{id}/bans", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/bans", .user, onBehalf: .needs(.members), since: .third)
     static let contract = Contract(
         "listBans",
         answers: [
@@ -198,7 +199,6 @@ struct ListBans: Operation {
     private var list: BansAnswer?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         let chat: ChatID = try request.id()
         let isByKey = request.managesChats(with: .read) || request.managesChats(with: .members)
         query = isByKey ? .bansForKey(of: chat) : .bans(of: chat, for: request.user)
@@ -223,12 +223,11 @@ struct ListBans: Operation {
 
 struct LiftBan: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members))
+        "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members), since: .third)
     static let contract = Contract("liftBan", answers: [204: .nothing])
     private let command: GroupCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         command = request.groupCommand(.unban(try request.id(1)), in: try request.id(0))
     }
 

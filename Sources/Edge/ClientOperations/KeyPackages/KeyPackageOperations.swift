@@ -11,13 +11,13 @@ extension OperationTable {
 }
 
 struct StoreKeyPackages: Operation {
-    static let endpoint = Endpoint("PUT /v1/devices/{id}/keys", .user, onBehalf: .never)
+    static let endpoint = Endpoint(
+        "PUT /v1/devices/{id}/keys", .user, onBehalf: .never, since: .third)
     static let contract = Contract(
         "storeKeyPackages", body: .keyPackagesRequest, answers: [200: .keyPackagesAnswer])
     private let command: KeyPackageCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         let body = try request.body(KeyPackagesRequest.self)
         let (device, caller): (DeviceID, Identity) = (try request.id(), request.identity)
         guard device == caller.device else {
@@ -44,13 +44,12 @@ struct StoreKeyPackages: Operation {
 }
 
 struct ClaimKeyPackages: Operation {
-    static let endpoint = Endpoint("POST /v1/keys", .user, onBehalf: .never)
+    static let endpoint = Endpoint("POST /v1/keys", .user, onBehalf: .never, since: .third)
     static let contract = Contract(
         "claimKeyPackages", body: .claimKeysRequest, answers: [200: .claimKeysAnswer])
     private let claim: KeyPackageClaim
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         let body = try request.body(ClaimKeysRequest.self)
         if body.suite != nil { try request.requireFourthFormat(field: "suite") }
         claim = KeyPackageClaim(

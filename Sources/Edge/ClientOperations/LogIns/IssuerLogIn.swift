@@ -85,7 +85,7 @@ struct IssuerLogIn: RunningOperation {
         }
     }
 
-    mutating func next(_ result: GatewayWorkResult) -> Step? {
+    mutating func next(_ result: OperationWorkResult) -> Step? {
         do throws(AssertionFailure) {
             switch state {
             case .exchanging(let code, let issuer):

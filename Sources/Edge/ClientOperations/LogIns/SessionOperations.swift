@@ -54,7 +54,7 @@ struct OpenSession: Operation {
         return verifyNext()
     }
 
-    mutating func next(_ result: GatewayWorkResult) -> Step? {
+    mutating func next(_ result: OperationWorkResult) -> Step? {
         guard case .verified(let isRight) = result else { return nil }
         guard isRight, let account else { return verifyNext() }
         let proof = PasswordProof(
@@ -120,14 +120,14 @@ struct RefreshSession: Operation {
 }
 
 struct ListLogIns: Operation {
-    static let endpoint = Endpoint("GET /v1/sessions", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "GET /v1/sessions", .user, onBehalf: .needs(.users), since: .fourth)
     static let contract = Contract("listLogIns", answers: [200: .sessionsAnswer])
 
     private let identity: Identity
     private let now: WallTime
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         (identity, now) = (request.identity, request.time)
     }
 
@@ -162,7 +162,8 @@ struct LogOut: Operation {
 }
 
 struct EndOtherLogIns: Operation, ProvenOperation {
-    static let endpoint = Endpoint("DELETE /v1/sessions/others", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/sessions/others", .user, onBehalf: .needs(.users), since: .fourth)
     static let revokesTokens = true
     static let contract = Contract(
         "endOtherLogIns", body: .proof, isBodyOptional: true, answers: [204: .nothing],
@@ -171,7 +172,6 @@ struct EndOtherLogIns: Operation, ProvenOperation {
     var check: ProofCheck
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         check = try ProofCheck(request)
     }
 
@@ -179,7 +179,8 @@ struct EndOtherLogIns: Operation, ProvenOperation {
 }
 
 struct EndLogIn: Operation, ProvenOperation {
-    static let endpoint = Endpoint("DELETE /v1/sessions/{key}", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/sessions/{key}", .user, onBehalf: .needs(.users), since: .fourth)
     static let revokesTokens = true
     static let contract = Contract(
         "endLogIn", body: .proof, isBodyOptional: true, answers: [204: .nothing],
@@ -191,7 +192,6 @@ struct EndLogIn: Operation, ProvenOperation {
     private let id: LogInID
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         guard let id = LogInID(text: try request.key()) else { throw Self.unknown }
         (self.id, check) = (id, try ProofCheck(request))
     }

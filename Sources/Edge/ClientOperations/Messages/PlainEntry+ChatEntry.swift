@@ -1,12 +1,12 @@
-import Base
+public import Base
 import ChatTypes
-import ChatWire
+public import ChatWire
 import ClusterRequests
-import MessageWire
+public import MessageWire
 
 extension PlainEntry {
     /// Nil unless the entry is a message with only a text.
-    init?(_ entry: ChatEntry, chat: ChatID) {
+    @inlinable public init?(_ entry: ChatEntry, chat: ChatID) {
         guard entry.kind == .message, let id = entry.clientID, let body = entry.body,
             body.isPlain, entry.details.isEmpty, entry.users.isEmpty, entry.role == nil
         else { return nil }

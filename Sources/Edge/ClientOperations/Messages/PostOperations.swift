@@ -1,10 +1,10 @@
-import Base
+public import Base
 import ChatSchema
 import ChatTypes
-import ChatWire
+public import ChatWire
 import ClusterRequests
 import MembershipWire
-import MessageWire
+public import MessageWire
 
 extension OperationTable {
     static let postOperations: [any Operation.Type] = [
@@ -87,17 +87,20 @@ struct PostWithMentions: RunningOperation {
 extension Post {
     /// The look-ups that must come before the command; nil if there are none. Their first step is
     /// a question, and their last one is `postHeld` or a refusal.
-    @inline(__always) func preparation(in format: ClusterFormat) -> (any RunningOperation)? {
-        guard body.hasMentions || !body.attachments.isEmpty else {
-            return extras == nil ? nil : PostWordedReaction(self)
-        }
+    @inlinable @inline(__always)
+    public func preparation(in format: ClusterFormat) -> (any RunningOperation)? {
+        body.hasMentions || !body.attachments.isEmpty || extras != nil ? lookUps(in: format) : nil
+    }
+
+    @usableFromInline func lookUps(in format: ClusterFormat) -> (any RunningOperation)? {
+        guard body.hasMentions || !body.attachments.isEmpty else { return PostWordedReaction(self) }
         if format >= .third, body.hasMentions { return PostWithMentions(self) }
         let prepared = PostWithAttachments(self, in: format)
         return prepared.claims.isDone ? nil : prepared
     }
 
     /// Refuses the fields of later formats until the upgrade is finished.
-    func refusal(in format: ClusterFormat) -> ErrorReport? {
+    public func refusal(in format: ClusterFormat) -> ErrorReport? {
         guard format < .fourth, let extras else { return nil }
         let until = "until the cluster's upgrade is finished"
         if format < .third, let field = extras.fieldOfThirdFormat {
@@ -139,7 +142,7 @@ extension MessageExtras {
 }
 
 extension Post {
-    init(_ draft: MessageDraft, to chat: ChatID, by user: UserID) {
+    @inlinable public init(_ draft: MessageDraft, to chat: ChatID, by user: UserID) {
         var body = MessageBody(
             text: draft.text, replyTo: draft.replyTo, mentions: draft.mentions,
             attachments: draft.attachments)

@@ -1,7 +1,7 @@
-import Base
+public import Base
 import ChatSchema
 import ChatTypes
-import ChatWire
+public import ChatWire
 import ClusterRequests
 import MessageWire
 
@@ -12,26 +12,22 @@ import MessageWire
 struct PostSignal: Operation {
     static let endpoint = Endpoint("POST /v1/chats/{id}/signals", .user, onBehalf: .needs(.write))
     static let contract = Contract("postSignal", body: .signalRequest, answers: [204: .nothing])
-    let signal: Signal
-    /// The field `to`.
-    let users: [UserID]?
-    let sender: Identity
-    let isKey: Bool
+    private let call: SignalCall
     private let reader: ChatReader
+    private var chat: ChatID { call.signal.chat }
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let body = try request.body(SignalRequest.self)
-        signal = Signal(chat: try request.id(), name: body.name, data: body.data)
-        users = body.users
-        sender = request.identity
-        isKey = request.isFromKey
+        call = SignalCall(
+            signal: Signal(chat: try request.id(), name: body.name, data: body.data),
+            users: body.users, sender: request.identity, isKey: request.isFromKey)
         reader = ChatReader(user: request.user, isKey: request.managesChats(with: .write))
     }
 
     func start() -> Step {
-        guard reader.isKey else { return .signal(self, recipients: nil) }
+        guard reader.isKey else { return .signal(call, recipients: nil) }
         return reader.ask(
-            .shownRow(chat: signal.chat, user: sender.user, cleared: .zero), about: signal.chat)
+            .shownRow(chat: chat, user: reader.user, cleared: .zero), about: chat)
     }
 
     func next(_ answer: ClusterResponse) -> Step? {
@@ -39,20 +35,31 @@ struct PostSignal: Operation {
         case .page(.heads(_, let rows)), .page(.list(_, let rows, _, _)),
             .page(.listIn(_, _, let rows, _, _)):
             guard let row = rows.first, row.kind == .group, row.details?.settings?.isSealed != true
-            else { return .signal(self, recipients: nil) }
-            return reader.ask(.members(chat: signal.chat, user: sender.user), about: signal.chat)
+            else { return .signal(call, recipients: nil) }
+            return reader.ask(.members(chat: chat, user: reader.user), about: chat)
         case .page(.members(_, let members)):
-            return .signal(self, recipients: recipients(among: members))
+            return .signal(call, recipients: recipients(among: members))
         case .page(.silencedMembers(let found)):
-            return .signal(self, recipients: recipients(among: found.members))
+            return .signal(call, recipients: recipients(among: found.members))
         default: return nil
         }
     }
 
     private func recipients(among members: [ChatMember]) -> [UserID] {
         let all = members.map(\.user)
-        guard let users else { return all.count <= ReceiptLimits.audienceMaximum ? all : [] }
+        guard let users = call.users else {
+            return all.count <= ReceiptLimits.audienceMaximum ? all : []
+        }
         let named = Set(users)
         return all.filter { named.contains($0) }
     }
+}
+
+/// A signal that has come as a call and not as a frame.
+public struct SignalCall: Sendable {
+    public let signal: Signal
+    /// The field `to`.
+    public let users: [UserID]?
+    public let sender: Identity
+    public let isKey: Bool
 }

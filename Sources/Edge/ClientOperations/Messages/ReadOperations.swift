@@ -253,7 +253,8 @@ struct ReadPage: Operation {
 
 /// The welcomes that commits in a sealed chat have for the caller's device.
 struct ListWelcomes: Operation {
-    static let endpoint = Endpoint("GET /v1/chats/{id}/welcomes", .user, onBehalf: .never)
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/welcomes", .user, onBehalf: .never, since: .third)
     static let contract = Contract(
         "listWelcomes",
         answers: [200: .object("WelcomesAnswer", ["welcomes": .list(.receivedWelcome)])])
@@ -261,7 +262,6 @@ struct ListWelcomes: Operation {
     private let recipient: CommitWelcome.Recipient
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         chat = try request.id()
         recipient = CommitWelcome.Recipient(user: request.user, device: request.identity.device)
     }
@@ -276,7 +276,8 @@ struct ListWelcomes: Operation {
 
 /// What a member's device needs to join the MLS group of a sealed chat by itself.
 struct ListGroupInfos: Operation {
-    static let endpoint = Endpoint("GET /v1/chats/{id}/group-infos", .user, onBehalf: .never)
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/group-infos", .user, onBehalf: .never, since: .fourth)
     static let contract = Contract(
         "listGroupInfos",
         answers: [200: .object("GroupInfosAnswer", ["group_infos": .list(.receivedWelcome)])])
@@ -284,7 +285,6 @@ struct ListGroupInfos: Operation {
     private let user: UserID
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         (chat, user) = (try request.id(), request.user)
     }
 

@@ -1,16 +1,16 @@
-import Base
-import ClusterRequests
+public import Base
+public import ClusterRequests
 import MembershipWire
 
 /// Who gets which part of some receipts, as the membership group has answered.
-struct ReceiptRights: Sendable {
+public struct ReceiptRights: Sendable {
     private var withheld: [[UserID]] = []
     /// Nil if anybody may be one.
     private var privateReaders: Set<UserID>?
 
     /// Nil if the answer has failed, so that anybody may be blocked. Before format 3, only `read`
     /// depends on the answer.
-    init?(_ answer: ClusterResponse, in format: ClusterFormat) {
+    public init?(_ answer: ClusterResponse, in format: ClusterFormat) {
         if case .found(.withheld(let lists, let readers)) = answer {
             (withheld, privateReaders) = (lists, Set(readers))
         } else if case .found(.privateReaders(let readers)) = answer {
@@ -21,10 +21,10 @@ struct ReceiptRights: Sendable {
     }
 
     /// Whether the user sends and gets `read`.
-    func sharesReads(_ user: UserID) -> Bool { privateReaders?.contains(user) == false }
+    public func sharesReads(_ user: UserID) -> Bool { privateReaders?.contains(user) == false }
 
     /// - Parameter number: the place of the receipt in the query.
-    func recipients(of number: Int, among audience: [UserID]) -> [UserID] {
+    public func recipients(of number: Int, among audience: [UserID]) -> [UserID] {
         guard number < withheld.count, !withheld[number].isEmpty else { return audience }
         let excluded = Set(withheld[number])
         return audience.filter { !excluded.contains($0) }

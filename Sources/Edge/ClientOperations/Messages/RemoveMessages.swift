@@ -12,7 +12,7 @@ import MessageWire
 /// after the other, so a call takes no more from the chat's group than one busy sender.
 struct RemoveMessages: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/chats/{id}/messages", .user, onBehalf: .needs(.write))
+        "DELETE /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), since: .fourth)
     static let contract = Contract(
         "removeMessages", query: ["from": .reference, "before?": .number],
         answers: [200: .object("RemovalAnswer", ["removed": .number, "before?": .number])])
@@ -33,7 +33,6 @@ struct RemoveMessages: Operation {
     private var answer = RemovalAnswer(removed: 0, before: nil)
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         guard let author = try request.query.value(of: "from")?.decimalNumber else {
             throw .invalidField("from", "must be the id of a user")
         }

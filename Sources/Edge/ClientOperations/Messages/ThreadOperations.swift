@@ -1,14 +1,15 @@
-import Base
+public import Base
 import ChatSchema
 import ChatTypes
 import ChatWire
 import ClusterRequests
 import MembershipWire
-import MessageWire
+public import MessageWire
 
 /// The threads in which replies have concerned the user, in all her chats or in one.
 struct ListThreads: Operation {
-    static let endpoint = Endpoint("GET /v1/threads", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/threads", .user, onBehalf: .needs(.read), since: .fourth)
     static let contract = Contract(
         "listThreads",
         query: ["chat?": .reference, "unread?": .flag, "cursor?": .cursor, "limit?": .limit],
@@ -20,7 +21,6 @@ struct ListThreads: Operation {
     private var page: ThreadPage?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         let given = request.query
         query = ThreadQuery(
             ShownChats(CountedChats(user: request.user, except: [])),
@@ -73,13 +73,12 @@ struct ListThreads: Operation {
 /// The user begins or ends following a thread.
 struct PutFollowing: Operation {
     static let endpoint = Endpoint(
-        "PUT /v1/chats/{id}/threads/{id}", .user, onBehalf: .needs(.write))
+        "PUT /v1/chats/{id}/threads/{id}", .user, onBehalf: .needs(.write), since: .fourth)
     static let contract = Contract(
         "putFollowing", body: .followingRequest, answers: [204: .nothing])
     private let following: Following
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireFourthFormat(for: Self.endpoint)
         following = Following(
             chat: try request.id(), user: request.user, thread: try request.id(1),
             isOn: try request.body(FollowingRequest.self).isFollowing)
@@ -106,13 +105,13 @@ extension ThreadRow {
 // is meant for one thread does not.
 
 extension Mark {
-    func fitting(_ format: ClusterFormat) -> Mark {
+    public func fitting(_ format: ClusterFormat) -> Mark {
         format >= .fourth ? self : Mark(chat: chat, user: user, delivered: delivered, read: read)
     }
 }
 
 extension Post {
-    var withOnePosition: Post {
+    public var withOnePosition: Post {
         guard var extras, extras.limitsSeenToColumn else { return self }
         var post = self
         extras.limitsSeenToColumn = false

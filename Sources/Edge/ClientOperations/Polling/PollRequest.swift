@@ -11,9 +11,9 @@ public struct PollRequest: Hashable, Sendable {
     /// Proxies often end a request after 30 seconds.
     static let waitMillisecondsMaximum: UInt16 = 25_000
 
-    let action: Action
-    let session: ClientSessionID
-    let identity: Identity
+    public let action: Action
+    public let session: ClientSessionID
+    public let identity: Identity
 
     public init(
         _ action: Action, session: ClientSessionID, user: UserID, device: DeviceID,

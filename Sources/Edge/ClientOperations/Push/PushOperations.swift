@@ -12,7 +12,7 @@ extension OperationTable {
 }
 
 struct ShowPush: Operation {
-    static let endpoint = Endpoint("GET /v1/push", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint("GET /v1/push", .user, onBehalf: .needs(.read), since: .third)
     static let contract = Contract(
         "showPush",
         answers: [
@@ -21,7 +21,6 @@ struct ShowPush: Operation {
     private let answer: PushProviders
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        try request.requireThirdFormat(for: Self.endpoint)
         answer = request.push.answer
     }
 

@@ -12,11 +12,6 @@ extension OperationRequest {
         identity.epoch == nil ? .trusted : .logIn(identity.logIn, nil, isStrict: isStrict)
     }
 
-    /// Until the upgrade is finished, all nodes answer a new call as those of format 3 do.
-    func requireFourthFormat(for endpoint: Endpoint) throws(ErrorReport) {
-        guard format >= .fourth else { throw .unknownOperation(endpoint.route) }
-    }
-
     /// Released programs may keep any text in `email`. But a line break could add a header to a
     /// mail that a hook writes.
     func check(email: String?) throws(ErrorReport) {

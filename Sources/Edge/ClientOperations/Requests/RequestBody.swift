@@ -1,8 +1,8 @@
-import Base
-import ChatWire
+public import Base
+public import ChatWire
 
 /// The body of an HTTP request or of a `call` frame.
-enum RequestBody: Sendable {
+public enum RequestBody: Sendable {
     case document(Bytes)
     case value(JSONValue?)
 
@@ -35,7 +35,7 @@ enum RequestBody: Sendable {
         }
     }
 
-    func decode<Value: Body>(_ type: Value.Type) -> Result<Value, ErrorReport> {
+    public func decode<Value: Body>(_ type: Value.Type) -> Result<Value, ErrorReport> {
         do throws(FrameFailure) {
             switch self {
             case .document(let bytes): return .success(try Value(decoding: bytes))
@@ -50,7 +50,7 @@ enum RequestBody: Sendable {
 
 extension FrameFailure {
     /// Like `report`, with the parser's reason. Valid JSON can exceed the parser's limits.
-    func report(about text: Bytes) -> ErrorReport {
+    public func report(about text: Bytes) -> ErrorReport {
         guard self == .notJSON, !text.isEmpty else { return report }
         do throws(JSONFailure) {
             _ = try JSONValue.parse(text)

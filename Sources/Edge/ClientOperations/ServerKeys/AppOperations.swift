@@ -13,48 +13,8 @@ extension OperationTable {
     ]
 }
 
-extension GatewayInstance {
-    /// The operation for a request. Log-in and registration each have a second one for apps.
-    func operation(
-        _ type: any Operation.Type, for request: OperationRequest
-    ) throws(ErrorReport) -> any RunningOperation {
-        var plain: any RunningOperation =
-            if let other = try appOperation(type, for: request) { other } else {
-                try type.init(request)
-            }
-        if let confirming = ConfirmingOperation(plain, of: type, request) { plain = confirming }
-        // A message is on the busy path, where `posted` reports its refusals.
-        let operation: any RunningOperation =
-            type is PostMessage.Type
-            ? plain
-            : ExplainedOperation(
-                KeyGuardedOperation(plain, of: type, request) ?? plain, under: limits)
-        guard let entry = AuditEntry(type.endpoint, request, at: now.wall) else { return operation }
-        return AuditedOperation(operation, entry)
-    }
-
-    private func appOperation(
-        _ type: any Operation.Type, for request: OperationRequest
-    ) throws(ErrorReport) -> (any RunningOperation)? {
-        if type is LinkIdentity.Type {
-            try request.requireFourthFormat(for: LinkIdentity.endpoint)
-            let use = LinkIdentity.Use(user: request.user, caller: request.caller)
-            guard let linking = try verifyingAssertion(in: request, for: use) else { return nil }
-            return ProvenLink(check: try ProofCheck(request), linking: linking)
-        }
-        if type is OpenSession.Type {
-            return try verifyingAssertion(in: request, for: try AssertedLogIn.Use(request))
-        }
-        guard type is CreateUser.Type else { return nil }
-        guard settings.isRegistrationOpen || request.isKey(with: .users) else {
-            throw ErrorReport(.notAllowed, "registration is closed: accounts come from the app")
-        }
-        return try CreateAppUser(request)
-    }
-}
-
 /// Creates the account with the app's id, or returns the one that has it.
-private struct CreateAppUser: RunningOperation {
+struct CreateAppUser: RunningOperation {
     private let user: AppUser
     private let name: String
     private let password: NewPassword?
@@ -90,7 +50,7 @@ private struct CreateAppUser: RunningOperation {
         password?.hash(unlike: [name, user.profile.email ?? ""]) ?? create(hash: Bytes())
     }
 
-    func next(_ result: GatewayWorkResult) -> Step? {
+    func next(_ result: OperationWorkResult) -> Step? {
         guard case .hashed(let hash) = result else { return nil }
         return create(hash: hash)
     }

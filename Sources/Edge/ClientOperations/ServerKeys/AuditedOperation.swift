@@ -22,7 +22,9 @@ struct AuditedOperation: RunningOperation {
         noting(operation.next(answer) ?? .end(.refused(ErrorReport(answer))))
     }
 
-    mutating func next(_ result: GatewayWorkResult) -> Step? { operation.next(result).map(noting) }
+    mutating func next(_ result: OperationWorkResult) -> Step? {
+        operation.next(result).map(noting)
+    }
     mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(noting) }
     mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(noting) }
 

@@ -1,11 +1,11 @@
-import Base
-import ChatWire
-import ClusterRequests
+public import Base
+public import ChatWire
+public import ClusterRequests
 import MembershipWire
 
 /// An `ext:ID` in the place of a number: a server key names a user or a chat by the app's id.
-struct ExternalReference: Hashable, Sendable {
-    enum Kind: String, Sendable { case user, chat }
+public struct ExternalReference: Hashable, Sendable {
+    public enum Kind: String, Sendable { case user, chat }
 
     static let prefix: Bytes = "ext:"
 
@@ -26,11 +26,20 @@ struct ExternalReference: Hashable, Sendable {
     }
 
     /// The same for a text from a path or a header. Generated clients also escape the colon.
-    init?(escaped text: Bytes, to kind: Kind, in field: String) throws(ErrorReport) {
+    public init?(escaped text: Bytes, to kind: Kind, in field: String) throws(ErrorReport) {
         guard text.decimalNumber == nil, let plain = Query.unescaped(text, plusAs: "+") else {
             return nil
         }
         try self.init(plain, to: kind, in: field)
+    }
+
+    /// The look-up of this reference alone, if the request's key may make it.
+    public func lookup(for request: OperationRequest) throws(ErrorReport) -> ClusterRequest? {
+        try ExternalReferences([self], in: request).lookup
+    }
+
+    public func number(in answer: ClusterResponse) throws(ErrorReport) -> UInt64 {
+        try ExternalOwners(answer).number(of: self)
     }
 }
 

@@ -1,4 +1,4 @@
-import Base
+public import Base
 import ChatTypes
 import ChatWire
 import ClusterRequests
@@ -46,14 +46,14 @@ struct KeyGuardedOperation: RunningOperation {
         return operation.start()
     }
 
-    mutating func next(_ result: GatewayWorkResult) -> Step? { operation.next(result) }
+    mutating func next(_ result: OperationWorkResult) -> Step? { operation.next(result) }
     mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret) }
     mutating func next(_ token: RefreshToken) -> Step? { operation.next(token) }
 }
 
 extension Identity {
     /// The server key, if one acts as its own bot. On behalf of a user it has no device.
-    var ownKey: DeviceID? {
+    public var ownKey: DeviceID? {
         epoch == nil && device != Self.nobody.device ? device : nil
     }
 }

@@ -1,5 +1,6 @@
 import Base
 import ChatTypes
+import ClientOperations
 import ClusterRequests
 import MembershipWire
 import MessageWire

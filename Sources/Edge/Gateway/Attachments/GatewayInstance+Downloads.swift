@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import HTTPWire
 import MessageWire
@@ -57,7 +58,7 @@ extension GatewayInstance {
             waitingDownloads[connection] = (download, context)
             return continueDownload(on: connection)
         }
-        let staysOpen = exchanges[connection]?.keepsAlive == true && !refusesAll
+        let staysOpen = exchanges[connection]?.keepsAlive == true && !availability.refusesAll
         guard staysOpen, case .exchange(let exchange) = context.form else {
             return close(connection)
         }

@@ -1,4 +1,4 @@
-package import Base
+import Base
 
 /// Spaces out the parts of uploads while clients send messages.
 ///

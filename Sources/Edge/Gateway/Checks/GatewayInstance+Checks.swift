@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import MessageWire
 public import Settings
 
@@ -28,7 +29,7 @@ extension GatewayInstance {
             switch directive {
             case .ask(let request, let ticket): ask(request, .check(ticket))
             case .work(let work, let ticket):
-                directives.append(.work(remember(.check(ticket)), work))
+                directives.append(.work(pending.add(.check(ticket)), work))
             case .propose(let post, let holds, let context):
                 submit(post, holding: holds, for: context)
             case .answer(let answer, let context):

@@ -1,4 +1,5 @@
 import Base
+import ClientOperations
 import Settings
 
 /// The state of a client's connection that does not depend on the protocol. It is small, because

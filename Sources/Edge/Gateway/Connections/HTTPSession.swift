@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import HTTPWire
 import Settings
 
@@ -154,7 +155,7 @@ struct HTTPSession: Sendable {
     /// has already been answered.
     mutating func finish(
         _ exchange: UInt64, at now: Instant
-    ) -> (method: HTTPMethod, keepsAlive: Bool, route: GatewayTraffic.Route)? {
+    ) -> (method: HTTPMethod, keepsAlive: Bool, route: OperationTable.Route)? {
         guard exchange == self.exchange, case .answering(let method, let keepsAlive) = phase else {
             return nil
         }

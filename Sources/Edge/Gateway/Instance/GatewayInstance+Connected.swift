@@ -1,5 +1,6 @@
 public import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import Settings
 

@@ -68,34 +68,12 @@ extension GatewayInstance {
             let connections = sessions.connections(of: user)
             let isAlone = readers.count == 1 && connections.count == 1
             for connection in connections {
-                let push = encoded ?? encode(entry, of: chat, onlyFor: isAlone ? connection : nil)
+                let push =
+                    encoded ?? sessions.encode(entry, of: chat, onlyFor: isAlone ? connection : nil)
                 encoded = push
                 offer(push, to: connection)
             }
         }
-    }
-
-    private mutating func encode(
-        _ entry: ChatEntry, of chat: ChatID, onlyFor receiver: ConnectionID?
-    ) -> ClientSession.Push {
-        let tail = tail(of: entry, chat: chat, onlyFor: receiver)
-        let expires = entry.details.isEmpty ? nil : entry.storedLifetime?.end
-        guard entry.kind == .edit || expires != nil else {
-            return .entry(chat: chat, seq: entry.seq, tail: tail)
-        }
-        let text = PushedEntry(chat: chat, seq: entry.seq, message: entry.message, expires: expires)
-        return .described(chat: chat, seq: entry.seq, tail: tail, text)
-    }
-
-    /// The encoded entry, which all receivers share.
-    private mutating func tail(
-        of entry: ChatEntry, chat: ChatID, onlyFor receiver: ConnectionID?
-    ) -> Bytes {
-        scratch.clear()
-        if let plain = PlainEntry(entry, chat: chat), plain.writeTail(into: &scratch) {
-            return sessions.copy(scratch.written(0..<scratch.count), for: receiver)
-        }
-        return EntryFrame.pushedTail(of: entry, chat: chat)
     }
 
     mutating func push(_ push: ClientSession.Push, to user: UserID) {

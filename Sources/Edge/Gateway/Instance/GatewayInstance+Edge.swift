@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import HTTPWire
 import Settings
@@ -12,15 +13,15 @@ extension GatewayInstance {
         exchanges.insert(HTTPSession(at: now.monotonic), as: connection)
         counters.connections = connections.count
         // A fenced node waits for the request, which may only ask whether it is alive.
-        if isDraining, isFull {
+        if availability.isDraining, isFull {
             refuseBecauseStopping(connection)
-        } else if isDraining {
+        } else if availability.isDraining {
             let due = now.monotonic + Self.requestWaitWhileStopping
-            connections[connection]?.wakeAt = due
+            connections.update(connection) { $0.wakeAt = due }
         } else if isFull {
             counters.limited += 1
             sendLast(status: 503, GatewayLimit.connections.report(settings), to: connection)
-        } else if !admitsAddress(of: connection) {
+        } else if !clients.admit(connection, settings) {
             counters.limited += 1
             let report = GatewayLimit.connectionsPerAddress.report(settings)
             sendLast(status: 429, report, to: connection)
@@ -35,13 +36,11 @@ extension GatewayInstance {
 
     /// The start of a stop closes all earlier connections that have not sent a request.
     private func wasAcceptedWhileStopping(_ connection: ConnectionID) -> Bool {
-        isDraining && exchanges[connection]?.exchange == 0
+        availability.isDraining && exchanges[connection]?.exchange == 0
     }
 
     private mutating func refuseBecauseStopping(_ connection: ConnectionID) {
-        var report = ErrorReport(isFenced ? GatewayFailure.noQuorum : .notReady)
-        if !isFenced { report.message = "the server is stopping" }
-        sendLast(status: 503, report, to: connection)
+        sendLast(status: 503, availability.stoppingReport, to: connection)
     }
 
     mutating func receive(_ bytes: Bytes, from connection: ConnectionID) {
@@ -66,11 +65,9 @@ extension GatewayInstance {
             traffic.sessionClosed(of: state.identity.user)
             if isAway(connection) { traffic.sessionsAway -= 1 }
         }
-        if state.scheduled != nil { deadlines.cancel(connection) }
         connections.remove(connection)
-        clients[connection] = nil
         waitingDownloads[connection] = nil
-        shared.closed(connection)
+        clients.closed(connection)
         exchanges.remove(connection)
         sockets.remove(connection)
         receipts.sessions.closed(connection)
@@ -85,53 +82,15 @@ extension GatewayInstance {
         guard bytes.count > Self.copiedBytesMaximum else {
             return write(to: connection) { $0.writeRaw(bytes) }
         }
-        flushOutput(of: connection)
-        let now = now.monotonic
-        let sent: Void? = connections.update(connection) { $0.backlog.send(bytes.count, at: now) }
-        if sent != nil { emit(bytes, to: connection) }
+        connections.send(bytes, to: connection, at: now.monotonic, &polls, into: &directives)
     }
 
-    /// Adds what `body` writes to the output, which `flushWritten` sends.
+    /// Adds what `body` writes to the output, which leaves at the end of the turn.
     mutating func write(
         _ kind: ClientConnection.OutputKind = .other, to connection: ConnectionID,
         _ body: (inout ByteWriter) -> Void
     ) {
-        let now = now.monotonic
-        let isNew = connections.update(connection) { $0.write(kind, at: now, body) }
-        if isNew == true { written.append(connection) }
-    }
-
-    /// Sends the output of this turn, except for entries that can share a later write.
-    mutating func flushWritten() {
-        guard !written.isEmpty else { return }
-        let (now, isBusy) = (now.monotonic, written.count >= DeferredOutput.socketsMinimum)
-        for connection in written {
-            if isBusy, !PollTable.owns(connection),
-                connections.update(connection, { $0.deferOutput(at: now) }) == true
-            {
-                deferredOutput.add(connection, at: now)
-            } else {
-                flushOutput(of: connection)
-            }
-        }
-        written.removeAll(keepingCapacity: true)
-    }
-
-    /// Sends the output that has been written so far.
-    mutating func flushOutput(of connection: ConnectionID) {
-        let now = now.monotonic
-        guard let bytes = connections.update(connection, { $0.takeOutput(at: now) }) ?? nil else {
-            return
-        }
-        emit(bytes, to: connection)
-    }
-
-    private mutating func emit(_ bytes: Bytes, to connection: ConnectionID) {
-        if PollTable.owns(connection) {
-            polls.append(bytes, to: connection)
-        } else {
-            directives.append(.send(connection, bytes))
-        }
+        connections.write(kind, to: connection, at: now.monotonic, body)
     }
 
     static let copiedBytesMaximum = 4 << 10
@@ -140,7 +99,7 @@ extension GatewayInstance {
     /// session.
     mutating func close(_ connection: ConnectionID) {
         guard connections.contains(connection) else { return removeSession(connection) }
-        flushOutput(of: connection)
+        connections.flush(connection, at: now.monotonic, &polls, into: &directives)
         forget(connection)
         if PollTable.owns(connection) {
             polls.wake(connection)
@@ -150,7 +109,8 @@ extension GatewayInstance {
     }
 
     mutating func backlogChanged(_ connection: ConnectionID, queuedBytes: Int) {
-        connections[connection]?.backlog.report(queued: queuedBytes, at: now.monotonic)
+        let now = now.monotonic
+        connections.update(connection) { $0.backlog.report(queued: queuedBytes, at: now) }
         guard connections[connection]?.isOpen == true else {
             return continueDownload(on: connection)
         }
@@ -173,7 +133,8 @@ extension GatewayInstance {
         guard let state = connections[connection], state.isOpen, state.backlog.reported == 0 else {
             return
         }
-        connections[connection]?.wakeAt = now.monotonic + Self.wakeDelay
+        let due = now.monotonic + Self.wakeDelay
+        connections.update(connection) { $0.wakeAt = due }
         reschedule(connection)
     }
 
@@ -184,20 +145,9 @@ extension GatewayInstance {
     /// Must be called where a deadline may have become earlier. A later one needs no call: the
     /// timer fires too early and is set again. So the busy path never has to call this.
     mutating func reschedule(_ connection: ConnectionID) {
-        guard var due = deadline(of: connection),
-            let scheduled = connections.update(connection, { $0.scheduled })
-        else { return }
-        if let scheduled, scheduled <= due { return }
-        // A far deadline has nearly always moved by then, so many are checked in one turn.
-        if due.nanoseconds - now.monotonic.nanoseconds > Self.farNanoseconds {
-            due = Instant(nanoseconds: due.nanoseconds - due.nanoseconds % Self.tickNanoseconds)
-        }
-        connections[connection]?.scheduled = due
-        deadlines.set(connection, atNanoseconds: due.nanoseconds)
+        guard let due = deadline(of: connection) else { return }
+        connections.schedule(connection, by: due, at: now.monotonic)
     }
-
-    private static let farNanoseconds: Int64 = 10_000_000_000
-    private static let tickNanoseconds: Int64 = 250_000_000
 
     /// Mutating, so that no state is copied.
     private mutating func deadline(of connection: ConnectionID) -> Instant? {
@@ -209,9 +159,8 @@ extension GatewayInstance {
     }
 
     mutating func handleDeadlines() {
-        for connection in deferredOutput.takeDue(at: now.monotonic) { flushOutput(of: connection) }
-        while let connection = deadlines.popDue(atNanoseconds: now.monotonic.nanoseconds) {
-            connections[connection]?.scheduled = nil
+        connections.flushDeferred(at: now.monotonic, &polls, into: &directives)
+        while let connection = connections.takeDue(at: now.monotonic) {
             handleDeadline(of: connection)
             reschedule(connection)
         }
@@ -241,7 +190,7 @@ extension GatewayInstance {
             return close(connection)
         }
         if let wakeAt = state.wakeAt, wakeAt <= now.monotonic {
-            connections[connection]?.wakeAt = nil
+            connections.update(connection) { $0.wakeAt = nil }
             continueSending(connection)
         }
         if let exchange = exchanges[connection] {

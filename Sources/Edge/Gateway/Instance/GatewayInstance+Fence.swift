@@ -4,20 +4,23 @@ import ChatWire
 // A node that cannot confirm its registration is fenced: it rejects clients, because it may be cut
 // off from the others.
 extension GatewayInstance {
+    /// What `/readyz` answers, unless the node is fenced or stops. The node sets it.
+    public var isNodeReady: Bool {
+        get { availability.isNodeReady }
+        set { availability.isNodeReady = newValue }
+    }
+
     /// Fences the node or ends this. A fenced node closes all connections, so that clients connect
     /// to other nodes at once.
     public mutating func setFenced(
         _ isFenced: Bool, at now: Moment, into directives: inout [GatewayDirective]
     ) {
-        guard isFenced != self.isFenced else { return }
+        guard isFenced != availability.isFenced else { return }
         begin(at: now, &directives)
-        self.isFenced = isFenced
+        availability.isFenced = isFenced
         if isFenced { closeAllConnections() }
         end(&directives)
     }
-
-    /// Whether new clients are rejected.
-    var refusesAll: Bool { isDraining || isFenced }
 
     private mutating func closeAllConnections() {
         finish(relay.takeReceives())

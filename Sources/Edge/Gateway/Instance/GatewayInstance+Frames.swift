@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import MessageWire
 import Settings
@@ -158,15 +159,12 @@ extension GatewayInstance {
         case .get(let frame):
             let context = RequestContext(
                 connection: connection, form: .frame(frame.id, weight))
-            let read = ReadPage(
-                frame.chat, frame.position, limit: frame.limit,
-                PageFilter(isOnlyMessages: frame.isOnlyMessages, threads: frame.threads), of: user,
-                in: format)
+            let read = OperationFactory.operation(for: frame, of: user, in: format)
             if let result = start(read, for: context) { answerFrame(context, result) }
         case .sync(let frame):
             let context = RequestContext(
                 connection: connection, form: .frame(frame.id, weight))
-            let list = ListChats(of: user, ChatList(cursor: frame.cursor, limit: frame.limit))
+            let list = OperationFactory.operation(for: frame, of: user)
             if let result = start(list, for: context) { answerFrame(context, result) }
         case .mark(let frame):
             let mark = Mark(
@@ -193,7 +191,7 @@ extension GatewayInstance {
         guard let found = OperationTable.find(method: frame.method, target: frame.target) else {
             let method = frame.method.prefix(unicodeScalars: 16).text ?? ""
             let target = frame.target.prefix(unicodeScalars: 256).text ?? ""
-            return .refused(unknownCall("\(method) \(target)"))
+            return .refused(pages.unknownCall("\(method) \(target)"))
         }
         let request = OperationRequest(
             ids: found.ids, query: found.query, body: .value(frame.body),
@@ -229,6 +227,22 @@ extension ClientFrame {
         case .unknown(_, let id): id
         case .watch(let frame): frame.id
         case .mark, .ping, .typing, .signal: nil
+        }
+    }
+}
+
+extension OperationResult {
+    /// Writes the answer to a frame.
+    fileprivate func writeFrame(id: FrameID, isCall: Bool, into writer: inout ByteWriter) {
+        switch self {
+        case .refused(let report): ServerFrame.error(id: id, report).encode(into: &writer)
+        case .sent(let receipt) where !isCall:
+            ServerFrame.writeOK(id: id, receipt: receipt, into: &writer)
+        case .page(let page) where !isCall: ServerFrame.writeOK(id: id, page: page, into: &writer)
+        case .sent, .page, .body, .signedIn, .partial:
+            let (status, body) = document
+            ServerFrame.ok(id: id, .called(status: status, body: body.isEmpty ? nil : body))
+                .encode(into: &writer)
         }
     }
 }

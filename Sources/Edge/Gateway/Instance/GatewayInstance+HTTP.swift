@@ -1,6 +1,6 @@
 import Base
-import ChatSchema
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import Credentials
 import HTTPWire
@@ -35,7 +35,7 @@ extension GatewayInstance {
         if let client = ClientAddress(request, behindProxies: settings.proxiesCount) {
             clients[connection] = client
         }
-        if isFenced, probe(request) == nil {
+        if availability.isFenced, availability.answer(toProbe: request) == nil {
             guard admitOrigin(of: request, on: connection) else { return }
             let report = ErrorReport(GatewayFailure.noQuorum)
             return sendLast(
@@ -57,9 +57,13 @@ extension GatewayInstance {
             }
             return
         }
-        if let result = probe(request) { return answer(exchange, result, on: connection) }
+        if let result = availability.answer(toProbe: request) {
+            return answer(exchange, result, on: connection)
+        }
         if let page = pages[request.path], request.method == .get || request.method == .head {
-            return answer(exchange, with: response(for: page, to: request), on: connection)
+            let response = pages.response(
+                for: page, to: request, origins: origins, issuers: issuers, into: &directives)
+            return answer(exchange, with: response, on: connection)
         }
         if let result = start(request, for: context) { answer(exchange, result, on: connection) }
     }
@@ -79,20 +83,6 @@ extension GatewayInstance {
         guard request.method == .options else { return true }
         answer(exchange, with: PageOrigins.preflight(for: origin), on: connection)
         return false
-    }
-
-    /// The answer to a load balancer's or a monitor's check; nil for other requests.
-    private mutating func probe(_ request: HTTPRequest) -> OperationResult? {
-        guard request.method == .get || request.method == .head else { return nil }
-        return switch request.path {
-        case "/healthz": .body(status: 200, #"{"status":"alive"}"#)
-        // To ignore the parameter would let a tool replace the next machine too early.
-        case "/readyz" where request.target.queryItems.contains { $0.name == "replicas" }:
-            .refused(.invalidField("replicas", "is for the admin port"))
-        case "/readyz" where isNodeReady && !refusesAll: .body(status: 200, #"{"status":"ready"}"#)
-        case "/readyz": .refused(ErrorReport(GatewayFailure.notReady))
-        default: nil
-        }
     }
 
     mutating func start(
@@ -125,17 +115,18 @@ extension GatewayInstance {
     {
         if let draft = MessageDraft.plain(in: bytes) { return .success((draft, true)) }
         var body = RequestBody.document(bytes)
-        let unread = body.parse().map { PostMessage.contract.unreadFields(in: $0).names }
-        if unread?.isEmpty == false { context.ignored = unread }
+        let ignored = body.ignoredFieldsOfMessage()
+        if !ignored.isEmpty { context.ignored = ignored }
         return body.decode(KeyDraft.self).map { ($0.draft, $0.hasID) }
     }
 
     @inline(never) private mutating func post(
         withoutID post: Post, key: Bytes, for context: RequestContext
     ) -> OperationResult? {
-        let request = OperationRequest(time: now.wall, idempotencyKey: key, format: format)
+        var request = OperationRequest(idempotencyKey: key)
+        (request.time, request.format) = (now.wall, format)
         do throws(ErrorReport) {
-            return start(try PostWithoutID(post, request), for: context)
+            return start(try OperationFactory.identifying(post, for: request), for: context)
         } catch {
             return .refused(error)
         }
@@ -157,9 +148,9 @@ extension GatewayInstance {
         guard
             let found = OperationTable.find(
                 method: Bytes(method), target: Bytes(request.target.text))
-        else { return .refused(unknownCall("\(method) \(request.path)")) }
+        else { return .refused(pages.unknownCall("\(method) \(request.path)")) }
         exchanges.update(context.connection) { $0.route = found.route }
-        if found.type is GetAttachment.Type {
+        if found.type.downloads {
             exchanges[context.connection]?.conditions = HTTPConditions(request.headers)
         }
         if let key = serverKey(of: request) {
@@ -200,7 +191,7 @@ extension GatewayInstance {
             idempotencyKey: try Self.idempotencyKey(of: request).get(),
             range: request.headers["Range"], identity: Identity(token),
             token: token)
-        guard found.type is PostMessage.Type else {
+        guard found.type.postsMessage else {
             return HTTPSession.Call(
                 target: .operation(found.type, operationRequest), user: token.user,
                 expires: token.expires,
@@ -241,30 +232,21 @@ extension GatewayInstance {
         let (status, body) = result.document
         let (origin, keepsAlive) =
             exchanges.update(connection) { ($0.origin, $0.keepsAlive) } ?? (nil, false)
-        if let head = Self.usualHead(of: result, status: status), origin == nil, keepsAlive,
-            !refusesAll
+        if let head = HTTPResponses.usualHead(of: result, status: status), origin == nil,
+            keepsAlive,
+            !availability.refusesAll
         {
             return answerAsUsual(exchange, (status, head, body), on: connection)
         }
-        var response = HTTPResponse(
-            status: status, headers: Self.documentHeaders, body: status == 204 ? Bytes() : body)
-        if case .partial(_, let ignored) = result {
-            response.headers.append(IgnoredFields.header, ignored.headerValue)
-        }
+        var cookie: String?
         if let token = result.cookie, exchanges[connection]?.isForeignPage == false {
             let lifetime = settings.refreshLifetime
-            response.headers.append(
-                "Set-Cookie", origins.refreshCookie(with: token, lifetime: lifetime, on: node))
+            cookie = origins.refreshCookie(with: token, lifetime: lifetime, on: node)
         }
-        if let origin { PageOrigins.allow(origin, in: &response.headers) }
-        if case .refused(let report) = result {
-            traffic.refused(report.code)
-            if let milliseconds = report.afterMilliseconds {
-                let seconds = max(1, (milliseconds + 999) / 1_000)
-                response.headers.append("Retry-After", String(seconds))
-            }
-            if status == 401 { response.headers.append("WWW-Authenticate", "Bearer") }
-        }
+        if case .refused(let report) = result { traffic.refused(report.code) }
+        let headers = HTTPResponses.headers(of: result, cookie: cookie, readableBy: origin)
+        let response = HTTPResponse(
+            status: status, headers: headers, body: status == 204 ? Bytes() : body)
         answer(exchange, with: response, on: connection)
     }
 
@@ -276,43 +258,10 @@ extension GatewayInstance {
         let (status, head, body) = response
         guard let route = finish(exchange, on: connection)?.route else { return }
         traffic.responded(status, on: route)
-        date.advance(to: now.wall)
-        var date = date.text
-        write(to: connection) { output in
-            output.writeRaw(head)
-            output.writeDigits(UInt64(body.count))
-            output.writeRaw(Self.dateField)
-            date.withUTF8 { output.writeRaw(UnsafeRawBufferPointer($0)) }
-            output.writeRaw(Self.headEnd)
+        connections.write(.other, to: connection, at: now.monotonic) {
+            responses.write(head, bodyBytes: body.count, at: now.wall, into: &$0)
         }
         send(body, to: connection)
-    }
-
-    static let documentHeaders: HTTPHeaders = [
-        "Content-Type": "application/json", "Cache-Control": "no-store",
-        "X-Content-Type-Options": "nosniff",
-    ]
-
-    private static let dateField: Bytes = "\r\nDate: "
-    private static let headEnd: Bytes = "\r\n\r\n"
-
-    private static let okHead: Bytes = head(status: 200)
-    private static let createdHead: Bytes = head(status: 201)
-
-    /// Nil unless the result is a new message, or a document with the status 200.
-    private static func usualHead(of result: OperationResult, status: Int) -> Bytes? {
-        switch result {
-        case .sent: status == 201 ? createdHead : nil
-        case .page: okHead
-        case .body: status == 200 ? okHead : nil
-        case .signedIn, .refused, .partial: nil
-        }
-    }
-
-    /// The head up to the length of the body.
-    private static func head(status: Int) -> Bytes {
-        let whole = HTTPResponse(status: status, headers: documentHeaders).encoded()
-        return whole.slice(0..<whole.count - "0\r\n\r\n".utf8.count)
     }
 
     /// - Parameter bodyBytes: for HEAD, the length of a body that the response does not have.
@@ -322,7 +271,7 @@ extension GatewayInstance {
     ) {
         guard let (method, keepsAlive, route) = finish(exchange, on: connection) else { return }
         traffic.responded(response.status, on: route)
-        let isLast = !keepsAlive || refusesAll
+        let isLast = !keepsAlive || availability.refusesAll
         let response = completed(response, isLast: isLast, on: connection)
         if let bodyBytes {
             write(to: connection) { response.encodeHead(bodyBytes: bodyBytes, into: &$0) }
@@ -334,24 +283,17 @@ extension GatewayInstance {
 
     private mutating func finish(
         _ exchange: UInt64, on connection: ConnectionID
-    ) -> (method: HTTPMethod, keepsAlive: Bool, route: GatewayTraffic.Route)? {
+    ) -> (method: HTTPMethod, keepsAlive: Bool, route: OperationTable.Route)? {
         let now = now.monotonic
         return exchanges.update(connection) { $0.finish(exchange, at: now) } ?? nil
     }
 
-    /// Adds the fields that every response has.
     mutating func completed(
         _ response: HTTPResponse, isLast: Bool, on connection: ConnectionID
     ) -> HTTPResponse {
-        var response = response
-        date.advance(to: now.wall)
-        response.headers.append("Date", date.text)
-        if isLast {
-            response.headers.append("Connection", "close")
-        } else if exchanges.update(connection, { $0.isVersion10 }) == true {
-            response.headers.append("Connection", "keep-alive")
-        }
-        return response
+        let isVersion10 = exchanges.update(connection) { $0.isVersion10 } == true
+        let option: String? = isLast ? "close" : isVersion10 ? "keep-alive" : nil
+        return responses.completed(response, connection: option, at: now.wall)
     }
 
     /// Goes on with the requests that waited for an answer.
@@ -380,16 +322,7 @@ extension GatewayInstance {
     ) {
         traffic.refused(report.code)
         traffic.responded(status, on: GatewayTraffic.otherRoute)
-        var headers: HTTPHeaders = [
-            "Content-Type": "application/json", "Cache-Control": "no-store",
-            "X-Content-Type-Options": "nosniff", "Connection": "close",
-        ]
-        date.advance(to: now.wall)
-        headers.append("Date", date.text)
-        if status == 503 || status == 429 { headers.append("Retry-After", "1") }
-        if let origin { PageOrigins.allow(origin, in: &headers) }
-        let response = HTTPResponse(
-            status: status, headers: headers, body: report.encodedDocument())
+        let response = responses.last(status: status, report, readableBy: origin, at: now.wall)
         send(response.encoded(), to: connection)
         close(connection)
     }

@@ -6,15 +6,6 @@ import Settings
 
 // What one connection, one address and one user may take of this node.
 extension GatewayInstance {
-    /// Counts a connection against the limit of its address. A proxy's address has none.
-    mutating func admitsAddress(of connection: ConnectionID) -> Bool {
-        let maximum = settings.connectionsPerAddressMaximum
-        guard maximum > 0, settings.proxiesCount == 0, let client = clients[connection] else {
-            return true
-        }
-        return shared.admit(connection, from: client, maximum: maximum)
-    }
-
     func hasRoomForSession(of user: UserID) -> Bool {
         let maximum = settings.sessionsPerUserMaximum
         return maximum == 0
@@ -49,7 +40,7 @@ extension GatewayInstance {
         var verdict = own
         let perSecond = settings.requestsPerAddressPerSecond
         if perSecond > 0, verdict == .passed, let client = clients[connection] {
-            verdict = shared.pass(client.network, perSecond: perSecond, at: now.monotonic)
+            verdict = clients.pass(client.network, perSecond: perSecond, at: now.monotonic)
         }
         guard verdict == .passed else {
             counters.limited += 1
@@ -64,20 +55,15 @@ extension GatewayInstance {
     mutating func countRequest(by user: UserID) -> RateLimit.Verdict {
         let perSecond = settings.requestsPerUserPerSecond
         guard perSecond > 0 else { return .passed }
-        let verdict = shared.pass(user, perSecond: perSecond, at: now.monotonic)
+        let verdict = clients.pass(user, perSecond: perSecond, at: now.monotonic)
         if verdict != .passed { counters.limited += 1 }
         return verdict
     }
 
-    /// No call without a token needs more.
-    private static let anonymousBytesMaximum = 32 << 10
-    /// So many connections without a token may still exceed that at once, to get an exact error.
-    private static let largeAnonymousMaximum = 8
-
     /// Bounds the memory that clients without a token can take with unfinished requests.
     mutating func limitUnfinishedRequest(of connection: ConnectionID) {
-        guard
-            exchanges.update(connection, { $0.unfinishedBytes }) ?? 0 > Self.anonymousBytesMaximum,
+        let bytesMaximum = ClientTable.anonymousBytesMaximum
+        guard exchanges.update(connection, { $0.unfinishedBytes }) ?? 0 > bytesMaximum,
             let exchange = exchanges[connection],
             // Behind a proxy, the request before may have been another client's.
             !exchange.isAuthenticated || settings.proxiesCount > 0
@@ -86,14 +72,9 @@ extension GatewayInstance {
             if case .success = logIns.verify(request, at: now.wall) { return }
             if let key = serverKey(of: request), logIns.knows(key) { return }
         }
-        largeAnonymous = largeAnonymous.filter {
-            $0 != connection && exchanges[$0]?.unfinishedBytes ?? 0 > Self.anonymousBytesMaximum
-        }
-        guard largeAnonymous.count >= Self.largeAnonymousMaximum else {
-            return largeAnonymous.append(connection)
-        }
+        if clients.admitLargeRequest(on: connection, among: exchanges) { return }
         counters.limited += 1
-        let limit = GatewayLimit.anonymousBytes(maximum: Self.anonymousBytesMaximum)
+        let limit = GatewayLimit.anonymousBytes(maximum: bytesMaximum)
         sendLast(status: 503, limit.report(settings), to: connection)
     }
 

@@ -1,6 +1,6 @@
 import Base
-import ChatSchema
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import MembershipWire
 import MessageWire
@@ -17,28 +17,22 @@ extension GatewayInstance {
             context.revokes =
                 type.endpoint.access == .user ? RevocationScope(request.user) : .allPartitions
         }
-        (request.time, request.attachments) = (now.wall, settings.attachments)
-        (request.format, request.push) = (format, pushOffer)
-        (request.reach, request.hasDirectory) = (settings.reach, settings.hasDirectory)
-        (request.isStrict, request.serviceName) = (settings.isStrict, serviceName)
+        operations.configure(&request, with: settings)
+        (request.time, request.format) = (now.wall, format)
         (request.limits, request.messageGroupsCount) = (limits, gaps.messageGroupsCount)
         request.sendsResetCodes = notices.sendsResetCodes
-        if type is OpenSession.Type || type is RefreshSession.Type {
+        if type.needsLogInTerms {
             request.logInTerms = LogInTerms(
                 ip: clients[context.connection]?.host ?? "",
                 secondsMaximum: UInt32(clamping: settings.logInLifetime.components.seconds))
         }
         do throws(ErrorReport) {
-            if let resolving = try ResolvingOperation(type, request) {
+            if let resolving = try OperationFactory.resolving(type, for: request) {
                 return start(resolving, for: context)
             }
-            if !request.body.isEmpty, type.namesIgnoredFields, let body = request.body.parse() {
-                let ignored =
-                    type.unavailableFields(for: request).filter { request.body[$0] != nil }
-                    + type.contract.unreadFields(in: body).names
-                if !ignored.isEmpty { context.ignored = ignored }
-            }
-            let operation = try operation(type, for: request)
+            let ignored = type.ignoredFields(in: &request)
+            if !ignored.isEmpty { context.ignored = ignored }
+            let operation = try operations.operation(type, for: request)
             try noteSign(in: type, request)
             return start(operation, for: context)?.ignoring(context.ignored ?? [])
         } catch {
@@ -69,7 +63,10 @@ extension GatewayInstance {
                 PendingPart(
                     request: request, bytes: bytes, operation: .operation(operation, context)))
         case .work(.check(let task)): return start(task, of: operation, for: context)
-        case .work(let work): return start(work, of: operation, for: context)
+        case .work(.hash(let password)):
+            return start(.hash(password: password), of: operation, for: context)
+        case .work(.verify(let password, let hash)):
+            return start(.verify(password: password, hash: hash), of: operation, for: context)
         case .code(let step, let next):
             if let report = take(step, on: context.connection) { return .refused(report) }
             return take(next, of: operation, for: context)
@@ -99,9 +96,7 @@ extension GatewayInstance {
         case .readRefreshToken(let text):
             return read(refreshToken: text, of: operation, for: context)
         case .openSession(let name, let logIn, let asCookie, let isProof):
-            if let client = clients[context.connection] {
-                logIns.loggedIn(to: name, from: client, at: now.monotonic)
-            }
+            forgiveGuesses(at: name, on: context.connection)
             let home = homeNodeAnswer(for: logIn.user)
             return logIns.openSession(
                 logIn, form: (asCookie, isProof), home: home, settings, at: now.wall,
@@ -122,6 +117,11 @@ extension GatewayInstance {
             return .body(status: 200, homeNodeAnswer(for: user).encoded())
         }
         return nil
+    }
+
+    private func homeNodeAnswer(for user: UserID) -> HomeNodeAnswer {
+        let wait = clients.sessionWaitMilliseconds(at: now.monotonic)
+        return homes.answer(for: user, afterMilliseconds: wait)
     }
 
     private mutating func read(
@@ -208,7 +208,7 @@ extension GatewayInstance {
             resume(operation, with: result, for: context)
             startPasswords()
         } else if case .signature(let operation, let context) = pending {
-            signatureChecksCount -= 1
+            clients.issuerTaskEnded()
             resume(operation, with: result, for: context)
         } else if case .notice(let notice) = pending {
             carryOut(notices.ended(notice, with: result, at: now.monotonic))
@@ -223,7 +223,8 @@ extension GatewayInstance {
     ) {
         var operation = operation
         let step =
-            operation.next(result) ?? .end(.refused(ErrorReport(GatewayFailure.overloaded)))
+            OperationWorkResult(result).flatMap { operation.next($0) }
+            ?? .end(.refused(ErrorReport(GatewayFailure.overloaded)))
         if let result = take(step, of: operation, for: context) { finish(context, result) }
     }
 

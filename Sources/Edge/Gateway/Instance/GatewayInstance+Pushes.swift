@@ -38,7 +38,7 @@ extension GatewayInstance {
         if isPlanted(.waitingPushKeepsText) { return }
         for connection in sessions.connections(of: user) {
             counters.collapsed += UInt64(sessions[connection]?.withdraw(texts) ?? 0)
-            if PollTable.owns(connection) { polls.sessions[connection]?.withdraw(texts) }
+            polls.withdraw(texts, from: connection)
         }
     }
 
@@ -79,7 +79,7 @@ extension GatewayInstance {
         switch push {
         case .entry(_, _, let tail), .described(_, _, let tail, _):
             if PollTable.owns(connection), let entry = push.pushedEntry {
-                polls.sessions[connection]?.note(entry, push: number)
+                polls.note(entry, push: number, on: connection)
             }
             counters.delivered += 1
             sendEntry(push: number, tail: tail, to: connection)

@@ -1,7 +1,6 @@
 import Base
 import ChatWire
 import ClusterRequests
-import Placement
 import Settings
 
 // Clients whose home is another node are served here, and sent to their home at a limited rate.
@@ -9,7 +8,7 @@ extension GatewayInstance {
     /// Plans when to send a client home that connected to another node by itself.
     mutating func planRelocation(of connection: ConnectionID) {
         guard let socket = sockets[connection], socket.home != node, socket.relocation == .none,
-            settings.goawayPerSecondMaximum > 0, !isDraining
+            settings.goawayPerSecondMaximum > 0, !availability.isDraining
         else { return }
         sockets[connection]?.relocation = .due(now.monotonic + settings.relocationDelay)
         reschedule(connection)
@@ -41,7 +40,7 @@ extension GatewayInstance {
         guard let socket = sockets[connection], let user = sessions[connection]?.user else {
             return
         }
-        let home = ring.owner(of: user)
+        let home = homes.node(of: user)
         guard home != socket.home else { return }
         if isAway(connection) { traffic.sessionsAway -= 1 }
         sockets[connection]?.home = home
@@ -62,10 +61,10 @@ extension GatewayInstance {
     }
 
     private func canRelocate(_ connection: ConnectionID, _ socket: SocketSession) -> Bool {
-        guard settings.goawayPerSecondMaximum > 0, !isDraining else { return false }
+        guard settings.goawayPerSecondMaximum > 0, !availability.isDraining else { return false }
         guard connections[connection]?.isOpen == true else { return false }
         // A node that cannot be reached from here may be down.
-        return connected.isLinked(socket.home) && !urls[socket.home, default: ""].isEmpty
+        return connected.isLinked(socket.home) && !homes.urls[socket.home, default: ""].isEmpty
     }
 
     mutating func queueRelocation(of connection: ConnectionID) {
@@ -85,7 +84,7 @@ extension GatewayInstance {
 
     private mutating func sendGoaway(to connection: ConnectionID) {
         guard let socket = sockets[connection], socket.relocation == .queued else { return }
-        guard canRelocate(connection, socket), let url = urls[socket.home] else {
+        guard canRelocate(connection, socket), let url = homes.urls[socket.home] else {
             // This node is the home again, or the home is lost: look again later.
             sockets[connection]?.relocation = .none
             return planRelocation(of: connection)

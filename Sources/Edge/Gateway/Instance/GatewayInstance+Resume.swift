@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import Settings
 
 // A session outlives its connection for a while, and collects its pushes for the next one.

@@ -1,9 +1,9 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import Credentials
 import MembershipWire
-import Placement
 import Settings
 
 // From `hello` to `welcome`.
@@ -31,8 +31,8 @@ extension GatewayInstance {
         let joining = SocketSession.Joining(
             id: hello.id, since: now.monotonic, cursor: hello.cursor)
         sockets[connection]?.join(
-            joining, home: ring.owner(of: identity.user))
-        connections[connection]?.identity = identity
+            joining, home: homes.node(of: identity.user))
+        connections.update(connection) { $0.identity = identity }
         if hello.receipts == .summary { receipts.sessions.beginSummaries(on: connection) }
         if token.epoch != nil {
             let left = token.expires.milliseconds - now.wall.milliseconds
@@ -145,7 +145,7 @@ extension GatewayInstance {
             session: session, user: identity.user, device: identity.device,
             node: node, time: now.wall, cursor: cursor)
         welcome.id = joining.id
-        welcome.ringEpoch = ring.epoch
+        welcome.ringEpoch = homes.epoch
         welcome.heartbeatMilliseconds = Int(settings.heartbeat.nanoseconds / 1_000_000)
         switch beginning {
         case .new(let isBehind, let keyPackages):
@@ -155,7 +155,7 @@ extension GatewayInstance {
         case .resumed: welcome.isResumed = true
         }
         welcome.version = Release.version
-        welcome.others = otherURLs(than: urls[node] ?? "", for: identity.user)
+        welcome.others = homes.otherURLs(than: homes.urls[node] ?? "", for: identity.user)
         if settings.messagesPerSecond > 0 {
             welcome.limits.messagesPerSecond = settings.messagesPerSecond
             welcome.limits.messagesBurst = settings.messagesBurst
@@ -171,7 +171,7 @@ extension GatewayInstance {
     /// After `welcome`, pushes and requests may go on.
     mutating func open(_ connection: ConnectionID) {
         sockets[connection]?.open()
-        connections[connection]?.isOpen = true
+        connections.update(connection) { $0.isOpen = true }
         counters.sessions += 1
         if let user = connections[connection]?.identity.user { traffic.sessionOpened(of: user) }
         if isAway(connection) { traffic.sessionsAway += 1 }

@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import MembershipWire
 import MessageWire
@@ -49,10 +50,10 @@ extension GatewayInstance {
 
     /// Returns the call's result, or nil if an answer must arrive first.
     mutating func passOn(
-        _ call: PostSignal, recipients: [UserID]?, for context: RequestContext
+        _ call: SignalCall, recipients: [UserID]?, for context: RequestContext
     ) -> OperationResult? {
         let now = now.monotonic
-        let verdict = call.isKey ? .passed : shared.passSignal(of: call.sender.user, at: now)
+        let verdict = call.isKey ? .passed : clients.passSignal(of: call.sender.user, at: now)
         guard verdict == .passed else {
             counters.limited += 1
             return .refused(verdict.report)

@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import HTTPWire
 import Settings
 
@@ -42,7 +43,7 @@ extension GatewayInstance {
 
     /// Counts a new session. Returns an error if too many begin at once.
     mutating func admitSession() -> ErrorReport? {
-        guard let after = admission.pass(at: now.monotonic, &random) else { return nil }
+        guard let after = clients.admitSession(at: now.monotonic, &random) else { return nil }
         counters.limited += 1
         var report = GatewayLimit.admissions.report(settings)
         report.afterMilliseconds = after
@@ -179,12 +180,12 @@ extension GatewayInstance {
     // MARK: - Shutdown
 
     mutating func sendAllClientsAway() {
-        guard !isDraining else { return }
-        isDraining = true
+        guard !availability.isDraining else { return }
+        availability.beginDrain()
         finish(relay.takeReceives())
         let leaving = connections.sortedKeys
-        var schedule = DrainSchedule(of: leaving.count { hasSession($0) }, settings)
-        drainDuration = schedule.minimumDuration
+        let count = leaving.count { hasSession($0) }
+        var schedule = availability.scheduleDrain(sessionsCount: count, settings)
         for connection in leaving {
             sendAway(connection, &schedule)
             reschedule(connection)

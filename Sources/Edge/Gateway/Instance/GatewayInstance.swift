@@ -1,4 +1,5 @@
 public import Base
+public import ClientOperations
 public import ClusterRequests
 public import Credentials
 import HTTPWire
@@ -15,50 +16,38 @@ public import Settings
 /// Like every instance, it is told what happens and returns directives. It does no I/O.
 public struct GatewayInstance: Sendable {
     let node: NodeID
-    /// The newest ring that this node knows. It only says where the devices of a user should meet.
-    public internal(set) var ring: Ring
-    public var urls: SortedMap<NodeID, String>
     var settings: GatewaySettings
-    let pushOffer: PushOffer
-    var pages: SortedMap<String, StaticPage> = SortedMap()
-    var hasAskedForNames = false
     /// The limits in force, which clients are told. The replica groups check them.
     public var limits = MachineLimits()
     /// The format in force. Calls that need a later one are unknown until then.
     public var format = ClusterFormat.newest
+    /// Whether new messages get `overloaded`. The node sets it.
+    public var refusesMessages = false
     var random: SeededRandom
 
-    /// All connections. The protocol state of each is in one of the next two tables.
-    var connections = SlotTable<ConnectionID, ClientConnection>()
+    // Connections. The protocol state of each is in `exchanges` or in `sockets`.
+    var connections = ConnectionTable()
     var exchanges = SlotTable<ConnectionID, HTTPSession>()
     var sockets = SlotTable<ConnectionID, SocketSession>()
-    var deadlines = DeadlineQueue<ConnectionID>()
-    var pending = HashTable<RequestID, PendingOperation>()
-    /// Those whose client does not keep up.
-    var waitingDownloads = HashTable<ConnectionID, (Download, RequestContext)>()
-    var uploads = UploadPace<PendingPart>()
-    private var lastRequest: UInt64 = 0
-    /// The requests that it has made to groups and workers, or has shed instead.
-    public var requestsCount: UInt64 { lastRequest + traffic.shedByGatewayCount }
-    /// Where the clients of all connections are.
-    var clients = HashTable<ConnectionID, ClientAddress>()
-    /// Connections without a token that had a large unfinished request.
-    var largeAnonymous: [ConnectionID] = []
-    var shared: SharedLimits
-    var logIns: LogIns
-    /// Has the keys of the apps. The node sets it.
-    public var assertions = AssertionVerifier()
-    /// The node sets them too.
-    public var issuers: [IssuerSettings] = []
-    /// What mails and authenticator apps call the service.
-    public internal(set) var serviceName = "Rookery"
-    var signatureChecksCount = 0
-    var notices: NoticeSender
-    var checks = MessageChecks()
-    public var checkStatistics: CheckStatistics { checks.statistics }
-    var sessions = SessionTable()
     var polls = PollTable()
     var relay = PollRelay()
+    var clients: ClientTable
+    var availability = Availability()
+
+    // Requests.
+    var logIns: LogIns
+    var operations: OperationFactory
+    var pending = PendingRequests()
+    var responses = HTTPResponses()
+    var pages = StaticPages()
+    var checks = MessageChecks()
+    var notices: NoticeSender
+    var uploads = UploadPace<PendingPart>()
+    /// Those whose client does not keep up.
+    var waitingDownloads = HashTable<ConnectionID, (Download, RequestContext)>()
+
+    // Sessions.
+    var sessions = SessionTable()
     /// The leaders of message groups on this node stream by it.
     public internal(set) var connected: ConnectedUsers
     var unannounced = SessionChangeBatch()
@@ -66,26 +55,14 @@ public struct GatewayInstance: Sendable {
     var presence = PresenceTracker()
     var receipts = ReceiptQueue()
     var archives = ArchiveWatch()
+    var homes: HomeNodes
     var relocations: RelocationQueue
-    var admission: Admission
-    /// Connections to which something was written in this turn. Some may have no output left.
-    var written: [ConnectionID] = []
-    var deferredOutput = DeferredOutput()
-    /// A buffer for entries that are encoded once and copied to many connections.
-    var scratch = ByteWriter()
-    var date = HTTPDate()
-    /// What `/readyz` answers. The node sets it.
-    public var isNodeReady = false
-    /// Whether new messages get `overloaded`. The node sets it.
-    public var refusesMessages = false
-    /// Set by `drain` and never reset.
-    var isDraining = false
-    /// How long `drain` needs to send all clients to other nodes at the configured rate.
-    public internal(set) var drainDuration = Duration.zero
-    /// Whether the node cannot confirm its registration and therefore rejects clients.
-    public internal(set) var isFenced = false
+
     public internal(set) var counters = GatewayCounters()
     public internal(set) var traffic = GatewayTraffic()
+    public var checkStatistics: CheckStatistics { checks.statistics }
+    /// The requests that it has made to groups and workers, or has shed instead.
+    public var requestsCount: UInt64 { pending.addedCount + traffic.shedByGatewayCount }
 
     /// How many milliseconds the time that the nodes agree on is ahead of this node's clock.
     /// Clients are told the agreed time, and tokens are checked by it.
@@ -103,19 +80,17 @@ public struct GatewayInstance: Sendable {
         push: PushOffer = PushOffer()
     ) {
         self.node = node
-        self.ring = ring
-        self.urls = urls
+        homes = HomeNodes(ring: ring, urls: urls)
         self.settings = settings
         self.random = random
-        pushOffer = push
+        operations = OperationFactory(push: push)
         connected = ConnectedUsers(smallClusterNodesMaximum: settings.smallClusterNodesMaximum)
         gaps = StreamGaps(groups)
         relocations = RelocationQueue(settings)
-        admission = Admission(settings)
         var secrets = random.stream(Self.secretsStream)
         logIns = LogIns(
             tokens: tokens, seed: secrets.next(), workersCount: settings.passwordWorkersCount)
-        shared = SharedLimits(seed: secrets.next())
+        clients = ClientTable(settings, seed: secrets.next())
         notices = NoticeSender(node: node, seed: secrets.next())
     }
 
@@ -200,7 +175,7 @@ public struct GatewayInstance: Sendable {
         into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        if let operation = pending.removeValue(forKey: request) {
+        if let operation = pending.take(request) {
             if case .list(var found) = answer {
                 if gaps.noteMissing(in: found, for: sessions) { askForMissed() }
                 for command in archives.noteReturns(in: &found, at: self.now) {
@@ -219,7 +194,7 @@ public struct GatewayInstance: Sendable {
         into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        if let operation = pending.removeValue(forKey: request) { resume(operation, with: result) }
+        if let operation = pending.take(request) { resume(operation, with: result) }
         end(&directives)
     }
 
@@ -242,10 +217,7 @@ public struct GatewayInstance: Sendable {
         _ ring: Ring, at now: Moment, into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        if ring.epoch > self.ring.epoch {
-            self.ring = ring
-            reviewHomes(from: 0)
-        }
+        if homes.adopt(ring) { reviewHomes(from: 0) }
         end(&directives)
     }
 
@@ -258,6 +230,9 @@ public struct GatewayInstance: Sendable {
         sendAllClientsAway()
         end(&directives)
     }
+
+    /// How long `drain` needs to send all clients to other nodes at the configured rate.
+    public var drainDuration: Duration { availability.drainDuration }
 
     public mutating func timeDidAdvance(
         to now: Moment, into directives: inout [GatewayDirective]
@@ -275,17 +250,18 @@ public struct GatewayInstance: Sendable {
     public mutating func endTurn(into directives: inout [GatewayDirective]) {
         swap(&self.directives, &directives)
         refuseDroppedJobs()
-        repeat { flushWritten() } while answerPolls()
+        repeat {
+            connections.flushWritten(at: now.monotonic, &polls, into: &self.directives)
+        } while answerPolls()
         end(&directives)
     }
 
     /// When `timeDidAdvance` must be called next. It may be too early, but never too late.
     public var nextDeadline: Instant? {
-        var earliest = deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:))
+        var earliest = connections.nextDeadline
         func consider(_ other: Instant?) {
             if let other { earliest = min(earliest ?? other, other) }
         }
-        consider(deferredOutput.nextDeadline)
         consider(gaps.nextDeadline)
         consider(polls.nextDeadline)
         consider(relay.nextDeadline)
@@ -325,14 +301,8 @@ public struct GatewayInstance: Sendable {
 
     mutating func ask(_ request: consuming ClusterRequest, _ operation: consuming PendingOperation)
     {
-        let id = remember(operation)
+        let id = pending.add(operation)
         directives.append(.ask(id, request))
     }
 
-    mutating func remember(_ operation: consuming PendingOperation) -> RequestID {
-        lastRequest += 1
-        let request = RequestID(lastRequest)
-        pending[request] = operation
-        return request
-    }
 }

@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import HTTPWire
 import Settings
@@ -30,13 +31,6 @@ enum GatewayLimit: Sendable {
             report.message = message
             return report
         }
-    }
-
-    static func attachmentSize(_ settings: AttachmentSettings) -> ErrorReport {
-        let limit = ReachedLimit(
-            of: .attachment, settings.bytesMaximum, "bytes",
-            setting: "gateway.attachmentBytesMaximum")
-        return ErrorReport(.tooLarge, "size: \(limit)")
     }
 
     private func reached(_ settings: GatewaySettings) -> ReachedLimit {

@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import ChatWire
+import ClientOperations
 
 /// A limit of requests in a second, with bursts.
 ///

@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import Credentials
 import HTTPWire
@@ -74,7 +75,7 @@ extension GatewayInstance {
         var request = call.request
         request.serverKey = key
         if let user = call.user {
-            try Self.checkRights(of: key, for: call.type.endpoint, subject)
+            try call.type.endpoint.checkRights(of: key, for: subject)
             // Only the user's list would end a remembered call when the account is disabled.
             guard logIns.revoked.hasList(of: user) else { throw .listUnread }
             request.identity = Identity(user: user, device: Identity.nobody.device)
@@ -89,24 +90,6 @@ extension GatewayInstance {
         return HTTPSession.Call(
             target: .operation(call.type, request), user: request.user, expires: expires,
             revocations: call.revocations)
-    }
-
-    private static func checkRights(
-        of key: ServerKey, for endpoint: Endpoint, _ subject: KeySubject
-    ) throws(ErrorReport) {
-        guard case .needs(let right) = endpoint.onBehalf else {
-            throw ErrorReport(.notAllowed, "no key may make this call on behalf of a user")
-        }
-        guard key.rights.contains(right) else { throw .lacking(right) }
-        switch subject {
-        case .active: break
-        case .disabled:
-            guard right != .write, right != .members else {
-                throw ErrorReport(MembershipRefusal.disabled)
-            }
-        case .missing: throw ErrorReport(.notFound, "\(onBehalfOf): user not found")
-        case .otherBot: throw ErrorReport(.notAllowed, "\(onBehalfOf): is the bot of another key")
-        }
     }
 
     // MARK: - WebSockets
@@ -142,7 +125,7 @@ extension GatewayInstance {
             }
         case .reference(let reference, var waiting):
             do throws(ErrorReport) {
-                waiting.user = UserID(try ExternalOwners(answer).number(of: reference))
+                waiting.user = UserID(try reference.number(in: answer))
                 self.check(check.hash, for: waiting.user, .call(waiting))
             } catch {
                 finish(waiting.context, .refused(error))
@@ -182,8 +165,7 @@ extension KeyCheck.Call {
         guard let reference, user == nil else { return nil }
         var request = request
         (request.serverKey, request.format) = (key, format)
-        let lookup = try ExternalReferences([reference], in: request).lookup
-        return lookup.map { ($0, .reference(reference, of: self)) }
+        return try reference.lookup(for: request).map { ($0, .reference(reference, of: self)) }
     }
 }
 

@@ -1,5 +1,6 @@
 public import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 public import MembershipWire
 import Settings
@@ -57,13 +58,13 @@ extension GatewayInstance {
     ) -> OperationResult? {
         // Nobody waits for the answer any more.
         guard let client = clients[context.connection] else { return nil }
-        let request = remember(.operation(operation, context))
+        let request = pending.add(.operation(operation, context))
         let job = PasswordQueue.Job(
             request: request, work: work, connection: context.connection, network: client.network)
         if let dropped = logIns.queue(job, maximum: settings.passwordJobsMaximum) {
             counters.limited += 1
             if dropped == request {
-                pending.removeValue(forKey: request)
+                pending.take(request)
                 return .refused(GatewayLimit.passwordJobs.report(settings))
             }
         }
@@ -71,17 +72,36 @@ extension GatewayInstance {
         return nil
     }
 
+    /// Gives `task` to the worker of its issuer, or returns an error if too much waits.
+    mutating func start(
+        _ task: IssuerTask, of operation: any RunningOperation, for context: RequestContext
+    ) -> OperationResult? {
+        // Nobody waits for the answer any more.
+        if case .code = task, clients[context.connection] == nil { return nil }
+        if let report = clients.begin(task, on: context.connection, settings, at: now.monotonic) {
+            counters.limited += 1
+            return .refused(report)
+        }
+        directives.append(.work(pending.add(.signature(operation, context)), .check(task)))
+        return nil
+    }
+
     mutating func startPasswords() {
         let skipped = logIns.startJobs(of: clients, into: &directives)
-        for request in skipped { pending.removeValue(forKey: request) }
+        for request in skipped { pending.take(request) }
     }
 
     /// Answers those whose jobs had to make room. Their next requests may do the same to others.
     mutating func refuseDroppedJobs() {
         while let request = logIns.takeDroppedJob() {
-            if case .operation(_, let context)? = pending.removeValue(forKey: request) {
+            if case .operation(_, let context)? = pending.take(request) {
                 finish(context, .refused(GatewayLimit.passwordJobs.report(settings)))
             }
         }
+    }
+
+    mutating func forgiveGuesses(at name: String, on connection: ConnectionID) {
+        guard let client = clients[connection] else { return }
+        logIns.loggedIn(to: name, from: client, at: now.monotonic)
     }
 }

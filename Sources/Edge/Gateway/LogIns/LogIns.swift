@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import Credentials
 import HTTPWire
@@ -70,8 +71,7 @@ struct LogIns: Sendable {
 
     /// Gives waiting jobs to free workers. Returns those it skipped because the client has gone.
     mutating func startJobs(
-        of clients: HashTable<ConnectionID, ClientAddress>,
-        into directives: inout [GatewayDirective]
+        of clients: ClientTable, into directives: inout [GatewayDirective]
     ) -> [RequestID] {
         var skipped: [RequestID] = []
         while let job = passwords.next() {
@@ -230,13 +230,4 @@ extension ErrorReport {
     static let tokenRevoked = ErrorReport(.unauthenticated, "the token was revoked")
     static let listUnread = ErrorReport(
         .notReady, "the server has not reached this account's group yet", afterMilliseconds: 500)
-}
-
-extension WallTime {
-    /// Returns the largest time instead of overflowing.
-    func advanced(by duration: Duration) -> WallTime {
-        let (sum, overflows) = milliseconds.addingReportingOverflow(
-            duration.nanoseconds / 1_000_000)
-        return WallTime(milliseconds: overflows ? .max : sum)
-    }
 }

@@ -1,4 +1,5 @@
 import Base
+import ClientOperations
 import MembershipWire
 
 /// The revocations that the membership groups have told this node of, one for each user at most.

@@ -1,6 +1,7 @@
 public import Base
 public import ChatTypes
 import ChatWire
+import ClientOperations
 public import ClusterRequests
 import Credentials
 public import MembershipWire
@@ -10,12 +11,11 @@ public import Settings
 // codes, and `NoticeSender` delivers them.
 
 extension GatewayInstance {
-    /// Users know the service by the host at which they reach it. An IP address would tell them
-    /// nothing, so the cluster's name replaces it.
     public mutating func nameService(at clientURL: String, cluster: String) {
-        let host = HookAddress(clientURL)?.host ?? ""
-        serviceName = host.contains(where: \.isLetter) && !host.contains(":") ? host : cluster
+        operations.nameService(at: clientURL, cluster: cluster)
     }
+
+    public var serviceName: String { operations.serviceName }
 
     public mutating func sendNotices(to hooks: [HookSettings], mail: MailSettings?) {
         notices.deliver(to: hooks, mail: mail)
@@ -24,7 +24,7 @@ extension GatewayInstance {
     mutating func carryOut(_ wanted: [NoticeSender.Directive]) {
         for directive in wanted {
             switch directive {
-            case .start(let due): directives.append(.work(remember(.notice(due)), due.work))
+            case .start(let due): directives.append(.work(pending.add(.notice(due)), due.work))
             case .observe(let observation): directives.append(.observe(observation))
             }
         }
@@ -83,9 +83,7 @@ extension GatewayInstance {
         case .check(let code, let purpose, let account):
             guard let codes = codes(of: account) else { return .listUnread }
             guard codes.accepts(code, as: purpose, at: now.wall) else { return .wrongMailedCode }
-        case .forgiveGuesses(let name):
-            guard let client = clients[connection] else { return nil }
-            logIns.loggedIn(to: name, from: client, at: now.monotonic)
+        case .forgiveGuesses(let name): forgiveGuesses(at: name, on: connection)
         }
         return nil
     }
@@ -110,7 +108,7 @@ extension GatewayInstance {
 
     private func codes(of account: Account) -> MailedCodes? {
         logIns.revoked.epoch(of: account.user).map {
-            MailedCodes(of: account, in: $0, by: logIns.tokens, url: urls[node] ?? "")
+            MailedCodes(of: account, in: $0, by: logIns.tokens, url: homes.urls[node] ?? "")
         }
     }
 

@@ -1,5 +1,5 @@
 public import Base
-package import ChatTypes
+import ChatTypes
 
 /// A whole mail for one recipient (RFC 5322).
 public struct Mail: Hashable, Sendable {

@@ -1,4 +1,4 @@
-package import Base
+import Base
 
 /// Whether the mail server takes this node's mails, for the problem `mail_failing`.
 package struct MailHealth: Sendable {

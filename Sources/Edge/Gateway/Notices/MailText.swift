@@ -1,5 +1,5 @@
-package import Base
-package import ChatTypes
+import Base
+import ChatTypes
 
 /// What a mail says. No subject has a text that a user chose.
 package struct MailText: Sendable {

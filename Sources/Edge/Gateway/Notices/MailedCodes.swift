@@ -1,25 +1,9 @@
 import Base
 import ChatTypes
+import ClientOperations
 import Credentials
 public import MembershipWire
 import Settings
-
-/// What an operation wants done about a code that goes by hook or mail.
-enum CodeStep: Sendable {
-    /// Refuses a network that has asked for too many codes.
-    case countRequest
-    case sendReset(Account)
-    case sendConfirmation(Account)
-    /// Sends a reset code if an account has this address. The operation does not wait for that.
-    case offerReset(to: String)
-    /// Sends a code if the user has just entered an address. The operation does not wait for that.
-    case offerConfirmation(to: UserID)
-    /// Refuses while this node lacks a list of revocations. `check` needs only that of its account,
-    /// but its refusal would tell a stranger that the account exists.
-    case requireAllLists
-    case check(AccountCode, as: AccountCode.Purpose, Account)
-    case forgiveGuesses(at: String)
-}
 
 /// Makes and checks the codes that reset the password of one account, or confirm its address.
 struct MailedCodes: Sendable {

@@ -1,5 +1,5 @@
 import Base
-package import ChatTypes
+import ChatTypes
 import Settings
 
 /// What an `AccountMessage` is about. Each kind has its own rates, so none crowds out another.

@@ -1,5 +1,5 @@
-package import Base
-package import Settings
+import Base
+import Settings
 
 /// Keeps each code and notice until its hook or the mail server has accepted it.
 ///

@@ -1,5 +1,5 @@
-package import Base
-package import ChatTypes
+import Base
+import ChatTypes
 import ChatWire
 
 /// Limits codes and notices, since each becomes a mail to somebody who may not have asked for it.

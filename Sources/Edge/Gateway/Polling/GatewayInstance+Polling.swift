@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import Credentials
 import Settings
@@ -12,8 +13,10 @@ extension GatewayInstance {
     mutating func beginPolling(_ hello: Hello, with token: AccessToken, for context: RequestContext)
         -> OperationResult?
     {
-        guard !refusesAll else { return .refused(ErrorReport(GatewayFailure.notReady)) }
-        let own = sessions.connections(of: token.user).count { polls.sessions[$0] != nil }
+        guard !availability.refusesAll else {
+            return .refused(ErrorReport(GatewayFailure.notReady))
+        }
+        let own = sessions.connections(of: token.user).count { polls.contains($0) }
         guard own < Self.polledSessionsMaximum, connections.count < settings.connectionsMaximum
         else {
             counters.limited += 1
@@ -80,16 +83,10 @@ extension GatewayInstance {
         case .receive(let ack, let waitMilliseconds):
             pingAnswered(on: connection)
             let wait = Duration.milliseconds(waitMilliseconds)
-            guard polls.sessions[connection]?.acknowledge(ack) == true else {
-                return .refused(.invalidField("ack", "must be that of an earlier answer"))
-            }
-            if let session = polls.sessions[connection], let older = session.waiting {
-                polls.replaced.append((older, session.emptyAnswer))
-            }
-            polls.sessions[connection]?.waiting = caller
-            polls.sessions[connection]?.isDue = false
-            polls.deadlines.set(connection, atNanoseconds: (now.monotonic + wait).nanoseconds)
-            if wait == .zero { polls.wake(connection) } else { polls.woken.append(connection) }
+            guard
+                polls.receive(
+                    on: connection, for: caller, ack: ack, within: wait, at: now.monotonic)
+            else { return .refused(.invalidField("ack", "must be that of an earlier answer")) }
             return nil
         case .post(let frames):
             counters.frames += UInt64(frames.count)
@@ -108,18 +105,13 @@ extension GatewayInstance {
     /// Answers the requests for which this turn has brought something. Returns false if there were
     /// none.
     mutating func answerPolls() -> Bool {
-        guard !polls.woken.isEmpty else { return false }
-        var answers = polls.replaced
-        let woken = polls.woken
-        (polls.replaced, polls.woken) = ([], [])
+        guard case (let woken, var answers)? = polls.takeWoken() else { return false }
         for connection in woken {
             let (state, time) = (connections[connection], pushTime)
-            if let answer = polls.sessions[connection]?.takeAnswer(of: state, at: time) {
-                polls.deadlines.cancel(connection)
+            if let answer = polls.takeAnswer(on: connection, in: state, at: time) {
                 answers.append(answer)
             }
-            if state == nil { polls.sessions[connection] = nil }
-            guard let bytes = polls.sessions[connection]?.backlogBytes else { continue }
+            guard let bytes = polls.backlogBytes(of: connection) else { continue }
             backlogChanged(connection, queuedBytes: bytes)
             reschedule(connection)
         }
@@ -129,7 +121,7 @@ extension GatewayInstance {
 
     /// Nodes of format 2 take no requests from others, so the client must go there itself.
     private func whereabouts(of session: ClientSessionID) -> ErrorReport {
-        guard connected.isLinked(session.node), let url = urls[session.node] else {
+        guard connected.isLinked(session.node), let url = homes.urls[session.node] else {
             return ErrorReport(.notFound, "the session has ended: begin a new one")
         }
         var report = ErrorReport(.wrongNode, "the session is on another node")

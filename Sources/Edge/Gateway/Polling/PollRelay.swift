@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 
 /// Requests for polled sessions of other nodes, which wait here while those nodes answer them.

@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import HTTPWire
 
@@ -130,45 +131,5 @@ struct PollSession: Sendable {
         entries.removeFirst(frames[..<count].count(where: Self.isEntry))
         for frame in frames[..<count] { backlogBytes -= frame.count }
         frames.removeFirst(count)
-    }
-}
-
-/// The polled sessions, by the ids of their connections.
-struct PollTable: Sendable {
-    private static let firstConnection: UInt64 = 1 << 63
-
-    var sessions = HashTable<ConnectionID, PollSession>()
-    /// When waiting requests are answered in any case.
-    var deadlines = DeadlineQueue<ConnectionID>()
-    /// Those to look at when the turn ends.
-    var woken: [ConnectionID] = []
-    /// Requests whose place a newer one has taken in this turn.
-    var replaced: [(PollCaller, OperationResult)] = []
-    private var lastConnection = firstConnection
-
-    /// Whether no socket stands behind this id.
-    static func owns(_ connection: ConnectionID) -> Bool { connection.rawValue >= firstConnection }
-
-    var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
-
-    mutating func add(greetedBy request: RequestContext) -> ConnectionID {
-        lastConnection += 1
-        sessions[ConnectionID(lastConnection)] = PollSession(greetedBy: request)
-        return ConnectionID(lastConnection)
-    }
-
-    mutating func append(_ bytes: Bytes, to connection: ConnectionID) {
-        sessions[connection]?.append(bytes)
-        woken.append(connection)
-    }
-
-    /// The waiting request is answered in this turn.
-    mutating func wake(_ connection: ConnectionID) {
-        sessions[connection]?.isDue = true
-        woken.append(connection)
-    }
-
-    mutating func wakeDue(at now: Instant) {
-        while let connection = deadlines.popDue(atNanoseconds: now.nanoseconds) { wake(connection) }
     }
 }

@@ -1,5 +1,6 @@
 public import Base
 import ChatWire
+import ClientOperations
 import HTTPWire
 import MessageWire
 import Settings
@@ -27,12 +28,12 @@ extension GatewayInstance {
     mutating func noteSign(
         in type: any Operation.Type, _ request: OperationRequest
     ) throws(ErrorReport) {
-        if type == PostMessage.self {
+        if type.postsMessage {
             return noteMessage(by: request.user, request.identity.device)
         }
-        guard type == PutMarks.self else { return }
-        let mark = try PutMarks(request).mark
-        guard let read = mark.read ?? mark.threadRead else { return }
+        guard let mark = try type.mark(in: request), let read = mark.read ?? mark.threadRead else {
+            return
+        }
         for connection in sessions.connections(of: request.user)
         where isSession(connection, of: request.identity.device) {
             noteMark(mark.chat, read: read, on: connection)
@@ -72,7 +73,7 @@ extension GatewayInstance {
         where isSession(other, of: identity.device) && sockets[other]?.attention.isInFront == false
         {
             sockets[other]?.attention = Attention()
-            connections[other]?.lastSignAt = nil
+            connections.update(other) { $0.lastSignAt = nil }
         }
     }
 

@@ -1,8 +1,8 @@
 public import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import MembershipWire
-import Placement
 
 // Carries out what `PresenceTracker` and `ReceiptQueue` decide: asks the membership group, and
 // sends the frames.
@@ -15,8 +15,8 @@ extension GatewayInstance {
         // All nodes notice that a user is offline. The home node records it, so that this also
         // happens for users whose node has died.
         let offline = presence.takeOffline(&connected, at: now)
-        let own = offline.filter { ring.owner(of: $0.user) == node }
-        if !own.isEmpty, !isFenced { ask(.decide(.seen(own)), .unanswered) }
+        let own = offline.filter { homes.node(of: $0.user) == node }
+        if !own.isEmpty, !availability.isFenced { ask(.decide(.seen(own)), .unanswered) }
         for _ in 0..<Self.turnWatchesMaximum {
             guard let connection = presence.takeDueWatch(at: now) else { break }
             guard canSendNow(connection), let user = sessions[connection]?.user else {

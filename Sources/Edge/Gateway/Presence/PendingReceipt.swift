@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import MembershipWire
 import MessageWire
 

@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import ChatWire
+import ClientOperations
 import MessageWire
 
 /// The pushes of a session: it numbers them and queues those that the socket cannot take yet.

@@ -1,4 +1,5 @@
 public import Base
+public import ClientOperations
 
 /// What each node tells all others about the users with a socket on it.
 ///

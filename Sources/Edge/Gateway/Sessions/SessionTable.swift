@@ -1,4 +1,8 @@
 import Base
+import ChatWire
+import ClientOperations
+import ClusterRequests
+import MessageWire
 
 /// The sessions of this node, from `hello` on. One that has lost its connection stays under its id
 /// for a while.
@@ -11,6 +15,8 @@ struct SessionTable: Sendable {
     var waiting: [ConnectionID] = []
     /// When the sessions without a connection end.
     var suspended = DeadlineQueue<ConnectionID>()
+    /// A buffer for entries that are encoded once and copied to many connections.
+    private var scratch = ByteWriter()
 
     subscript(connection: ConnectionID) -> ClientSession? {
         get { sessions[connection] }
@@ -22,10 +28,33 @@ struct SessionTable: Sendable {
         sessions.update(connection) { $0.takeNumber(for: push) } ?? nil
     }
 
-    /// Copies bytes for a push.
+    /// The push for an entry.
     ///
     /// - Parameter receiver: nil if several sessions may get it.
-    mutating func copy(_ bytes: Bytes, for receiver: ConnectionID?) -> Bytes {
+    mutating func encode(
+        _ entry: ChatEntry, of chat: ChatID, onlyFor receiver: ConnectionID?
+    ) -> ClientSession.Push {
+        let tail = tail(of: entry, chat: chat, onlyFor: receiver)
+        let expires = entry.details.isEmpty ? nil : entry.storedLifetime?.end
+        guard entry.kind == .edit || expires != nil else {
+            return .entry(chat: chat, seq: entry.seq, tail: tail)
+        }
+        let text = PushedEntry(chat: chat, seq: entry.seq, message: entry.message, expires: expires)
+        return .described(chat: chat, seq: entry.seq, tail: tail, text)
+    }
+
+    /// The encoded entry, which all receivers share.
+    private mutating func tail(
+        of entry: ChatEntry, chat: ChatID, onlyFor receiver: ConnectionID?
+    ) -> Bytes {
+        scratch.clear()
+        if let plain = PlainEntry(entry, chat: chat), plain.writeTail(into: &scratch) {
+            return copy(scratch.written(0..<scratch.count), for: receiver)
+        }
+        return EntryFrame.pushedTail(of: entry, chat: chat)
+    }
+
+    private mutating func copy(_ bytes: Bytes, for receiver: ConnectionID?) -> Bytes {
         guard let receiver else { return bytes.detached() }
         return sessions.update(receiver) { $0.copy(bytes) } ?? bytes.detached()
     }

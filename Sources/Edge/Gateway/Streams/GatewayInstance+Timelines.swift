@@ -1,5 +1,6 @@
 public import Base
 import ChatWire
+import ClientOperations
 import Settings
 
 // Ends the sessions that belong to a lost history, or to tokens that were voided.

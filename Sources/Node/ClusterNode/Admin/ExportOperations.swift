@@ -1,7 +1,7 @@
 import AdminWire
 import Base
+import ClientOperations
 import ClusterRequests
-import Gateway
 import HTTPWire
 import MessageWire
 import Placement

@@ -1,4 +1,5 @@
 import Base
+import ClientOperations
 import ClusterNode
 import Configuration
 import Gateway

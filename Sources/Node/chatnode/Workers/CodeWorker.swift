@@ -1,7 +1,7 @@
 import Base
+import ClientOperations
 import ClusterNode
 import Configuration
-import Gateway
 import SystemIO
 
 /// The thread that exchanges authorization codes at one provider's token endpoint.

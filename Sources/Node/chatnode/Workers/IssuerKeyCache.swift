@@ -1,6 +1,6 @@
 public import Base
+public import ClientOperations
 public import ClusterNode
-public import Gateway
 public import SystemIO
 
 /// The known keys of one issuer. It checks signatures, and decides when to read the keys again.

@@ -1,7 +1,7 @@
 import Base
+import ClientOperations
 import ClusterNode
 import Configuration
-import Gateway
 import SystemIO
 
 /// The thread that reads one issuer's keys and checks its signatures. It goes on checking while a

@@ -1,6 +1,6 @@
 public import Base
 import ChatWire
-public import Gateway
+public import ClientOperations
 public import Settings
 public import SystemIO
 

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 #if !PORTABLE
-    import Gateway
+    import ClientOperations
 #endif
 
 @Suite(

@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import Gateway
 import HTTPWire

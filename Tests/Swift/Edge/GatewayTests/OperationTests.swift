@@ -57,12 +57,6 @@ import Testing
         #expect(report.field == field)
     }
 
-    @Test func `the table names each endpoint once`() {
-        let endpoints = OperationTable.endpoints
-        #expect(Set(endpoints).count == endpoints.count)
-        #expect(endpoints.contains("PUT /v1/chats/{id}/members/{id}"))
-    }
-
     @Test func `random targets lead to an operation or a refusal`() throws {
         var random = SeededRandom(seed: 404)
         let alphabet: [UInt8] = Array("/v1chatsmembr?&=%49x".utf8)

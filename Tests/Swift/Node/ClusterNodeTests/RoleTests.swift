@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import ChatTypes
 import ChatWire
+import ClientOperations
 import Foundation
 import Gateway
 import HTTPWire

@@ -1,6 +1,6 @@
 import Base
+import ClientOperations
 import ClusterNode
-import Gateway
 import Testing
 import chatnode
 

@@ -1,5 +1,5 @@
 import Base
-import Gateway
+import ClientOperations
 import Settings
 import SystemIO
 import Testing

@@ -2,14 +2,32 @@ import Base
 import ChatWire
 import Placement
 
-// The addresses that clients are told: of their home node, and of others to fall back on.
-extension GatewayInstance {
+/// The addresses that clients are told: of their home node, and of others to fall back on.
+struct HomeNodes: Sendable {
+    /// The newest ring that this node knows. It only says where the devices of a user should meet.
+    private var ring: Ring
+    /// The address of each node for clients.
+    var urls: SortedMap<NodeID, String>
+
+    init(ring: Ring, urls: SortedMap<NodeID, String>) { (self.ring, self.urls) = (ring, urls) }
+
+    var epoch: RingEpoch { ring.epoch }
+
+    func node(of user: UserID) -> NodeID { ring.owner(of: user) }
+
+    /// Returns false for a ring that is not newer than the present one.
+    mutating func adopt(_ newer: Ring) -> Bool {
+        guard newer.epoch > ring.epoch else { return false }
+        ring = newer
+        return true
+    }
+
     /// The user's home node, for `GET /v1/gateway` and log-ins.
-    func homeNodeAnswer(for user: UserID) -> HomeNodeAnswer {
+    func answer(for user: UserID, afterMilliseconds: Int) -> HomeNodeAnswer {
         let home = ring.owner(of: user)
         var answer = HomeNodeAnswer(
             node: home, url: urls[home] ?? "", ringEpoch: ring.epoch,
-            afterMilliseconds: admission.wait(at: now.monotonic))
+            afterMilliseconds: afterMilliseconds)
         answer.others = otherURLs(than: answer.url, for: user)
         return answer
     }

@@ -1,5 +1,5 @@
+import ClientOperations
 import Foundation
-import Gateway
 import TestSupport
 import Testing
 
@@ -44,5 +44,11 @@ import Testing
             }
             #expect(isShown, "\(endpoint)")
         }
+    }
+
+    @Test func `the table names each endpoint once`() {
+        let endpoints = OperationTable.endpoints
+        #expect(Set(endpoints).count == endpoints.count)
+        #expect(endpoints.contains("PUT /v1/chats/{id}/members/{id}"))
     }
 }

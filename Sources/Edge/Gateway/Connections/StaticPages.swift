@@ -1,11 +1,17 @@
 import Base
 import ChatWire
+import ClientOperations
 import HTTPWire
 import Settings
 
-// The files of the web client.
-extension GatewayInstance {
-    public mutating func serve(_ files: [StaticPage]) {
+/// The files that the client port serves: the web client and the manual.
+struct StaticPages: Sendable {
+    private var pages = SortedMap<String, StaticPage>()
+    private var hasAskedForNames = false
+
+    subscript(path: String) -> StaticPage? { pages[path] }
+
+    mutating func add(_ files: [StaticPage]) {
         for file in files { pages[file.path] = file }
     }
 
@@ -16,8 +22,11 @@ extension GatewayInstance {
         return .unknownOperation("\(call); for all calls, see \(guides.joined(separator: " or "))")
     }
 
-    mutating func response(for page: StaticPage, to request: HTTPRequest) -> HTTPResponse {
-        askForNames()
+    mutating func response(
+        for page: StaticPage, to request: HTTPRequest, origins: PageOrigins,
+        issuers: [IssuerSettings], into directives: inout [GatewayDirective]
+    ) -> HTTPResponse {
+        askForNames(of: origins.urls, into: &directives)
         let policy = origins.contentSecurityPolicy(with: issuers)
         var headers: HTTPHeaders = [
             "Content-Type": page.contentType, "Content-Security-Policy": policy,
@@ -39,7 +48,9 @@ extension GatewayInstance {
     }
 
     /// Tells the operator, with the first page that is served, which nodes pages cannot move to.
-    private mutating func askForNames() {
+    private mutating func askForNames(
+        of urls: SortedMap<NodeID, String>, into directives: inout [GatewayDirective]
+    ) {
         guard !hasAskedForNames else { return }
         hasAskedForNames = true
         guard Set(urls.values).count > 1 else { return }

@@ -1,0 +1,127 @@
+public import Base
+import ChatTypes
+public import ChatWire
+public import Credentials
+import MembershipWire
+public import MessageWire
+public import Settings
+
+/// Makes the operation for a request, with the wrappers that explain, guard and audit it. It holds
+/// the parts of a node's configuration that only operations need.
+public struct OperationFactory: Sendable {
+    private let push: PushOffer
+    /// Has the keys of the apps.
+    public var assertions = AssertionVerifier()
+    public var issuers: [IssuerSettings] = []
+    /// What mails and authenticator apps call the service.
+    public private(set) var serviceName = "Rookery"
+
+    public init(push: PushOffer) { self.push = push }
+
+    /// Users know the service by the host at which they reach it. An IP address would tell them
+    /// nothing, so the cluster's name replaces it.
+    public mutating func nameService(at clientURL: String, cluster: String) {
+        let host = HookAddress(clientURL)?.host ?? ""
+        serviceName = host.contains(where: \.isLetter) && !host.contains(":") ? host : cluster
+    }
+
+    // MARK: - Calls
+
+    /// Adds what operations may know of the node's configuration.
+    public func configure(_ request: inout OperationRequest, with settings: GatewaySettings) {
+        (request.push, request.serviceName) = (push, serviceName)
+        (request.reach, request.hasDirectory) = (settings.reach, settings.hasDirectory)
+        (request.attachments, request.isStrict) = (settings.attachments, settings.isStrict)
+        request.isRegistrationOpen = settings.isRegistrationOpen
+    }
+
+    /// The operation that replaces a request's `ext:ID`s and restarts the call. Nil if it has none.
+    public static func resolving(
+        _ type: any Operation.Type, for request: OperationRequest
+    ) throws(ErrorReport) -> (any RunningOperation)? {
+        try ResolvingOperation(type, request)
+    }
+
+    /// The operation for a request. Log-in and registration each have a second one for apps.
+    public func operation(
+        _ type: any Operation.Type, for request: OperationRequest
+    ) throws(ErrorReport) -> any RunningOperation {
+        let endpoint = type.endpoint
+        try endpoint.requireAvailable(in: request.format)
+        var plain: any RunningOperation =
+            if let other = try appOperation(type, for: request) { other } else {
+                try type.init(request)
+            }
+        if let confirming = ConfirmingOperation(plain, of: type, request) { plain = confirming }
+        // A message is on the busy path, where the gateway reports its refusals.
+        let operation: any RunningOperation =
+            type is PostMessage.Type
+            ? plain
+            : ExplainedOperation(
+                KeyGuardedOperation(plain, of: type, request) ?? plain, under: request.limits)
+        guard let entry = AuditEntry(endpoint, request, at: request.time) else { return operation }
+        return AuditedOperation(operation, entry)
+    }
+
+    private func appOperation(
+        _ type: any Operation.Type, for request: OperationRequest
+    ) throws(ErrorReport) -> (any RunningOperation)? {
+        if type is LinkIdentity.Type {
+            let use = LinkIdentity.Use(user: request.user, caller: request.caller)
+            guard let linking = try verifyingAssertion(in: request, for: use) else { return nil }
+            return ProvenLink(check: try ProofCheck(request), linking: linking)
+        }
+        if type is OpenSession.Type {
+            return try verifyingAssertion(in: request, for: try AssertedLogIn.Use(request))
+        }
+        guard type is CreateUser.Type else { return nil }
+        guard request.isRegistrationOpen || request.isKey(with: .users) else {
+            throw ErrorReport(.notAllowed, "registration is closed: accounts come from the app")
+        }
+        return try CreateAppUser(request)
+    }
+
+    /// The operation that verifies the request's assertion, or that of its code, and then uses it.
+    /// Nil if the request has neither.
+    private func verifyingAssertion(
+        in request: OperationRequest, for use: any AssertionUse
+    ) throws(ErrorReport) -> (any RunningOperation)? {
+        let body = try request.body(AssertionRequest.self)
+        if let code = body.code { return try IssuerLogIn(code, for: use, among: issuers, request) }
+        guard let text = body.assertion else { return nil }
+        do throws(AssertionFailure) {
+            let token = try SignedClaims(text, from: issuers.isEmpty ? .app : .issuer)
+            if !issuers.isEmpty, !assertions.hasSigned(token),
+                let logIn = try IssuerLogIn(token, for: use, among: issuers, request)
+            {
+                return logIn
+            }
+            let claims = try assertions.claims(of: text)
+            return use.operation(
+                for: VerifiedAssertion(claims: try Assertion(claims: claims, at: request.time)))
+        } catch {
+            throw ErrorReport(error)
+        }
+    }
+
+    // MARK: - Frames and messages
+
+    public static func operation(
+        for frame: GetFrame, of user: UserID, in format: ClusterFormat
+    ) -> any RunningOperation {
+        let filter = PageFilter(isOnlyMessages: frame.isOnlyMessages, threads: frame.threads)
+        return ReadPage(
+            frame.chat, frame.position, limit: frame.limit, filter, of: user, in: format)
+    }
+
+    public static func operation(for frame: SyncFrame, of user: UserID) -> any RunningOperation {
+        ListChats(of: user, ChatList(cursor: frame.cursor, limit: frame.limit))
+    }
+
+    /// The operation that gives a post its `client_id`.
+    public static func identifying(
+        _ post: Post, for request: OperationRequest
+    ) throws(ErrorReport) -> any RunningOperation {
+        try PostWithoutID(post, request)
+    }
+}

@@ -1,0 +1,77 @@
+public import Base
+import ChatTypes
+public import ChatWire
+public import Credentials
+public import MembershipWire
+import Settings
+
+/// A request without its method and path.
+public struct OperationRequest: Sendable {
+    /// The ids and keys in the path, in order.
+    var ids: [Bytes]
+    var query: Query
+    public var body: RequestBody
+    /// When the operation starts, as the nodes agree on it.
+    public var time = WallTime(milliseconds: 0)
+    /// Empty for none.
+    public let idempotencyKey: Bytes
+    /// The field `Range` of an HTTP request.
+    var range: String?
+    var attachments = AttachmentSettings()
+    /// Those in force, for the words of refusals.
+    public var limits = MachineLimits()
+    /// The one in force.
+    public var format = ClusterFormat.newest
+    var reach = AccountReach.everybody
+    var hasDirectory = false
+    var isRegistrationOpen = false
+    /// How many message groups the cluster has. An unknown number counts as many.
+    public var messageGroupsCount = Int.max
+    /// The setting `accounts.strict`.
+    var isStrict = false
+    public var sendsResetCodes = false
+    /// What authenticator apps call the cluster.
+    var serviceName = ""
+    /// Only for a log-in and a refresh.
+    public var logInTerms = LogInTerms()
+    var push = PushOffer()
+    public var identity: Identity
+    /// Of an HTTP request; nil in a `call` frame.
+    public var token: AccessToken?
+    /// The refresh token of a page of this cluster.
+    public var refreshCookie: Bytes?
+    /// Of an HTTP request with a key. `identity` is its bot, or the user of `On-Behalf-Of`.
+    @Indirect public var serverKey: ServerKey?
+
+    public init(
+        ids: [Bytes] = [], query: Query = Query(Bytes()), body: RequestBody = .value(nil),
+        idempotencyKey: Bytes = Bytes(), range: String? = nil, identity: Identity = .nobody,
+        token: AccessToken? = nil
+    ) {
+        (self.ids, self.query, self.body) = (ids, query, body)
+        (self.idempotencyKey, self.range) = (idempotencyKey, range)
+        (self.identity, self.token) = (identity, token)
+    }
+
+    public var user: UserID { identity.user }
+
+    public func id<ID: Identifier>(_ position: Int = 0) throws(ErrorReport) -> ID
+    where ID.RawValue == UInt64 {
+        guard let number = ids[position].decimalNumber else {
+            throw ErrorReport(
+                .notFound, "an id in the path must be a number below 2^64: 1, not c1 or a name")
+        }
+        return ID(rawValue: number)
+    }
+
+    func key(_ position: Int = 0) throws(ErrorReport) -> String {
+        guard let key = ids[position].text else {
+            throw ErrorReport(.notFound, "a key in the path must be UTF-8")
+        }
+        return key
+    }
+
+    func body<Value: Body>(_ type: Value.Type) throws(ErrorReport) -> Value {
+        try body.decode(type).get()
+    }
+}

@@ -1,0 +1,32 @@
+import Base
+import ChatTypes
+import ChatWire
+import ClientOperations
+import ClusterRequests
+import MessageWire
+import Settings
+
+// Keeps the attachments that a call names until its outcome is known.
+extension GatewayInstance {
+    /// Before format 3 there are no holds, so the claim is made at once.
+    mutating func hold(
+        _ claim: AttachmentClaim, for operation: any RunningOperation, _ context: RequestContext
+    ) {
+        guard format >= .third else { return ask(.claim(claim), .operation(operation, context)) }
+        let hold = AttachmentHold(claim, ticket: HoldTicket(random.next()))
+        ask(.hold(hold), .operation(operation.holding(hold), context))
+    }
+
+    /// Makes claims of the holds, unless the call was refused. The client need not wait for that:
+    /// if the command is lost, the hold keeps the attachment until a sweep has asked its place.
+    mutating func settle(_ holds: [AttachmentHold], after result: OperationResult) {
+        var isRefused = false
+        if case .refused(let report) = result { isRefused = !report.isOutcomeUnknown }
+        if isPlanted(.refusedCallClaimsFile) { isRefused = false }
+        for hold in holds { ask(isRefused ? .withdraw(hold) : .claim(hold.claim), .unanswered) }
+    }
+
+    private mutating func ask(_ command: AttachmentCommand, _ pending: PendingOperation) {
+        ask(ClusterRequest(command), pending)
+    }
+}

@@ -1,0 +1,48 @@
+import Base
+import ChatWire
+import ClientOperations
+import ClusterRequests
+import HTTPWire
+import Settings
+
+/// Whether the node takes new clients, and what it tells them and load balancers about that.
+struct Availability: Sendable {
+    var isNodeReady = false
+    /// Whether the node cannot confirm its registration.
+    var isFenced = false
+    private(set) var isDraining = false
+    private(set) var drainDuration = Duration.zero
+
+    /// Whether new clients are rejected.
+    var refusesAll: Bool { isDraining || isFenced }
+
+    /// The error for a client that connects while the node stops.
+    var stoppingReport: ErrorReport {
+        var report = ErrorReport(isFenced ? GatewayFailure.noQuorum : .notReady)
+        if !isFenced { report.message = "the server is stopping" }
+        return report
+    }
+
+    /// Comes before `scheduleDrain`, so that answers in between already close their connections.
+    mutating func beginDrain() { isDraining = true }
+
+    mutating func scheduleDrain(sessionsCount: Int, _ settings: GatewaySettings) -> DrainSchedule {
+        let schedule = DrainSchedule(of: sessionsCount, settings)
+        drainDuration = schedule.minimumDuration
+        return schedule
+    }
+
+    /// The answer to a load balancer's or a monitor's check; nil for other requests.
+    func answer(toProbe request: HTTPRequest) -> OperationResult? {
+        guard request.method == .get || request.method == .head else { return nil }
+        return switch request.path {
+        case "/healthz": .body(status: 200, #"{"status":"alive"}"#)
+        // To ignore the parameter would let a tool replace the next machine too early.
+        case "/readyz" where request.target.queryItems.contains { $0.name == "replicas" }:
+            .refused(.invalidField("replicas", "is for the admin port"))
+        case "/readyz" where isNodeReady && !refusesAll: .body(status: 200, #"{"status":"ready"}"#)
+        case "/readyz": .refused(ErrorReport(GatewayFailure.notReady))
+        default: nil
+        }
+    }
+}

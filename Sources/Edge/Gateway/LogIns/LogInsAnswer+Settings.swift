@@ -1,0 +1,20 @@
+import ChatWire
+import Settings
+
+extension LogInsAnswer {
+    init(_ settings: GatewaySettings, _ issuers: [IssuerSettings], _ notices: NoticeSender) {
+        let providers = issuers.compactMap { issuer in
+            issuer.web.map { web in
+                Provider(
+                    name: issuer.name, title: web.title, clientID: issuer.audiences[0],
+                    scope: web.scope, authorizationEndpoint: web.authorizationEndpoint,
+                    tokenEndpoint: web.tokenEndpoint, isExchangedByNode: web.exchangesCodes)
+            }
+        }
+        self.init(
+            isRegistrationOpen: settings.isRegistrationOpen,
+            hasPasswordReset: notices.sendsResetCodes, providers: providers)
+        (hasEmailConfirmation, isStrict) = (notices.sendsConfirmationCodes, settings.isStrict)
+        reach = settings.reach.rawValue
+    }
+}

@@ -1,0 +1,89 @@
+import Base
+import ClientOperations
+
+/// The polled sessions, by the ids of their connections.
+struct PollTable: Sendable {
+    typealias Answer = (PollCaller, OperationResult)
+
+    private static let firstConnection: UInt64 = 1 << 63
+
+    private var sessions = HashTable<ConnectionID, PollSession>()
+    /// When waiting requests are answered in any case.
+    private var deadlines = DeadlineQueue<ConnectionID>()
+    /// Those to look at when the turn ends.
+    private var woken: [ConnectionID] = []
+    /// Requests whose place a newer one has taken in this turn.
+    private var replaced: [Answer] = []
+    private var lastConnection = firstConnection
+
+    /// Whether no socket stands behind this id.
+    static func owns(_ connection: ConnectionID) -> Bool { connection.rawValue >= firstConnection }
+
+    var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
+
+    mutating func add(greetedBy request: RequestContext) -> ConnectionID {
+        lastConnection += 1
+        sessions[ConnectionID(lastConnection)] = PollSession(greetedBy: request)
+        return ConnectionID(lastConnection)
+    }
+
+    mutating func append(_ bytes: Bytes, to connection: ConnectionID) {
+        sessions[connection]?.append(bytes)
+        woken.append(connection)
+    }
+
+    func contains(_ connection: ConnectionID) -> Bool { sessions[connection] != nil }
+
+    func backlogBytes(of connection: ConnectionID) -> Int? { sessions[connection]?.backlogBytes }
+
+    mutating func note(_ entry: PushedEntry, push: UInt64, on connection: ConnectionID) {
+        sessions[connection]?.note(entry, push: push)
+    }
+
+    mutating func withdraw(_ texts: OutdatedTexts, from connection: ConnectionID) {
+        if Self.owns(connection) { sessions[connection]?.withdraw(texts) }
+    }
+
+    /// Lets a `GET` wait for frames, in place of an earlier one. Returns false for a wrong `ack`.
+    mutating func receive(
+        on connection: ConnectionID, for caller: PollCaller, ack: UInt64, within wait: Duration,
+        at now: Instant
+    ) -> Bool {
+        guard sessions[connection]?.acknowledge(ack) == true else { return false }
+        if let session = sessions[connection], let older = session.waiting {
+            replaced.append((older, session.emptyAnswer))
+        }
+        sessions[connection]?.waiting = caller
+        sessions[connection]?.isDue = wait == .zero
+        deadlines.set(connection, atNanoseconds: (now + wait).nanoseconds)
+        woken.append(connection)
+        return true
+    }
+
+    /// The waiting request is answered in this turn.
+    mutating func wake(_ connection: ConnectionID) {
+        sessions[connection]?.isDue = true
+        woken.append(connection)
+    }
+
+    mutating func wakeDue(at now: Instant) {
+        while let connection = deadlines.popDue(atNanoseconds: now.nanoseconds) { wake(connection) }
+    }
+
+    /// The sessions that may have an answer now, and the answers to replaced requests.
+    mutating func takeWoken() -> ([ConnectionID], [Answer])? {
+        guard !woken.isEmpty else { return nil }
+        defer { (woken, replaced) = ([], []) }
+        return (woken, replaced)
+    }
+
+    /// - Parameter state: nil once the connection is closed, which ends the session.
+    mutating func takeAnswer(
+        on connection: ConnectionID, in state: ClientConnection?, at now: WallTime
+    ) -> Answer? {
+        let answer = sessions[connection]?.takeAnswer(of: state, at: now)
+        if answer != nil { deadlines.cancel(connection) }
+        if state == nil { sessions[connection] = nil }
+        return answer
+    }
+}
