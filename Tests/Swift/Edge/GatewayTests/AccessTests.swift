@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import ChatWire
+import ClientOperations
 import ClusterRequests
 import Credentials
 import Gateway
