@@ -1,0 +1,97 @@
+public import Base
+import ChatWire
+public import ClusterRequests
+public import HTTPWire
+import MessageWire
+
+/// The response with an attachment, as far as it has not been sent.
+public struct Download: Sendable {
+    /// Browsers may show these. None can have a script; everything else is only saved.
+    private static let shownTypes: Set<Bytes> = [
+        "image/png", "image/apng", "image/jpeg", "image/gif", "image/webp", "image/avif",
+        "image/bmp", "image/heic", "image/heif", "audio/mpeg", "audio/mp4", "audio/aac",
+        "audio/ogg", "audio/opus", "audio/flac", "audio/wav", "audio/webm", "audio/3gpp",
+        "video/mp4", "video/ogg", "video/webm", "video/quicktime", "video/3gpp",
+        // What browsers and phones call some of them.
+        "audio/mp3", "audio/m4a", "audio/x-m4a", "audio/x-aac", "audio/x-flac", "audio/x-wav",
+        "audio/wave", "audio/vnd.wave", "video/x-m4v", "video/x-matroska",
+    ]
+
+    /// A client whose socket stays full for longer gains nothing from reading ahead.
+    private static let slowWait: Duration = .milliseconds(250)
+    /// Such a client counts as slow for this long, since it need not wait before every part.
+    private static let slowDuration: Duration = .seconds(1)
+
+    let id: AttachmentID
+    private let upload: Upload
+    /// It is sent with the first bytes, so that a failure to read these still gets its status.
+    public var head: HTTPResponse?
+    public var rest: Range<Int>
+    /// When the last part was given to the socket.
+    public var sentAt: Instant?
+    private var slowUntil: Instant?
+
+    init(_ id: AttachmentID, _ upload: Upload, range: String?) {
+        self.id = id
+        self.upload = upload
+        let size = Int(upload.bytesCount)
+        var headers = Self.headers(of: id, upload)
+        switch ByteRange(range, ofBytes: size) {
+        case .whole: (head, rest) = (HTTPResponse(status: 200, headers: headers), 0..<size)
+        case .part(let part):
+            headers.append(
+                "Content-Range", "bytes \(part.lowerBound)-\(part.upperBound - 1)/\(size)")
+            (head, rest) = (HTTPResponse(status: 206, headers: headers), part)
+        case .unsatisfiable:
+            headers = OperationResult.documentHeaders
+            headers.append("Content-Range", "bytes */\(size)")
+            let report = ErrorReport.invalidField("Range", "must begin within \(size) bytes")
+            head = HTTPResponse(status: 416, headers: headers, body: report.encodedDocument())
+            rest = 0..<0
+        }
+    }
+
+    /// Source: RFC 9110 §13.2.2 — `If-None-Match` counts first, and both before `Range`.
+    public mutating func apply(_ conditions: HTTPConditions) {
+        let tag = Self.entityTag(of: id)
+        if conditions.hasCopy(of: tag) {
+            head = HTTPResponse(status: 304, headers: Self.headers(of: id, upload))
+            rest = 0..<0
+        } else if !conditions.allowsRange(of: tag) {
+            self = Download(id, upload, range: nil)
+        }
+    }
+
+    /// The bytes of a complete attachment never change.
+    private static func entityTag(of id: AttachmentID) -> String { "\"\(id.text)\"" }
+
+    private static func headers(of id: AttachmentID, _ upload: Upload) -> HTTPHeaders {
+        let shown = shownTypes.contains(upload.type) ? upload.type.text : nil
+        // RFC 8187 §3.2: the name cannot end the field.
+        var name = ByteWriter()
+        Query.write(upload.name, into: &name)
+        let disposition = shown == nil ? "attachment" : "inline"
+        return [
+            "Content-Type": shown ?? UploadRequest.unknownType,
+            "Content-Disposition": "\(disposition); filename*=UTF-8''\(name.take().text ?? "")",
+            "X-Content-Type-Options": "nosniff",
+            "Content-Security-Policy": "default-src 'none'; sandbox", "Accept-Ranges": "bytes",
+            "ETag": entityTag(of: id), "Cache-Control": "private, max-age=86400",
+            "Vary": "Authorization",
+        ]
+    }
+
+    /// The socket has room for the next part.
+    public mutating func resume(at now: Instant) {
+        if let sentAt, now - sentAt > Self.slowWait { slowUntil = now + Self.slowDuration }
+        if let end = slowUntil, end <= now { slowUntil = nil }
+    }
+
+    /// The answer has one part at most. A larger count lets the node read cold parts ahead.
+    public var nextQuestion: ClusterRequest {
+        let count = slowUntil == nil ? rest.count : min(rest.count, AttachmentPart.bytesMaximum)
+        let query = AttachmentQuery.bytes(
+            id, offset: UInt32(rest.lowerBound), count: UInt32(count))
+        return .query(.attachment(query), chat: id.route)
+    }
+}

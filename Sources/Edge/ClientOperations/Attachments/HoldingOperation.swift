@@ -1,0 +1,54 @@
+import Base
+import ChatWire
+public import ClusterRequests
+import Credentials
+import MembershipWire
+public import MessageWire
+
+/// Runs the rest of an operation that holds attachments, and has the holds settled when it ends.
+struct HoldingOperation: RunningOperation {
+    private var operation: any RunningOperation
+    private var holds: [AttachmentHold]
+
+    /// - Parameter operation: it may have other holds already.
+    init(_ operation: any RunningOperation, adding hold: AttachmentHold) {
+        let earlier = operation as? HoldingOperation
+        self.operation = earlier?.operation ?? operation
+        holds = (earlier?.holds ?? []) + [hold]
+    }
+
+    mutating func start() -> Step { noting(operation.start()) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        noting(operation.next(answer) ?? .end(.refused(ErrorReport(answer))))
+    }
+
+    mutating func next(_ result: OperationWorkResult) -> Step? {
+        operation.next(result).map(noting)
+    }
+    mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(noting) }
+    mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(noting) }
+
+    private func noting(_ step: Step) -> Step {
+        if case .postHeld(let post, _) = step { return .postHeld(post, holds) }
+        if case .end(let result) = step { return .settle(holds, after: result, then: step) }
+        if case .audit(_, let result) = step { return .settle(holds, after: result, then: step) }
+        return step
+    }
+}
+
+extension RunningOperation {
+    /// The rest of this operation, which has `hold` settled when it ends.
+    public func holding(_ hold: AttachmentHold) -> any RunningOperation {
+        HoldingOperation(self, adding: hold)
+    }
+}
+
+extension ClusterRequest {
+    /// - Precondition: the command names one attachment.
+    public init(_ command: AttachmentCommand) {
+        let wrapped = MessageCommand.attachment(command)
+        guard let route = wrapped.chat else { unreachable("\(command) names no attachment") }
+        self = .command(wrapped, chat: route)
+    }
+}

@@ -1,0 +1,82 @@
+import Base
+import ChatTypes
+public import ChatWire
+public import MembershipWire
+
+/// The method and the path of an operation, and who may use it.
+public struct Endpoint: Sendable {
+    public enum Access: Sendable { case anyone, user }
+
+    /// Whether a server key may make the call on behalf of a user.
+    enum KeyAccess: Sendable {
+        case never
+        /// The right also decides whether the call is audited, and whether a key may make it for a
+        /// disabled user.
+        case needs(KeyRight)
+    }
+
+    /// As declared, such as `PUT /v1/chats/{id}/members/{id}`.
+    let route: String
+    let method: Bytes
+    /// The parts of the path after `/v1/`. `{id}` matches a number, `{key}` any text.
+    let segments: [Bytes]
+    /// The indices of the segments that are `{id}` or `{key}`.
+    private let idPositions: [Int]
+    public let access: Access
+    let onBehalf: KeyAccess
+    /// The first cluster format that has the call.
+    private let firstFormat: ClusterFormat
+    /// Without this parameter in the query, the endpoint does not match.
+    let requiredParameter: StaticString?
+
+    /// `onBehalf` has no default, so that each new endpoint must say what a key needs.
+    init(
+        _ route: String, _ access: Access, onBehalf: KeyAccess,
+        since firstFormat: ClusterFormat = .first, requiring requiredParameter: StaticString? = nil
+    ) {
+        self.route = route
+        let parts = Bytes(route).split(at: UInt8(ascii: " "), maximum: 2)
+        method = parts[0]
+        segments = parts[1].split(at: UInt8(ascii: "/"), maximum: 8).dropFirst(2).map(\.self)
+        idPositions = segments.enumerated().filter { $1.equals("{id}") || $1.equals("{key}") }.map(
+            \.offset)
+        self.access = access
+        self.onBehalf = onBehalf
+        self.firstFormat = firstFormat
+        self.requiredParameter = requiredParameter
+    }
+
+    /// The route, with the parameter that the query must have.
+    var description: String { route + (requiredParameter.map { "?\($0)=" } ?? "") }
+
+    /// The ids and keys in the path; nil if the path does not match.
+    func match(_ path: [Bytes]) -> [Bytes]? {
+        guard path.count == segments.count else { return nil }
+        for index in path.indices where !idPositions.contains(index) {
+            guard segments[index] == path[index] else { return nil }
+        }
+        return idPositions.map { path[$0] }
+    }
+
+    /// Until an upgrade is finished, all nodes answer a new call as the previous release does.
+    func requireAvailable(in format: ClusterFormat) throws(ErrorReport) {
+        guard format >= firstFormat else { throw .unknownOperation(route) }
+    }
+
+    /// Refuses a key that may not make this call on behalf of this user.
+    public func checkRights(of key: ServerKey, for subject: KeySubject) throws(ErrorReport) {
+        guard case .needs(let right) = onBehalf else {
+            throw ErrorReport(.notAllowed, "no key may make this call on behalf of a user")
+        }
+        guard key.rights.contains(right) else { throw .lacking(right) }
+        switch subject {
+        case .active: break
+        case .disabled:
+            guard right != .write, right != .members else {
+                throw ErrorReport(MembershipRefusal.disabled)
+            }
+        case .missing: throw ErrorReport(.notFound, "On-Behalf-Of: user not found")
+        case .otherBot: throw ErrorReport(.notAllowed, "On-Behalf-Of: is the bot of another key")
+        }
+    }
+}

@@ -1,0 +1,317 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import MembershipWire
+import MessageWire
+
+extension OperationTable {
+    static let readOperations: [any Operation.Type] = [
+        ListChats.self, ShowChat.self, ReadPage.self, SearchMessages.self, ListWelcomes.self,
+        ListGroupInfos.self, ListThreads.self, PutFollowing.self,
+    ]
+}
+
+struct ShowChat: Operation {
+    static let endpoint = Endpoint("GET /v1/chats/{id}", .user, onBehalf: .needs(.read))
+    static let contract = Contract("showChat", answers: [200: .conversationHead])
+    private let reader: ChatReader
+    private var user: UserID { reader.user }
+    private let chat: ChatID
+    private let format: ClusterFormat
+    private let showsExternal: Bool
+    private let time: WallTime
+    private var query: MessageQuery
+    private var row: ChatHead?
+    private var settings: ChatSettings?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        reader = request.chatReader
+        chat = try request.id()
+        time = request.time
+        (format, showsExternal) = (request.format, request.showsExternalIDs)
+        query = .shownRow(chat: chat, user: reader.user, cleared: .zero)
+    }
+
+    func start() -> Step { reader.ask(query, about: chat) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .page(.refused(.undecodable)):
+            guard let earlier = query.earlierForm else { return nil }
+            query = earlier
+            return start()
+        case .page(.heads(_, let heads)), .page(.list(_, let heads, _, _)),
+            .page(.listIn(_, _, let heads, _, _)):
+            guard let found = heads.first else {
+                return .end(.refused(ErrorReport(MessageRefusal.notFound)))
+            }
+            row = found
+            guard settings == nil else { break }
+            return .ask(
+                .lookUp(format >= .fourth ? .chatList(of: user) : .settings(of: user, chat)))
+        case .found(.chatList(let account)):
+            let own = account.settings(of: chat)
+            settings = own
+            guard own.hiddenThrough > .zero || !account.blocked.isEmpty else { break }
+            query = .shownRow(
+                chat: chat, user: user, cleared: own.hiddenThrough, blocked: account.blocked)
+            return start()
+        case .found(.settings(let own)):
+            settings = own
+            // Few users clear what they have not read, so only they cost a second query.
+            if let row, row.unread > 0, own.hiddenThrough > row.read, case .shownRow = query {
+                query = .shownRow(chat: chat, user: user, cleared: own.hiddenThrough)
+                return start()
+            }
+        // The chat is there, so a failure of the membership group is no error for the client.
+        case .failed where row != nil && settings == nil, .found where row != nil: break
+        default: return nil
+        }
+        return row.map(result)
+    }
+
+    private func result(_ row: ChatHead) -> Step {
+        var head = ConversationHead(row, last: row.last)
+        guard var settings else { return .show(head, withExternalIDs: showsExternal) }
+        let returned = settings.noteReturn(in: row, of: user, at: time)
+        head.apply(settings, to: row)
+        let accepted = row.hasLostAcceptance(settings) ? [row] : []
+        let step: Step =
+            format >= .fourth && row.details?.role == .owner
+            ? .continueWith(ShowOwnGroup(head: head, showsExternal: showsExternal))
+            : .show(head, withExternalIDs: showsExternal)
+        return (returned.map { .tell($0, then: step) } ?? step).accepting(accepted, for: user)
+    }
+}
+
+struct ListChats: Operation {
+    static let endpoint = Endpoint("GET /v1/chats", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listChats", query: ["cursor?": .cursor, "limit?": .limit],
+        answers: [200: .conversationPage])
+    private let user: UserID
+    private var list: ChatList
+    private var isReset = false
+    /// While its people are looked up.
+    private var page: ChatList.Page?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        self.init(
+            of: request.user,
+            ChatList(
+                cursor: try request.query.value(of: "cursor"),
+                limit: try Page.clamped(try request.query.number("limit"))))
+    }
+
+    init(of user: UserID, _ list: ChatList) {
+        self.user = user
+        self.list = list
+    }
+
+    func start() -> Step { .ask(.list(list.request(of: user))) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if let page { return .end(.page(page.encoded(people: answer.people))) }
+        guard case .list(let found) = answer else { return nil }
+        guard !found.isOutdated || list.isContinued else {
+            list = ChatList(cursor: SyncCursor(), limit: list.limit)
+            isReset = true
+            return start()
+        }
+        var (page, people) = list.page(of: found)
+        page.rest.isReset = isReset
+        let accepted = found.heads.indices.filter { row in
+            guard let settings = found.settings[found.heads[row].chat] else { return false }
+            return found.heads[row].hasLostAcceptance(settings)
+        }.map { found.heads[$0] }
+        guard !people.isEmpty else {
+            return Step.end(.page(page.encoded(people: []))).accepting(accepted, for: user)
+        }
+        self.page = page
+        return Step.ask(.lookUp(.people(people, for: user))).accepting(accepted, for: user)
+    }
+}
+
+struct ReadPage: Operation {
+    static let endpoint = Endpoint("GET /v1/chats/{id}/messages", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "readPage",
+        query: [
+            "after?": .number, "before?": .number, "at?": .number, "limit?": .limit,
+            "only?": .word("messages"), "thread?": .thread, "threads?": .threads,
+        ], answers: [200: .entryPage])
+    private let chat: ChatID
+    private var reader: ChatReader
+    private var user: UserID { reader.user }
+    private var query: MessageQuery
+    private let format: ClusterFormat
+    private var knowsHidden = false
+    /// A page with unread threads, while the user's blocks are looked up.
+    private var uncorrected: MessageAnswer?
+    /// While the group is asked whether the user may read anything before it.
+    private var page: (entries: [EncodedEntry], head: SequenceNumber)?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let query = request.query
+        let position = try Page.position(
+            after: try query.sequence("after"), before: try query.sequence("before"),
+            around: try query.sequence("at"))
+        let threads = try Page.filter(
+            thread: try query.sequence("thread"),
+            threads: query.has("threads") ? try query.flag("threads") : nil)
+        let filter = PageFilter(
+            isOnlyMessages: try Page.isOnlyMessages(try query.value(of: "only")), threads: threads)
+        self.init(
+            try request.id(), position, limit: try Page.clamped(try query.number("limit")), filter,
+            of: request.user, in: request.format)
+        reader = request.chatReader
+    }
+
+    init(
+        _ chat: ChatID, _ position: PagePosition, limit: Int, _ filter: PageFilter, of user: UserID,
+        in format: ClusterFormat
+    ) {
+        self.format = format
+        self.chat = chat
+        reader = ChatReader(user: user)
+        let (anchor, limit) = (PageAnchor(position), UInt16(clamping: limit))
+        query =
+            filter != PageFilter()
+            ? .filtered(chat: chat, user: user, anchor: anchor, limit: limit, filter)
+            : .page(chat: chat, user: user, anchor: anchor, limit: limit)
+    }
+
+    func start() -> Step {
+        if case .filtered(_, _, _, _, let filter) = query, format < .third {
+            let field =
+                switch filter.threads {
+                case .everything: "only"
+                case .withoutReplies: "threads"
+                case .replies: "thread"
+                }
+            return .end(.refused(.invalidField(field, "needs the cluster to finish its upgrade")))
+        }
+        return reader.ask(query, about: chat)
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if let (entries, head) = page {
+            guard case .page(.start(let seq, let digest)) = answer, seq == entries.first?.seq else {
+                return show(entries, head: head)
+            }
+            return show(entries, head: head, digestBefore: digest)
+        }
+        var answer = answer
+        if let found = uncorrected.take() {
+            if case .found(.chatList(let account)) = answer,
+                leaveUncounted(ShownChats(account, of: user)[chat])
+            {
+                return start()
+            }
+            answer = .page(found)
+        }
+        guard case .page(.page(let entries, let head)) = answer else { return nil }
+        if format >= .fourth, !knowsHidden, !entries.arePlain,
+            entries.contains(where: \.hasUnreadReplies)
+        {
+            (knowsHidden, uncorrected) = (true, .page(entries: entries, head: head))
+            return .ask(.lookUp(.chatList(of: user)))
+        }
+        guard let first = entries.first, first.kind == .join, first.seq.rawValue > 1,
+            first.decoded.users.contains(user)
+        else { return show(entries, head: head) }
+        page = (entries, head)
+        return reader.ask(.start(chat: chat, user: user), about: chat)
+    }
+
+    /// Returns whether the query has changed.
+    private mutating func leaveUncounted(_ hidden: HiddenMessages) -> Bool {
+        guard !hidden.isEmpty else { return false }
+        if case .page(_, _, let anchor, let limit) = query {
+            query = .filtered(chat: chat, user: user, anchor: anchor, limit: limit, PageFilter())
+        }
+        guard case .filtered(_, _, let anchor, let limit, var filter) = query else { return false }
+        filter.uncounted = hidden
+        query = .filtered(chat: chat, user: user, anchor: anchor, limit: limit, filter)
+        return true
+    }
+
+    private func show(_ entries: [EncodedEntry], head: SequenceNumber, digestBefore: UInt64? = nil)
+        -> Step
+    {
+        var page = EntryPage(entries: [], head: head)
+        page.digestBefore = digestBefore
+        let bytes = 256 + 160 * entries.count + entries.bytesCount
+        let document = page.encoded(reserving: bytes) { json in
+            for entry in entries { entry.write(in: chat, into: &json) }
+        }
+        return .end(.page(document))
+    }
+}
+
+/// The welcomes that commits in a sealed chat have for the caller's device.
+struct ListWelcomes: Operation {
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/welcomes", .user, onBehalf: .never, since: .third)
+    static let contract = Contract(
+        "listWelcomes",
+        answers: [200: .object("WelcomesAnswer", ["welcomes": .list(.receivedWelcome)])])
+    private let chat: ChatID
+    private let recipient: CommitWelcome.Recipient
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        chat = try request.id()
+        recipient = CommitWelcome.Recipient(user: request.user, device: request.identity.device)
+    }
+
+    func start() -> Step { .ask(.query(.welcomes(chat: chat, for: recipient), chat: chat)) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .page(.welcomes(let found)) = answer else { return nil }
+        return .end(.body(status: 200, WelcomesAnswer(welcomes: found).encoded()))
+    }
+}
+
+/// What a member's device needs to join the MLS group of a sealed chat by itself.
+struct ListGroupInfos: Operation {
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/group-infos", .user, onBehalf: .never, since: .fourth)
+    static let contract = Contract(
+        "listGroupInfos",
+        answers: [200: .object("GroupInfosAnswer", ["group_infos": .list(.receivedWelcome)])])
+    private let chat: ChatID
+    private let user: UserID
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        (chat, user) = (try request.id(), request.user)
+    }
+
+    func start() -> Step { .ask(.query(.groupInfos(chat: chat, user: user), chat: chat)) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .page(.welcomes(let found)) = answer else { return nil }
+        return .end(.body(status: 200, GroupInfosAnswer(groupInfos: found).encoded()))
+    }
+}
+
+extension Step {
+    /// The same step. It also tells the membership group that the user has answered these chats,
+    /// which a leader that crashed has left undone.
+    fileprivate func accepting(_ rows: [ChatHead], for user: UserID) -> Step {
+        guard !rows.isEmpty else { return self }
+        let chats = rows.map {
+            AnsweredChat(chat: $0.chat, user: user, membersVersion: $0.membersVersion)
+        }
+        return .tell(.record(.answered(chats)), then: self)
+    }
+}
+
+extension EncodedEntry {
+    fileprivate var hasUnreadReplies: Bool {
+        guard plainText == nil, plainReply == nil, kind == .message else { return false }
+        for case .replies(let replies) in decoded.details { return replies.state?.unread ?? 0 > 0 }
+        return false
+    }
+}

@@ -1,0 +1,98 @@
+import Base
+import ChatTypes
+import ClientOperations
+import Credentials
+public import MembershipWire
+import Settings
+
+/// Makes and checks the codes that reset the password of one account, or confirm its address.
+struct MailedCodes: Sendable {
+    static let resetLifetime: Duration = .seconds(15 * 60)
+    private static let confirmationLifetime: Duration = .seconds(24 * 3_600)
+
+    private let account: Account
+    private let epoch: TokenEpoch
+    private let signer: TokenSigner
+    private let url: String
+
+    /// - Parameter url: that of the web client.
+    init(of account: Account, in epoch: TokenEpoch, by signer: TokenSigner, url: String) {
+        (self.account, self.epoch, self.signer, self.url) = (account, epoch, signer, url)
+    }
+
+    /// Nil if the account can have no such code.
+    func make(_ purpose: AccountCode.Purpose, until expires: WallTime) -> AccountMessage.Code? {
+        guard let state = state(for: purpose) else { return nil }
+        let text = AccountCode(purpose, for: state, until: expires, by: signer).text
+        // Neither a code nor a name has a character that needs an escape.
+        let fragment =
+            purpose == .passwordReset ? "reset=\(text)&name=\(account.name)" : "confirm=\(text)"
+        return AccountMessage.Code(text: text, link: "\(url)/#\(fragment)", expires: expires)
+    }
+
+    /// A new code with its recipient. Nil if the account gets none.
+    func message(for purpose: AccountCode.Purpose, at now: WallTime) -> AccountMessage? {
+        let recovery = account.access.recovery
+        switch purpose {
+        case .passwordReset:
+            // An account without a password logs in through its app, which must stay in control.
+            guard !account.hash.isEmpty,
+                let code = make(purpose, until: now.advanced(by: Self.resetLifetime))
+            else { return nil }
+            return AccountMessage(
+                .passwordReset(code), to: (account.user, account.name), at: recovery)
+        case .emailConfirmation:
+            guard let address = recovery.unconfirmed,
+                let code = make(purpose, until: now.advanced(by: Self.confirmationLifetime))
+            else { return nil }
+            return AccountMessage(
+                user: account.user, name: account.name, email: address.text, recipient: address,
+                content: .emailConfirmation(code))
+        }
+    }
+
+    func accepts(_ code: AccountCode, as purpose: AccountCode.Purpose, at now: WallTime) -> Bool {
+        state(for: purpose).map { code.isValid(as: purpose, for: $0, by: signer, at: now) } ?? false
+    }
+
+    /// A change of any of this ends the account's codes.
+    private func state(for purpose: AccountCode.Purpose) -> Bytes? {
+        let access = account.access
+        var writer = ByteWriter()
+        writer.write(epoch.rawValue, account.user, account.name)
+        switch purpose {
+        case .passwordReset:
+            guard account.resetObstacle == nil else { return nil }
+            writer.write(access.recovery.text, account.hash)
+        case .emailConfirmation:
+            guard let address = access.recovery.unconfirmed else { return nil }
+            writer.write(address.text, account.isDisabled)
+        }
+        // Codes from before format 4 stay valid.
+        if access.codesEnded > 0, !isPlanted(.endedCodeReturns) { writer.write(access.codesEnded) }
+        return writer.take()
+    }
+}
+
+extension Account {
+    /// Whether its `email` gets a code unasked. An address without proof gets none, and one that
+    /// somebody vouches for needs none.
+    var awaitsConfirmation: Bool {
+        let recovery = access.recovery
+        return recovery.unconfirmed?.text == email && recovery.standing != .vouched
+    }
+
+    /// An issuer has created it. It gets no password, which would still work after the issuer has
+    /// locked the user out.
+    public var belongsToIssuer: Bool {
+        access.identities.contains { $0.linked == nil && $0.isIssuers }
+    }
+
+    /// Why no code can set its password.
+    public var resetObstacle: String? {
+        if belongsToIssuer { return "the account logs in at its issuer, and gets no password" }
+        if app.isBot { return "the account is the bot of a server key" }
+        if isDeleted { return "the account is deleted" }
+        return isDisabled ? "the account is disabled" : nil
+    }
+}
