@@ -130,7 +130,7 @@ let modules: [Module] = [
 
     Module(
         name: "MembershipWire", subject: .chat, kind: .pure,
-        uses: ["ChatTypes", "Settings", "Base"], hasTests: false),
+        uses: ["ChatTypes", "Base"], hasTests: false),
     Module(
         name: "MessageWire", subject: .chat, kind: .pure,
         uses: ["ChatTypes", "Base"], hasTests: false),

@@ -1,16 +1,13 @@
 import Glibc
 import Settings
 
-/// Searches for each planted fault and counts the seeds until it is found.
+/// Searches a seed that finds each planted fault, and records it on the `FaultPage`.
 ///
 /// A seed finds a fault if it fails with the fault and passes without it.
 struct FaultTable {
     private let options: Options
 
-    /// Only Swift tests find the other planted faults.
-    static let simulatedFaults: [PlantedFault] = PlantedFault.allCases.filter {
-        $0.search.level != .swiftTest
-    }
+    private typealias Found = (run: Options, finding: Supervisor.Finding)
 
     private static let logSeedsMaximum: UInt64 = 2_000
     private static let clusterSeedsMaximum: UInt64 = 1_000
@@ -19,24 +16,51 @@ struct FaultTable {
 
     init(_ options: Options) { self.options = options }
 
-    /// - Returns: the exit code: 0 if all faults were found.
+    /// - Returns: the exit code: 0 if all faults were found, also by their regressions.
     func print() throws(OptionsFailure) -> Int32 {
+        let (page, regressions) = (try FaultPage(), try PlanFiles.regressions())
+        let faults = options.only.isEmpty ? PlantedFault.allCases : options.only
         var missed = 0
-        let faults = options.only.isEmpty ? Self.simulatedFaults : options.only
-        Swift.print("| planted fault | rule that it breaks | looked for by | seeds | found by |")
-        Swift.print("| --- | --- | --- | --- | --- |")
+        var complaints: [String] = []
+        Swift.print(FaultPage.heading)
         for fault in faults {
+            var found: Found?
+            if !options.hasPlan { found = try replay(regressions, with: fault, into: &complaints) }
             let search = self.search(for: fault)
-            let finding = try find(search)
-            if finding == nil { missed += 1 }
-            let seeds = finding.map { "\($0.seed - search.seeds.lowerBound + 1)" } ?? "not found"
-            Swift.print(
-                "| \(fault) | \(fault.search.rule) | \(place(of: search)) | \(seeds)"
-                    + " | \(finding?.checker ?? "") |")
+            if found == nil, let finding = try find(search) { found = (search, finding) }
+            if found == nil { missed += 1 }
+            let result = found.map { "\($0.finding.seed) | \($0.finding.checker)" } ?? "not found |"
+            let place = place(of: found?.run ?? search)
+            let row = "| \(fault) | \(fault.search.rule) | \(place) | \(result) |"
+            Swift.print(row)
             fflush(nil)
+            // Another plan, or a miss among a few seeds, says nothing about the usual search.
+            if !options.hasPlan, found != nil || !options.hasSeeds {
+                try page.replaceRow(of: fault, with: row)
+            }
         }
+        for complaint in complaints { Swift.print(complaint) }
         Swift.print("\(faults.count - missed) of \(faults.count) found")
-        return missed == 0 ? 0 : 1
+        return missed == 0 && complaints.isEmpty ? 0 : 1
+    }
+
+    /// Runs the regressions that name the fault, and returns the first one that finds it.
+    private func replay(
+        _ regressions: [PlanFiles.Regression], with fault: PlantedFault,
+        into complaints: inout [String]
+    ) throws(OptionsFailure) -> Found? {
+        var found: Found?
+        for regression in regressions where regression.planted == fault {
+            let run = try regression.run(with: search(for: fault))
+            if let finding = try tryEachSeed(of: run) {
+                found = found ?? (run, finding)
+            } else {
+                complaints.append(
+                    "\(regression.file) no longer finds \(fault): give it a plan and a seed that do"
+                )
+            }
+        }
+        return found
     }
 
     private func place(of search: Options) -> String {

@@ -29,7 +29,7 @@ struct Options {
             case .raft: self = .raft
             case .log: self = .log
             case .history: self = .history
-            case .plan, .swiftTest: self = .cluster
+            case .plan: self = .cluster
             }
         }
 
@@ -105,7 +105,8 @@ struct Options {
           --plant FAULT      break a rule on purpose and print the seed that finds it
           --planted-faults   do so for every planted fault and print a table; --seeds limits the
                              search (default: 2,000 seeds for logs, 1,000 for clusters, and
-                             5,000 for a fault that needs a rare kind of slowness)
+                             5,000 for a fault that needs a rare kind of slowness). Each regression
+                             must find the fault that it names. The rows also go to PlantedFaults.md
           --only NAME        with --planted-faults: only this fault; repeat it for several
           --list             print the names of all plans, nemeses and planted faults
           --help             print this

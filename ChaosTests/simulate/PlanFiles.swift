@@ -2,6 +2,7 @@ import Base
 import Configuration
 import FaultTesting
 import Glibc
+import Settings
 
 /// Reads plans and regressions from the source tree.
 enum PlanFiles {
@@ -45,6 +46,21 @@ enum PlanFiles {
         /// Nil for a replicated log.
         let plan: String?
         let seed: UInt64
+        /// The fault that brings the bug back, if there is one.
+        let planted: PlantedFault?
+
+        /// The options for one run of this seed.
+        func run(with options: Options) throws(OptionsFailure) -> Options {
+            var own = options
+            own.subject = plan == nil ? .raft : .cluster
+            if let plan { own.plan = plan }
+            own.seeds = seed...seed
+            // The first seed of each plan already checks that two runs are equal.
+            own.isOnce = true
+            // A worker that cannot read its plan reports no seed, which would count as a pass.
+            _ = try PlanFiles.plan(own.plan)
+            return own
+        }
     }
 
     /// All regressions, sorted by file name.
@@ -68,8 +84,12 @@ enum PlanFiles {
             guard let seed = object?["seed"]?.string, (plan == nil) == isRaft else {
                 throw OptionsFailure(message: "\(path) needs a seed, and a plan or raft")
             }
-            regressions.append(
-                Regression(file: file, plan: plan, seed: try Options.number(seed, path)))
+            let planted = object?["planted"]?.string.flatMap(PlantedFault.init(rawValue:))
+            guard planted != nil || object?["planted"] == nil else {
+                throw OptionsFailure(message: "\(path): \"planted\" names no fault; see --list")
+            }
+            let number = try Options.number(seed, path)
+            regressions.append(Regression(file: file, plan: plan, seed: number, planted: planted))
         }
         return regressions
     }

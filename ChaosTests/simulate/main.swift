@@ -100,8 +100,6 @@ enum Program {
         print("plans: " + (try PlanFiles.names()).joined(separator: " "))
         print("nemeses: " + NemesisKind.simulated.map(\.rawValue).joined(separator: " "))
         print("planted faults: " + PlantedFault.allCases.map(\.rawValue).joined(separator: " "))
-        let simulated: [String] = FaultTable.simulatedFaults.map(\.rawValue)
-        print("searched by --planted-faults: " + simulated.joined(separator: " "))
     }
 
     /// Runs one regression on each processor.
@@ -111,7 +109,9 @@ enum Program {
         var isGood = true
         while !waiting.isEmpty || !running.isEmpty {
             while running.count < Supervisor.processorsCount, let next = waiting.popFirst() {
-                running.append((next.file, try start(next, options)))
+                var supervisor = Supervisor(try next.run(with: options))
+                try supervisor.start()
+                running.append((next.file, supervisor))
             }
             let ready = Supervisor.awaitOutput(of: running.map(\.supervisor))
             for index in running.indices { try running[index].supervisor.read(from: ready) }
@@ -124,22 +124,6 @@ enum Program {
             running.removeAll { !$0.supervisor.isRunning }
         }
         return isGood ? 0 : 1
-    }
-
-    private static func start(
-        _ regression: PlanFiles.Regression, _ options: Options
-    ) throws(OptionsFailure) -> Supervisor {
-        var own = options
-        own.subject = regression.plan == nil ? .raft : .cluster
-        if let plan = regression.plan { own.plan = plan }
-        own.seeds = regression.seed...regression.seed
-        // The first seed of each plan already checks that two runs are equal.
-        own.isOnce = true
-        // A worker that cannot read its plan reports no seed, which would count as a pass.
-        _ = try PlanFiles.plan(own.plan)
-        var supervisor = Supervisor(own)
-        try supervisor.start()
-        return supervisor
     }
 }
 

@@ -173,7 +173,7 @@ def listed_by(program: str, heading: str) -> str:
 
 
 def planted_units() -> Iterator[Unit]:
-    faults = listed_by("simulate", "searched by --planted-faults").split()
+    faults = listed_by("simulate", "planted faults").split()
     for start in range(0, len(faults), FAULTS_PER_UNIT):
         only = " ".join(f"--only {fault}" for fault in faults[start : start + FAULTS_PER_UNIT])
         command = f"scripts/simulate --built --planted-faults {only}"

@@ -90,7 +90,9 @@ def current_revision() -> str:
     if not Path(".git").exists():
         return ""
     commit = git("rev-parse", "HEAD").strip()
-    changes = os.fsencode(git("diff", "--binary", "--no-ext-diff", "HEAD"))
+    # The search for planted faults rewrites this page, which must not outdate other results.
+    without_results = ":!ChaosTests/simulate/simulate.docc/PlantedFaults.md"
+    changes = os.fsencode(git("diff", "--binary", "--no-ext-diff", "HEAD", "--", without_results))
     for name in git("ls-files", "-z", "--others", "--exclude-standard").split("\0"):
         if Path(name).is_file():
             changes += os.fsencode(name) + hashlib.sha256(Path(name).read_bytes()).digest()

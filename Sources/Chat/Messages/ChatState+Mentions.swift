@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 extension ChatState {
     /// - Parameter blockers: those who have blocked the sender.
@@ -10,7 +9,7 @@ extension ChatState {
         under rules: MessageRules
     ) {
         // Only used for look-ups.
-        let spared = Set((isPlanted(.blockedMentionCounts) ? [] : blockers) + [message.author])
+        let spared = Set(blockers + [message.author])
         let mentioned =
             body.mentionsAll
             ? Array(members.indices) : body.mentions.compactMap { memberIndex(of: $0) }

@@ -52,7 +52,7 @@ extension ChatState {
         of post: Post, lasting lifetime: Lifetime, in thread: OpenThread?, _ rules: MessageRules
     ) -> [Int] {
         let message = message(at: head, by: post.sender, lasting: lifetime, in: thread?.first)
-        if post.body.hasMentions, !rules.ignoresMentions(in: post.body) {
+        if post.body.hasMentions {
             let blockers = post.extras?.blockers ?? []
             noteMentions(in: post.body, of: message, except: blockers, under: rules)
             if rules.isThirdFormat || !blockers.isEmpty { authors.note(head, by: post.sender) }
@@ -92,9 +92,7 @@ extension ChatState {
     @discardableResult
     mutating func append(message: ChatEntry, to thread: OpenThread?, _ expiry: Expiry) -> Lifetime?
     {
-        let isPlantedProposal =
-            isPlanted(.proposalIsMessage) && message.ciphertext?.isProposal == true
-        if message.isHandshake, !isPlantedProposal {
+        if message.isHandshake {
             append(message)
             return nil
         }

@@ -1,7 +1,6 @@
 public import Base
 internal import ChatTypes
 public import MessageWire
-internal import Settings
 
 // Whatever reads entries does so through an `EntryReading`. The rights of the user are checked when
 // it is made.
@@ -148,11 +147,13 @@ extension MessageMachine {
         case .filtered(let chat, let user, let anchor, let limit, let filter):
             return page(chat, of: user, anchor, limit: limit, filter, isByKey: isByKey)
         case .start(let chat, let user):
-            return source(chat, of: user, isByKey: isByKey).map {
+            return chats.readable(chat, by: user, isByKey: isByKey).map {
                 .reading(StartReading(history: $0.history, first: $0.first))
             }
         case .search(let search):
-            if let chat = search.chat, source(chat, of: search.user, isByKey: isByKey) == nil {
+            if let chat = search.chat,
+                chats.readable(chat, by: search.user, isByKey: isByKey) == nil
+            {
                 return nil
             }
             let ids = search.chat.map { [$0] } ?? userChats[search.user]
@@ -184,7 +185,7 @@ extension MessageMachine {
         _ chat: ChatID, of user: UserID, _ anchor: PageAnchor, limit: UInt16,
         _ filter: PageFilter, isByKey: Bool
     ) -> Response? {
-        guard let source = source(chat, of: user, isByKey: isByKey) else { return nil }
+        guard let source = chats.readable(chat, by: user, isByKey: isByKey) else { return nil }
         var reading = PageReading(
             history: source.history, first: source.first, user: user, anchor: anchor, limit: limit)
         (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
@@ -209,15 +210,6 @@ extension MessageMachine {
                     history: chats.history(of: state), recipient: recipient,
                     commits: recipient.map(commits.welcoming) ?? commits.withGroupInfo))
         }
-    }
-
-    private func source(_ chat: ChatID, of user: UserID, isByKey: Bool) -> ReadableChat? {
-        var source = chats.readable(chat, by: user, isByKey: isByKey)
-        if isPlanted(.pagesSkipSealedAmendments), source?.history.newest.amendments.isEmpty == true
-        {
-            source?.history.hidesAmendments = true
-        }
-        return source
     }
 
     /// Lends a chat. Nil if it does not exist, or `user` is no member.

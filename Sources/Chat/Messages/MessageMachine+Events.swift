@@ -1,7 +1,6 @@
 public import Base
 internal import ChatTypes
 public import MessageWire
-internal import Settings
 
 // What a leader streams. It makes an event when it sends it, so an entry has its state of then.
 extension MessageMachine {
@@ -143,8 +142,7 @@ extension MessageMachine {
     ) -> [DeliveryEvent] {
         let (chat, entry) = (state.chat, presentEntry(at: seq, in: chats.history(of: state)))
         let isReplaced = entry.replacingEdit != nil
-        guard entry.body != nil, entry.kind == .edit || isReplaced,
-            !isPlanted(.editPushedToNewcomer)
+        guard entry.body != nil, entry.kind == .edit || isReplaced
         else { return [.appended(chat: chat, entry: entry, readers: readers, removed: removed)] }
         var (seeing, others) = ([UserID](), [UserID]())
         for user in readers {

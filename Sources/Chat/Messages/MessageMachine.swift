@@ -237,7 +237,6 @@ public struct MessageMachine: ReplicatedMachine {
         sealBucket(seal.number, into: &changes)
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
         (totals.openMessages, totals.openBytes, openScans) = (0, 0, OpenScans())
-        if isPlanted(.sealedIDsForgotten) { return MessageOutcome(.marked) }
         newestSealedID = recentIDs.newestID
         return MessageOutcome(.marked)
     }
@@ -424,10 +423,6 @@ public struct MessageMachine: ReplicatedMachine {
             return create(change, in: partition, into: &effects)
         }
         var change = change
-        if isPlanted(.changeMadeAgain) {
-            let version = chats.open[partition].chats[slot].membersVersion
-            change.version = max(change.version, version + 1)
-        }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         if rules.isFourthFormat {
             chats.open[partition].chats[slot].noteMembership(endedBy: change)
@@ -442,9 +437,6 @@ public struct MessageMachine: ReplicatedMachine {
             // After a loss, the members here may be others than those that the change names.
             change.action = .delete(members: members)
         }
-        if isPlanted(.leaverForgotten) {
-            chats.open[partition].chats[slot].newestFormerID = .zero
-        }
         list(change, in: partition, slot)
         releaseFilesOfCommits(partition, slot)
         return reply
@@ -455,8 +447,10 @@ public struct MessageMachine: ReplicatedMachine {
         if isPlanted(.joinNotListed), change.version > 1 { return }
         for user in change.action.users {
             let isMember = chats.open[partition].chats[slot].memberIndex(of: user) != nil
-            let isListed = isMember || isPlanted(.leaverStaysListed)
-            userChats.set(change.chat, of: user, isMember: isListed)
+            userChats.set(change.chat, of: user, isMember: isMember)
+            if isPlanted(.leaverStaysListed) {
+                userChats.set(change.chat, of: user, isMember: true)
+            }
             if isMember {
                 chats.lists.noteJoin(of: user, in: change.chat)
                 departures.remove(change.chat, of: user)

@@ -1,6 +1,5 @@
 internal import Base
 internal import MessageWire
-internal import Settings
 
 /// The settings of the state machine that the commands of a chat depend on.
 struct MessageRules: Sendable {
@@ -14,9 +13,4 @@ struct MessageRules: Sendable {
     var erased = SortedMap<UserID, UInt64>()
     /// The expiry at log time. Since format 4, a plain message without `seen` does not update it.
     var expiry = Expiry()
-
-    /// Always false in normal builds.
-    func ignoresMentions(in body: MessageBody) -> Bool {
-        isPlanted(.mentionOfAllUncounted) && body.mentionsAll
-    }
 }

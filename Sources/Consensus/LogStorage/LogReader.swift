@@ -130,7 +130,8 @@ struct LogReader {
         if let header = scan.header {
             // What may not have been durable was written again behind this header.
             dropFrames(from: header.firstFrame)
-            if let position, !isPlanted(.chainNotChecked), position != header.position {
+            if isPlanted(.chainNotChecked) { position = nil }
+            if let position, position != header.position {
                 breakChain(before: header.position)
             }
             pieces.append(.header(header))
@@ -146,7 +147,8 @@ struct LogReader {
     }
 
     private mutating func join(_ frame: Frame, of scan: SegmentScan) {
-        if let position, !isPlanted(.chainNotChecked), !frame.follows(position) {
+        if isPlanted(.chainNotChecked) { position = nil }
+        if let position, !frame.follows(position) {
             breakChain(before: frame.position)
         }
         pieces.append(.frame(frame, in: scan.sequence))
@@ -172,13 +174,15 @@ struct LogReader {
     /// The end of the newest segment.
     private mutating func joinTail(of scan: SegmentScan) {
         let behindEnd = scan.framesBehindEnd()
-        let isLost = scan.provesDamage(behindEnd) && !isPlanted(.damageTakenForTornTail)
+        var isLost = scan.provesDamage(behindEnd)
+        if isPlanted(.damageTakenForTornTail) { isLost = false }
         if let objection = scan.objection, objection.offset >= scan.end, !isLost {
             breakChain(damage.count - 1)
         } else if !isLost {
             return cutTail(of: scan, behindEnd: behindEnd)
         }
-        if isLost, !isPlanted(.chainNotChecked) {
+        if isPlanted(.chainNotChecked) { isLost = false }
+        if isLost {
             let found = behindEnd.first { $0.sequence == scan.position.next }
             breakChain(
                 before: found.flatMap { $0.follows(scan.position) ? nil : $0.position }

@@ -44,12 +44,12 @@ struct Replay {
         guard let group = record.group else { return nil }
         switch record {
         case .created(_, let replica):
+            var created = ReplayedGroup()
             if isPlanted(.recreatedGroupSeesOldRecords) {
-                groups[group, default: ReplayedGroup(hole: hole)].ledger.summary.replica = replica
-            } else {
-                groups[group] = ReplayedGroup()
-                groups[group]?.ledger.summary.replica = replica
+                created = groups[group] ?? ReplayedGroup(hole: hole)
             }
+            groups[group] = created
+            groups[group]?.ledger.summary.replica = replica
             groups[group]?.ledger.summary.lastFrame = place.frame
             return nil
         case .removed:

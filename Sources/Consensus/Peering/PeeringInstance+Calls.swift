@@ -37,7 +37,7 @@ extension PeeringInstance {
     /// Each of a call's three round trips has a deadline of its own.
     mutating func extendCall(at now: Instant) {
         let deadline = callDeadline(at: now)
-        if !isPlanted(.callDeadlineFixed) { call?.deadline = deadline }
+        call?.deadline = deadline
     }
 
     /// Replies to `.call(.asked)`.

@@ -38,7 +38,7 @@ extension PeeringInstance {
         if links[index].needsQuestions, isOpen(peer, .bulk) {
             links[index].watch.unansweredChecks += 1
         }
-        if isStuck(links[index]), !isPlanted(.stuckLinkKept) {
+        if isStuck(links[index]) {
             directives += [.observe(.stuck(peer, channel)), .close(connection)]
             lose(index, as: .stuck, at: moment.monotonic, into: &directives)
         } else if links[index].needsQuestions {

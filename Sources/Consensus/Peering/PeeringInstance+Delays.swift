@@ -97,7 +97,6 @@ extension PeeringInstance {
 
     private func greetingTimeout(outage: Duration, roundTrip: Duration) -> Duration {
         let configured = settings.greetingTimeout
-        if isPlanted(.greetingTimeoutFixed) || isPlanted(.slownessIgnored) { return configured }
         return min(max(configured, min(outage / 2, configured * 2), roundTrip * 3), configured * 4)
     }
 

@@ -1,5 +1,4 @@
 import Base
-import Settings
 
 /// Links through a third node, for two nodes that cannot reach each other.
 ///
@@ -20,7 +19,7 @@ extension PeeringInstance {
     /// Every second attempt to reach a peer that does not answer leads through another one.
     mutating func dial(_ index: Int, at moment: Moment, into directives: inout [PeeringDirective]) {
         let connection = nextConnection()
-        let timeout = dialTimeout(of: index, at: moment.monotonic)
+        let timeout = greetingTimeout(of: index, at: moment.monotonic)
         links[index].state = .dialing(connection, deadline: moment.monotonic + timeout)
         links[index].detour = nil
         if let helper = helper(for: links[index]) {
@@ -32,13 +31,7 @@ extension PeeringInstance {
         directives.append(.dial(connection, next, links[index].channel))
     }
 
-    private func dialTimeout(of index: Int, at now: Instant) -> Duration {
-        if isPlanted(.dialNeverEnds) { return .seconds(127) }
-        return greetingTimeout(of: index, at: now)
-    }
-
     private func helper(for link: PeerLink) -> NodeID? {
-        if isPlanted(.noWayAround) { return nil }
         guard !link.isFoundGone, !link.failures.isMultiple(of: 2) else { return nil }
         let helpers = helpers(for: link.peer)
         return helpers.isEmpty ? nil : helpers[link.failures / 2 % helpers.count]

@@ -1,5 +1,4 @@
 import Base
-import Settings
 
 /// The greeting: hello, challenge with proof, ping, pong, proof, welcome.
 ///
@@ -261,7 +260,7 @@ extension PeeringInstance {
             prove(greeting, index, connection, at: moment, into: &directives)
             return turnAway(greeting.ids.peer, onLink: index, connection, moment, &directives)
         }
-        guard frame.format >= .third, !isPlanted(.greetingWithoutPing) else {
+        guard frame.format >= .third else {
             return prove(greeting, index, connection, at: moment, into: &directives)
         }
         greeting.deadline = moment.monotonic + pingTimeout(of: index, at: moment.monotonic)

@@ -1,5 +1,4 @@
 import Base
-import Settings
 
 /// The way back from a detour. A port that accepts connections proves little, so the dialer greets
 /// the peer over a separate connection, and stops before the proof. The link stays as it is unless
@@ -35,10 +34,6 @@ extension PeeringInstance {
         _ connection: ConnectionID, at moment: Moment, into directives: inout [PeeringDirective]
     ) -> Bool {
         guard let index = trials[connection]?.link else { return false }
-        if isPlanted(.detourLeftUntested) {
-            passTrial(connection, at: moment.monotonic, into: &directives)
-            return true
-        }
         let deadline = moment.monotonic + greetingTimeout(of: index, at: moment.monotonic)
         trials[connection]?.deadline = deadline
         trials[connection]?.failure = .stuck

@@ -86,7 +86,8 @@ extension ReplicaInstance {
     /// It copies the rules, so entries share it until they change.
     private mutating func presentPosition() -> AppliedPosition {
         // The getter of `rules` copies the whole replica.
-        let inForce = (isPlanted(.limitsTakenFromFile) ? nil : loggedRules) ?? rules
+        var inForce = loggedRules ?? rules
+        if isPlanted(.limitsTakenFromFile) { inForce = rules }
         return AppliedPosition(index: applied, time: logTime, rules: inForce)
     }
 
@@ -137,9 +138,9 @@ extension ReplicaInstance {
     }
 
     mutating func answer(_ query: QueuedRequest) -> ReplicaDirective {
-        if let result = resultAfterEnd, !isPlanted(.endedGroupAnswersRead) {
-            return .reply(query.requester, result)
-        }
+        var refusal = resultAfterEnd
+        if isPlanted(.endedGroupAnswersRead) { refusal = nil }
+        if let refusal { return .reply(query.requester, refusal) }
         return switch machine.serve(query.payload) {
         case .now(let answer): .reply(query.requester, .done(answer))
         case .reading(let reading): .read(reading, for: query.requester)

@@ -116,9 +116,10 @@ extension ReplicaInstance {
             if let older = snapshots.stalled { directives.append(.release(older.arrival)) }
             snapshots.stalled = (whole, body)
             let seal = restored.machine.lastSeal
-            guard seal.number > 0, !isPlanted(.installedWithoutRuns) else {
+            if isPlanted(.installedWithoutRuns) {
                 return runsArrived(through: seal, into: &directives)
             }
+            guard seal.number > 0 else { return runsArrived(through: seal, into: &directives) }
             directives.append(.awaitRuns(through: seal, awaited(of: restored)))
         case .failure(let failure):
             snapshots.arrival = nil

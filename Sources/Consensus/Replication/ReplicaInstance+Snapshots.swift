@@ -33,7 +33,9 @@ extension ReplicaInstance {
     /// them.
     mutating func keepSnapshot(into directives: inout [ReplicaDirective]) {
         guard canKeepSnapshot(at: applied) else { return }
-        guard seals.unwritten.isEmpty || isPlanted(.snapshotBeforeRun) else {
+        var hasAllRuns = seals.unwritten.isEmpty
+        if isPlanted(.snapshotBeforeRun) { hasAllRuns = true }
+        guard hasAllRuns else {
             snapshots.isWanted = true
             return
         }
@@ -142,7 +144,8 @@ extension ReplicaInstance {
     /// The index of the snapshot that followers are getting. They need the log behind it, or they
     /// would begin again. Nil once that log is so long that a newer snapshot is the shorter way.
     private var transferredIndex: LogIndex? {
-        guard isLeader, !isPlanted(.logCutUnderTransfer) else { return nil }
+        if isPlanted(.logCutUnderTransfer) { return nil }
+        guard isLeader else { return nil }
         if let position = snapshots.encoding { return position.index }
         guard let offer = snapshots.offer, offer.logBytesLeft >= 0 else { return nil }
         return offer.position.index

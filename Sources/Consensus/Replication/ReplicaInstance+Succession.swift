@@ -63,7 +63,8 @@ extension ReplicaInstance {
         let ancestors =
             (rules.descent?.ancestors ?? [])
             + [Ancestor(end.parent, lastIndex: end.index, lastSeal: machine.lastSeal)]
-        let index = isPlanted(.successorCountsAnew) ? LogIndex(1) : end.index
+        var index = end.index
+        if isPlanted(.successorCountsAnew) { index = LogIndex(1) }
         for successor in end.successors {
             rules.descent = Descent(of: successor, from: ancestors)
             let making = SuccessorMaking(

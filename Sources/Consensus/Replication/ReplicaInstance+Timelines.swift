@@ -34,9 +34,13 @@ extension ReplicaInstance {
         propose(next, at: now, into: &directives)
     }
 
+    private var timelineEra: Era {
+        if isPlanted(.recoveryKeepsTimeline) { return .first }
+        return term.era
+    }
+
     private func isCurrent(_ rules: MachineRules?) -> Bool {
-        let era = isPlanted(.recoveryKeepsTimeline) ? Era.first : term.era
-        return rules?.timelines.isCurrent(in: era) == true
+        rules?.timelines.isCurrent(in: timelineEra) == true
     }
 
     private func timeline(after earlier: Timelines, at time: WallTime) -> Timeline {
@@ -45,7 +49,7 @@ extension ReplicaInstance {
         let (cause, shared) = origin(after: earlier)
         return Timeline(
             id: TimelineID(max(1, UInt32(truncatingIfNeeded: hash))), cause: cause,
-            era: isPlanted(.recoveryKeepsTimeline) ? .first : term.era, shared: shared, time: time)
+            era: timelineEra, shared: shared, time: time)
     }
 
     private func origin(after earlier: Timelines) -> (Timeline.Cause, shared: LogIndex) {

@@ -245,8 +245,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     ) {
         // The log on disk starts behind the snapshot already, this one does not yet: an entry
         // accepted now could fall between. Whatever is dropped here comes again.
-        guard snapshots.arrival?.isRecorded != true || isPlanted(.entriesTakenDuringInstallation)
-        else { return }
+        var isInstalling = snapshots.arrival?.isRecorded == true
+        if isPlanted(.entriesTakenDuringInstallation) { isInstalling = false }
+        guard !isInstalling else { return }
         raft.receive(
             message, from: sender, to: receiver, at: now, into: &raftDirectives)
         translate(at: now, into: &directives)

@@ -1,6 +1,5 @@
 import Base
 import Placement
-import Settings
 import ZooKeeperWire
 
 /// Keeps the records of the nodes.
@@ -27,8 +26,7 @@ extension ControllerPlanner {
     /// the leaders have released them. One that is away matters only while history is lost.
     private func mayHaveLastCopy(_ node: NodeID, _ picture: DecodedTables) -> Bool {
         guard picture.version(of: RookeryPaths.hasHistory(of: node)) != nil,
-            picture.version(of: RookeryPaths.lossAccepted(of: node)) == nil,
-            !isPlanted(.goneWithLastCopy)
+            picture.version(of: RookeryPaths.lossAccepted(of: node)) == nil
         else { return false }
         return picture.members[node] != nil
             || picture.roster.keys.contains {

@@ -47,7 +47,8 @@ extension GroupPlanner {
         if isAway(node) { return .away }
         if picture.isLeaving(node) { return .leaving }
         if picture.isDiskLow(on: node) { return .diskLow }
-        guard let epoch = groups[group]?.epoch, !isPlanted(.stalledMoveStays) else { return nil }
+        if isPlanted(.stalledMoveStays) { return nil }
+        guard let epoch = groups[group]?.epoch else { return nil }
         return picture.stalls[group] == StalledMove(to: node, epoch: epoch) ? .stalled : nil
     }
 

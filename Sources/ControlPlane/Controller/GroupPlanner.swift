@@ -46,9 +46,7 @@ struct GroupPlanner {
         }
         let named = Set(groups.values.flatMap(\.voters) + picture.members.keys).sorted()
         moves = ReplicaMoves(groups: groups, places: named.compactMap(watch.place))
-        let repairs = moving.filter {
-            inForce($0).contains(where: isLost) || isPlanted(.repairWaitsForMove)
-        }
+        let repairs = moving.filter { inForce($0).contains(where: isLost) }
         budget = makeBudget(beside: moving)
         repairBudget = makeBudget(beside: repairs)
     }
@@ -167,7 +165,8 @@ struct GroupPlanner {
 
     /// Moves a voter out of a zone or host that has too many of its group.
     private func spreadingMove() -> ControllerChange? {
-        guard mendsPlacement, !isPlanted(.crowdingNotMended) else { return nil }
+        if isPlanted(.crowdingNotMended) { return nil }
+        guard mendsPlacement else { return nil }
         return movable.firstResult { group in
             guard moves.crowding(of: group) > (0, 0) else { return nil }
             let receivers = preferredReceivers(for: group).filter(budget.isFree)

@@ -56,7 +56,8 @@ package struct AdmissionFacts: Sendable {
     package func decide(
         on caller: NodeRegistration, of node: NodeID
     ) -> (answer: Admission, write: NodeRecord?) {
-        let fits = ids.caller.fits(ids.own) || isPlanted(.callSkipsClusterID)
+        var fits = ids.caller.fits(ids.own)
+        if isPlanted(.callSkipsClusterID) { fits = true }
         if fits, known[node]?.isGone == true { return (.removed, nil) }
         if ids.own.needsFourthFormat, caller.formats.upperBound < .fourth {
             return (.format(max(format, .fourth)), nil)
@@ -110,7 +111,10 @@ extension NodeRecord {
 
     var isReserved: Bool { roles.isEmpty }
 
-    package var isGone: Bool { state == .gone && !isPlanted(.goneNodeLetIn) }
+    package var isGone: Bool {
+        if isPlanted(.goneNodeLetIn) { return false }
+        return state == .gone
+    }
 
     /// Whether it has the addresses, the place and the roles of the registration.
     func describes(_ registration: NodeRegistration) -> Bool {

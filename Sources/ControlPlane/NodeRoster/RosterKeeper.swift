@@ -194,7 +194,8 @@ package struct RosterKeeper: Sendable {
 
     /// A peer's replica of g0 has sent a message. To a node without an id, that is a bootstrap.
     package mutating func heardCoordinationGroup() {
-        mayBeInitialVoter = !isPlanted(.claimDuringBootstrap)
+        mayBeInitialVoter = true
+        if isPlanted(.claimDuringBootstrap) { mayBeInitialVoter = false }
     }
 
     /// The answer to a call, and a record that the tree needs first.
@@ -256,9 +257,7 @@ package struct RosterKeeper: Sendable {
         else { return nil }
         // A founding time far in the future is from a wrong clock, and must not extend the grace.
         let age = (facts.time.milliseconds &- founded.milliseconds).magnitude
-        if age < Self.foundingGraceMilliseconds, keptLife != life,
-            fileNodes.count == 1 || !isPlanted(.onlyLoneFounderGivesWay)
-        {
+        if age < Self.foundingGraceMilliseconds, keptLife != life {
             directives.append(.observe(.calledTooLate(by: caller.node, life: life)))
             directives.append(.standAside(life: life, caller: caller.node))
         }
@@ -304,7 +303,8 @@ package struct RosterKeeper: Sendable {
 
     /// The next seed, if only silent peers are called and the time for one has come.
     private func seedToSearch(beside targets: [Target], at now: Instant) -> Target? {
-        guard search.next <= now, !isPlanted(.seedsCountOnce) else { return nil }
+        if isPlanted(.seedsCountOnce) { return nil }
+        guard search.next <= now else { return nil }
         let seeds = seeds.targets
         guard !seeds.isEmpty, !targets.contains(where: seeds.contains) else { return nil }
         return seeds[search.count % seeds.count]
@@ -312,7 +312,8 @@ package struct RosterKeeper: Sendable {
 
     private func targets(_ standing: Standing) -> [Target] {
         if isJoining { return seeds.targets }
-        let seeds = isPlanted(.seedsCountOnce) ? SeedList([]) : seeds
+        var seeds = seeds
+        if isPlanted(.seedsCountOnce) { seeds = SeedList([]) }
         if isStarting, let first = seeds.unasked.first { return [first] }
         if let peer = peersToCompare.first { return [.node(peer)] }
         guard standing.isRegistered, known[own]?.describes(registration) != false else {
@@ -330,7 +331,8 @@ package struct RosterKeeper: Sendable {
         if case .answered(let bytes, let id) = result {
             do throws(DecodeFailure) {
                 let answer = try Admission(decoding: bytes)
-                let fits = id.fits(clusterID) || isPlanted(.callSkipsClusterID)
+                var fits = id.fits(clusterID)
+                if isPlanted(.callSkipsClusterID) { fits = true }
                 if !fits || answer == .otherClusterID {
                     otherID = id
                 } else {
@@ -385,7 +387,7 @@ package struct RosterKeeper: Sendable {
     /// The peers that must be called to learn whether the seeds are among them. A seed may be
     /// another name for a peer's address, so the texts of the addresses do not tell.
     private var peersToCompare: [NodeID] {
-        guard idOfSeeds?.isRestored == false, !isPlanted(.emptiedSeedsEndNode) else { return [] }
+        guard idOfSeeds?.isRestored == false else { return [] }
         let peers = peerAddresses.keys
         return peers.filter { peersOfSeeds[$0] == nil }
             + peers.filter { peersOfSeeds[$0] == .unanswered }

@@ -40,8 +40,9 @@ public struct VoterSpread: Sendable {
         among nodes: [PlacementNode], replicas: Int, in format: ClusterFormat
     ) -> Int {
         let usual = nodes.count >= 5 ? 5 : min(3, nodes.count)
+        if isPlanted(.coordinationCountsNodes) { return usual }
         // A controller of an earlier program would undo any other choice.
-        guard format >= .fourth, !isPlanted(.coordinationCountsNodes) else { return usual }
+        guard format >= .fourth else { return usual }
         guard usual == 5 else { return usual == 2 ? min(2, replicas) : usual }
         let three = VoterSpread(ReplicaPlacement.spread(3, over: nodes))
         let five = VoterSpread(ReplicaPlacement.spread(5, over: nodes))

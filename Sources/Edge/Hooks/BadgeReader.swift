@@ -38,7 +38,8 @@ struct BadgeReader: HookReader {
     func note(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? { nil }
 
     mutating func add(_ news: AccountNews, at now: Instant) {
-        guard case .counting(let change) = news, !isPlanted(.ownChoiceKeepsBadge) else { return }
+        if isPlanted(.ownChoiceKeepsBadge) { return }
+        guard case .counting(let change) = news else { return }
         wait(change, until: now)
     }
 

@@ -101,7 +101,7 @@ struct EntryReader: HookReader {
         guard var open = posting.removeValue(forKey: event.chat) else {
             unreachable("\(event.chat) has no events under way")
         }
-        if case .again(let time) = fate, !isPlanted(.hookMovesBeforeAnswer) {
+        if case .again(let time) = fate {
             open.span.through = min(open.span.through, SequenceNumber(event.seq.rawValue - 1))
             open.retryAt = max(time, open.retryAt ?? time)
         }

@@ -196,7 +196,7 @@ package struct HookRetries: Sendable {
     ) -> (isBlamed: Bool, isSkipped: Bool) {
         let (own, owner) = (Subject(lane), Subject(ownerOf: lane))
         let hasRoom = own == owner || holds[own] != nil || holds.count < Self.holdsMaximum / 2
-        guard hasRoom, own == owner || !isPlanted(.failureSilencesDevice) else {
+        guard hasRoom else {
             let delay = max(failure.delay, failure.deviceDelay ?? .zero)
             let isBlamed = hold(owner, of: nil, atLeast: delay, sent: sent, at: now)
             return (isBlamed, isBlamed && skip(owner, at: now))

@@ -116,8 +116,7 @@ struct NotificationBatch: Sendable {
     private mutating func choose(among recipients: [FilteringRecipient]) {
         notices = members.compactMap { member in
             guard let own = recipients.first(where: { $0.recipient.user == member.user }),
-                member.isSilent && !isPlanted(.muteStopsSilentEvent)
-                    || !isMuted(member.chat, by: own.recipient)
+                member.isSilent || !isMuted(member.chat, by: own.recipient)
             else { return nil }
             let isMentionsOnly = own.recipient.mentionsOnly.contains(member.chat)
             let devices = own.recipient.devices.filter {

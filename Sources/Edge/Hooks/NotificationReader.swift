@@ -2,7 +2,6 @@ import Base
 import ClusterRequests
 import MembershipWire
 import MessageWire
-import Settings
 
 /// Turns the messages of one group into notifications for one hook or push service: one for each
 /// device of each member who is not present, with the newest message that may notify the member.
@@ -134,10 +133,6 @@ struct NotificationReader: HookReader {
             }
             if !target.wantsJoins { unread.removeAll(where: \.isOnlyJoin) }
             chats.begin(spans, unread: unread, at: time)
-            if isPlanted(.positionMovesBeforeNotifying) {
-                let move = MessageCommand.moveHook(reader: chats.backlog.name, past: spans)
-                output.ask(.groupCommand(move, chats.backlog.group), for: .batch(0))
-            }
             output.probed += unread.map(\.user)
         case .batch(let number):
             timeout.end(number, with: answer, at: time)
@@ -151,7 +146,6 @@ struct NotificationReader: HookReader {
             if fate != .done { reads.updates.retry(event, for: receiver, at: now) }
             return
         }
-        let fate = isPlanted(.failedNotificationDropped) ? .done : fate
         if fate == .done, target.wantsTotals { reads.noteNotified(receiver.user, in: event.chat) }
         chats.settle(event, for: receiver, as: fate, at: now)
     }

@@ -1,7 +1,6 @@
 import Base
 import MembershipWire
 import MessageWire
-import Settings
 
 /// The chats whose members a reader notifies. They take turns, so a large group delays no other.
 ///
@@ -190,9 +189,7 @@ struct NotifyingChats: Sendable {
             unreachable("\(chat) waits without a job")
         }
         let waits = unread.filter { now < $0.value.endsAt && isPresent($0.key) }
-        let withoutRoom =
-            isPlanted(.presenceCancelsNotification)
-            ? [] : postponed.add(waits, during: job.span, at: now)
+        let withoutRoom = postponed.add(waits, during: job.span, at: now)
         let notified = job.members.filter { member in
             guard unread[member.user] != nil else { return !isPresent(member.user) }
             return waits[member.user] == nil || withoutRoom.contains(member.user)

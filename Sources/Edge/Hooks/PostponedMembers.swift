@@ -1,5 +1,6 @@
 import Base
 import MessageWire
+import Settings
 
 /// The members who were present when a message should have notified them. They are checked again
 /// about once a minute, until they have read the chat, are absent, or have waited too long.
@@ -69,6 +70,7 @@ struct PostponedMembers: Sendable {
     ///
     /// - Parameter span: the entries that are being handled.
     mutating func add(_ waits: Waits, during span: ChatSpan, at now: Instant) -> Set<UserID> {
+        if isPlanted(.presenceCancelsNotification) { return [] }
         let new = waits.filter { chats[span.chat]?.waits[$0.key] == nil }
         guard !new.isEmpty, chats[span.chat] != nil || chats.count < Self.chatsMaximum,
             membersCount + new.count <= Self.membersMaximum

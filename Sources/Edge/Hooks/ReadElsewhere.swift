@@ -1,6 +1,5 @@
 package import Base
 import MessageWire
-import Settings
 
 /// Finds the members whose devices need a silent event, because a chat that has rung or is part of
 /// their badge has less unread now.
@@ -49,7 +48,7 @@ package struct ReadElsewhere: Sendable {
         for chat in badge.chats {
             let key = Key(chat: chat, user: badge.user)
             counted.insert(key)
-            if !isPlanted(.unrungChatStaysInBadge) { quiet.remove(key) }
+            quiet.remove(key)
         }
         let count = badge.uncounted.count + badge.blocked.count
         if count == 0 {
@@ -64,8 +63,7 @@ package struct ReadElsewhere: Sendable {
     ///   - author: of that message; nil after an erasure.
     mutating func noteRetraction(for position: Mark, author: UserID?, at now: Instant) {
         let key = Key(chat: position.chat, user: position.user)
-        guard let read = position.read, !isPlanted(.deletionKeepsBadge), counted.contains(key)
-        else { return }
+        guard let read = position.read, counted.contains(key) else { return }
         if let (chats, authors) = exceptions[key.user],
             chats.contains(key.chat) || authors.contains(where: { $0 == author })
         {

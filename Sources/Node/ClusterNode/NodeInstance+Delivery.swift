@@ -86,7 +86,7 @@ extension NodeInstance {
     /// Whether the node is registered, and has read the format and a list of revoked tokens. Others
     /// reject clients.
     public var acceptsClients: Bool {
-        !isFenced && knowsFormat && (revocations.mayServe || isPlanted(.revocationsReadTooLate))
+        !isFenced && knowsFormat && revocations.mayServe
     }
 
     mutating func fenceGateway(at moment: Moment) {

@@ -56,10 +56,11 @@ extension NodeInstance {
                 outboxes.call(group) { $0.read(change, of: chat) }
             case .reply(let result, let requester):
                 router.reply(result, to: requester, in: group, at: moment.monotonic)
-            case .awaitRevocation(_, let result, let requester)
-            where isPlanted(.revocationAnsweredAtOnce):
-                router.reply(result, to: requester, in: group, at: moment.monotonic)
             case .awaitRevocation(let index, let result, let requester):
+                if isPlanted(.revocationAnsweredAtOnce) {
+                    router.reply(result, to: requester, in: group, at: moment.monotonic)
+                    break
+                }
                 revocations.await(index, result, for: requester, in: group, at: moment.monotonic)
             case .reportRefusal(let chat, let version, let reply):
                 observations.append(.outboxStuck(chat, version: version, what: reply))

@@ -92,7 +92,6 @@ extension NodeInstance {
 
     /// Passes the measured delays to the components whose time-outs must allow for them.
     mutating func followDelays(at now: Instant, isCorrection: Bool = false) {
-        if isPlanted(.slownessIgnored) { return }
         peers.updateDelays(sync: storage.syncs.value.read(at: now), isCorrection: isCorrection)
         let (table, settings) = (peers.delays.table, plan.settings.replica.raft)
         for group in replicas.groups {
@@ -104,8 +103,8 @@ extension NodeInstance {
         reconciler.call { $0.leaders.delays = table }
         // A read takes a round trip to the leader, and one from there to its quorum.
         let allowance = table.quorumDelay(of: peers.nodes).answerAllowance * 2
-        chatRequests.linkAllowance =
-            isPlanted(.listTimeoutFixed) ? .zero : min(allowance, .seconds(4))
+        chatRequests.linkAllowance = min(allowance, .seconds(4))
+        if isPlanted(.listTimeoutFixed) { chatRequests.linkAllowance = .zero }
     }
 
     // MARK: Sections

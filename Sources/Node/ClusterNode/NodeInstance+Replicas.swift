@@ -18,9 +18,9 @@ import Settings
 extension NodeInstance {
     /// Hands an event to a replica. `dispatch` carries out what the replica wants.
     mutating func drive(_ group: ReplicaGroupID, _ event: ReplicaEvent, at moment: Moment) {
-        guard isReady || event.isAllowedBeforeReady || isPlanted(.takesPartBeforeReady) else {
-            return
-        }
+        var isAllowed = isReady || event.isAllowedBeforeReady
+        if isPlanted(.takesPartBeforeReady) { isAllowed = true }
+        guard isAllowed else { return }
         replicas.handle(event, in: group, at: moment.monotonic)
         noteLeader(of: group)
     }

@@ -152,7 +152,9 @@ extension NodeInstance {
         let requester = Requester(
             node: node, request: request.request, isDeferrable: request.isDeferrable)
         // An end is committed, so each replica that has applied it may answer.
-        if let end = replicas.end(of: request.group), !isPlanted(.endedGroupAnswersRead) {
+        var end = replicas.end(of: request.group)
+        if isPlanted(.endedGroupAnswersRead) { end = nil }
+        if let end {
             let result = RequestResult.ended(successors: end.successors)
             return refuse(requester, with: result, in: request.group, at: moment)
         }
@@ -222,9 +224,10 @@ extension NodeInstance {
         }
         if case .overloaded = result { countShed(purpose) }
         var response = decode(result, from: submitted.group, as: submitted.kind)
-        if case .post = purpose, let since = submitted.repeatedSince,
-            !isPlanted(.ownRepeatCalledDuplicate)
-        {
+        if isPlanted(.ownRepeatCalledDuplicate) {
+            return finish(purpose, with: response, at: moment)
+        }
+        if case .post = purpose, let since = submitted.repeatedSince {
             let clock = peers.clock(for: router.voters(of: submitted.group), at: moment)
             response.excuseRepeat(at: clock.time, after: moment.monotonic - since)
         }

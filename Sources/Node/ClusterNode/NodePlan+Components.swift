@@ -78,10 +78,10 @@ extension NodePlan {
         for group in groups { voters[group.id] = group.voters }
         // No earlier incarnation of this node began with this number, because it is random: peers
         // may still answer the requests of that incarnation.
-        let number = random.next() >> 2
+        var number = random.next() >> 2
+        if isPlanted(.requestNumbersStartOver) { number = 0 }
         return RequestRouter(
-            own: node, nodes: nodes, groups: voters,
-            numberedFrom: isPlanted(.requestNumbersStartOver) ? 0 : number,
+            own: node, nodes: nodes, groups: voters, numberedFrom: number,
             settings: settings.router)
     }
 }

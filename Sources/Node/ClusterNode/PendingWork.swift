@@ -5,7 +5,6 @@ import HistoryStorage
 import MessageWire
 import Raft
 import Replication
-import Settings
 
 /// What this node's workers are busy with, and what the results are for.
 struct PendingWork: Sendable {
@@ -66,7 +65,7 @@ struct PendingWork: Sendable {
     mutating func takeLateReadings(_ disk: DiskWatch) -> [LateReading] {
         let lastLate = earlierLasts.removeFirst()
         earlierLasts.append(last)
-        guard disk.isStalled(.reading), !isPlanted(.readingWaitsForStalledDisk) else { return [] }
+        guard disk.isStalled(.reading) else { return [] }
         var late: [LateReading] = []
         for (work, purpose) in purposes {
             if case .download(let request, let group, let query) = purpose {

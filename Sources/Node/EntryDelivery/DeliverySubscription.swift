@@ -1,5 +1,4 @@
 import Base
-import Settings
 
 /// This node's subscription to one group, wherever that group's leader is.
 ///
@@ -75,7 +74,7 @@ struct DeliverySubscription: Sendable {
 
     /// In a later era the cursor means nothing: the group gives its indexes to other entries.
     mutating func follow(_ era: Era, isServing: Bool, at now: Instant) {
-        guard era > self.era, !isPlanted(.streamOutlivesRecovery) else { return }
+        guard era > self.era else { return }
         followsRecovery = followsRecovery || cursor != nil || isServing
         (self.era, cursor, state) = (era, nil, .idle(retryAt: now))
     }

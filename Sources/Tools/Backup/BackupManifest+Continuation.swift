@@ -37,10 +37,11 @@ extension BackupManifest {
         let own = Ancestor(group.share, lastIndex: group.index, lastSeal: group.seal)
         let line = (group.descent?.ancestors ?? []) + [own]
         return groups.first { known in
-            line.contains { $0.share == known.share && known.index <= $0.lastIndex }
-                && (known.seal.number == 0 || known.seal.lineage == group.seal.lineage)
-                && (timelines.contain(known.index, of: known.timeline, at: group.index)
-                    || isPlanted(.otherTimelineOverwritten))
+            guard line.contains(where: { $0.share == known.share && known.index <= $0.lastIndex }),
+                known.seal.number == 0 || known.seal.lineage == group.seal.lineage
+            else { return false }
+            if isPlanted(.otherTimelineOverwritten) { return true }
+            return timelines.contain(known.index, of: known.timeline, at: group.index)
         }
     }
 }

@@ -96,8 +96,8 @@ public struct BackupManifest: Hashable, Sendable {
         self.cluster = cluster
         self.time = time
         var groups = groups
-        for index in groups.indices where isPlanted(.backupLacksNewestRun) {
-            _ = groups[index].runs.popLast()
+        if isPlanted(.backupLacksNewestRun) {
+            for index in groups.indices { _ = groups[index].runs.popLast() }
         }
         self.groups = groups
     }

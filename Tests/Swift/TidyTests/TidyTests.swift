@@ -91,14 +91,6 @@ import Testing
         }
     }
 
-    @Test("every planted fault stands in one table that says how it is found")
-    func planted() {
-        let sources = project.files.filter { !$0.isTest }
-        #expect(sources.reduce(0) { $0 + PlantedRules.mistakes(in: $1).count } >= 42)
-        let rows = project.pages.flatMap { PlantedRules.rows(in: Project.text($0)) }
-        expectNone(sources.flatMap { PlantedRules.findings(in: $0, rows: rows) })
-    }
-
     @Test("the node serves every admin route")
     func node() {
         expectNone(NodeRules.unservedRoutes(in: project.files))

@@ -318,8 +318,7 @@ public struct Diagnosis {
         let needed = survey.silent.filter { node in
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
         }
-        let whole =
-            isPlanted(.slowGroupToldToRecover) ? [] : stopped.filter(hasMajority).map(\.group)
+        let whole = stopped.filter(hasMajority).map(\.group)
         if stopped.contains(where: { $0.kind == .coordination && !whole.contains($0.group) }) {
             found.todo += " In that case g0 comes first, with `chatnode --recover-coordination`."
         }

@@ -1,5 +1,4 @@
 public import Base
-import Settings
 
 /// Something that an operator should know, in sentences. They are text, never markup.
 public struct Problem: AdminShape {
@@ -31,7 +30,7 @@ public struct Problem: AdminShape {
     /// The node's disk or link is so slow that an election which needs it may fail.
     public var isTooSlowToElect: Bool {
         [.diskSlow, .linkSlow].contains(ProblemCode(rawValue: code))
-            && severity == ProblemCode.Severity.critical.rawValue && !isPlanted(.slowVoterCounts)
+            && severity == ProblemCode.Severity.critical.rawValue
     }
 
     /// The disk will reject writes as soon as the log needs another file.

@@ -93,7 +93,6 @@ public struct StopCheck {
 
     /// Two nodes without a link of their own need a third one that reaches both.
     private func lostRoutes(without lost: [NodeID]) -> [String] {
-        if isPlanted(.bridgeMayStop) { return [] }
         let answering = survey.reports.map(\.node.node)
         return brokenLinks.filter { !lost.contains(where: $0.touches) }.compactMap { link in
             let bridges = answering.filter { third in

@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
-internal import Settings
 
 // Changes the profile's `email`, and the recovery address that follows it.
 
@@ -16,9 +15,6 @@ extension AccountGuard {
         let isNew = !text.utf8.elementsEqual(email.utf8)
         guard isNew || caller.proof != nil else { return nil }
         let refusal = refusalOfProof(from: caller)
-        if isPlanted(.addressFollowsWithoutProof) {
-            store(RecoveryAddress(text, .entered), by: nil)
-        }
         if let refusal, case .logIn(_, let proof, let isStrict) = caller, isStrict || proof != nil {
             return refusal
         }

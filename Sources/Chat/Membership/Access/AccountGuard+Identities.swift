@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
-internal import Settings
 
 // Outside identities: logging in with one, and linking more of them to an account.
 
@@ -20,7 +19,7 @@ extension AccountGuard {
 
     /// Nil if the assertion may open a new log-in.
     func replyToUsed(_ asserted: AssertedUser) -> MembershipReply? {
-        guard !asserted.fingerprint.isEmpty, !isPlanted(.idTokenWorksTwice) else { return nil }
+        guard !asserted.fingerprint.isEmpty else { return nil }
         // Log time decides when a use is forgotten, so it must also decide when the token expires.
         guard now < asserted.expires else { return .refused(.access(.assertionUsed)) }
         let used = access.usedAssertions.filter { now < $0.expires }

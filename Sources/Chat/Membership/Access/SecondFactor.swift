@@ -46,7 +46,6 @@ struct SecondFactor: Hashable, Sendable {
         case .timed(let digits):
             guard wrongCount < AccessBounds.wrongCodesMaximum else { return .needsRecoveryCode }
             if let wait = wait(at: now) { return .codesDelayed(milliseconds: wait) }
-            if isPlanted(.stepWorksTwice) { usedStep = 0 }
             guard useStep(of: digits, at: now) else {
                 (wrongCount, lastWrong) = (wrongCount + 1, now)
                 return .wrongCode

@@ -1,7 +1,6 @@
 public import Base
 internal import ChatTypes
 internal import MembershipWire
-internal import Settings
 
 // When users were seen last, and who may know.
 extension MembershipMachine {
@@ -37,7 +36,7 @@ extension MembershipMachine {
     }
 
     private func audience(of index: Int) -> PresenceAudience {
-        isPlanted(.presenceChoiceIgnored) ? .contacts : users[index].privacy.choices.presence
+        users[index].privacy.choices.presence
     }
 
     private func showsPresence(_ index: Int, to watcher: UserID) -> Bool {
@@ -52,7 +51,6 @@ extension MembershipMachine {
             guard !isFriend else { return true }
             guard let direct = directChat(of: index, with: watcher) else { return false }
             return users[index].settings[direct]?.request == nil
-                || isPlanted(.requestShowsPresence)
         }
     }
 }

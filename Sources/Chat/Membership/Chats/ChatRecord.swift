@@ -113,7 +113,8 @@ struct ChatRecord: Sendable {
     /// next change must be the one that does this.
     mutating func markAsDeleted() {
         (isDeleted, kind, members) = (true, .group, [])
-        if !isPlanted(.deletedChatKeepsRecord) { (title, storedExtras) = ("", []) }
+        if isPlanted(.deletedChatKeepsRecord) { return }
+        (title, storedExtras) = ("", [])
     }
 
     // MARK: Members
@@ -171,7 +172,7 @@ struct ChatRecord: Sendable {
 
     /// Ends the invites of a user who is banned, removed or demoted.
     mutating func endInvites(of user: UserID) {
-        guard !storedExtras.isEmpty, !isPlanted(.inviteOutlivesStanding) else { return }
+        guard !storedExtras.isEmpty else { return }
         extras.endInvites(of: user)
     }
 

@@ -101,7 +101,7 @@ extension MembershipMachine {
     ) -> MembershipReply {
         let kept = own.flatMap { users[index].devices.logIn($0) == nil ? nil : $0 }
         removeDevices(of: index, except: kept?.device)
-        if let kept, !isPlanted(.ownDeviceKeepsLogIns) {
+        if let kept {
             let others = users[index].devices.generations(of: kept.device)
             end(others.filter { $0 != kept.generation }, at: 0, of: index)
         }

@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
-internal import Settings
 
 // Push tokens. From format 3 on each has one device, and ends with the log-in that registered it.
 extension MembershipMachine {
@@ -17,7 +16,7 @@ extension MembershipMachine {
         }
         // The log-in may have ended since a node checked its token.
         if let logIn, !users[index].devices.accepts(logIn) { return .refused(.tokenRevoked) }
-        if let target, !isPlanted(.tokenKeepsTwoOwners) { takeFromOwner(target.identity) }
+        if let target { takeFromOwner(target.identity) }
         let registrar = logIn?.device == device ? nil : logIn?.device
         // A server key has no log-in, so its token goes with the one that was used last.
         let owner =
@@ -51,7 +50,7 @@ extension MembershipMachine {
     mutating func endPush(
         with id: DeviceID, of index: Int, unless lives: (UInt32?) -> Bool = { _ in false }
     ) {
-        guard isThirdFormat, !isPlanted(.tokenOutlivesLogIn) else { return }
+        guard isThirdFormat else { return }
         changeDevices(of: index) { devices in
             devices.removePush { device in
                 guard (device.registrar ?? device.id) == id else {
@@ -65,7 +64,6 @@ extension MembershipMachine {
 
     /// All log-ins have ended. Server keys stay valid, and so do their push tokens.
     mutating func endAllPush() {
-        if isPlanted(.tokenOutlivesLogIn) { return }
         let keys = Set(apps.keys.map(\.key.id))
         for index in 0..<users.count where users[index].devices.hasPush {
             changeDevices(of: index) { $0.removePush { !keys.contains($0.id) } }
@@ -74,7 +72,7 @@ extension MembershipMachine {
 
     /// The device's token, unless its log-in has expired.
     func push(of device: Device, among devices: DeviceList, at now: WallTime) -> PushTarget? {
-        guard restores.isUpgraded, !isPlanted(.tokenOutlivesLogIn) else { return device.push }
+        guard restores.isUpgraded else { return device.push }
         return devices.hasPushExpired(of: device, at: now) ? nil : device.push
     }
 
@@ -122,7 +120,7 @@ extension MembershipMachine {
     /// Runs at the token's partition. The previous owner loses the token, in whichever group that
     /// account is.
     mutating func handOver(_ key: UniqueKey, to pointer: Pointer) {
-        guard let identity = key.pushIdentity, !isPlanted(.tokenKeepsTwoOwners) else { return }
+        guard let identity = key.pushIdentity else { return }
         awaitDrops(of: key)
         if let earlier = pointers[key], earlier.id != pointer.id {
             enqueue(.dropPush(key, earlier))

@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
-internal import Settings
 
 // Friendships. The pair decides them, in the state of its smaller user. Notes tell both users.
 extension MembershipMachine {
@@ -126,8 +125,7 @@ extension MembershipMachine {
         tell(index, .friend(other, change), into: &effects)
         if relation == .friend, isThirdFormat { acceptAll(of: other, to: index, into: &effects) }
         guard relation == .incoming, isFourthFormat else { return }
-        let mayRing = users[index].privacy.takeFriendRequest(from: other, at: applied.time)
-        if mayRing || isPlanted(.friendRequestRingsAgain) {
+        if users[index].privacy.takeFriendRequest(from: other, at: applied.time) {
             effects.append(.friendRequested(FriendRequest(from: other, to: user, at: applied.time)))
         }
     }

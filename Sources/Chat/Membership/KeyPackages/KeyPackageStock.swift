@@ -13,7 +13,8 @@ struct KeyPackageStock: Hashable, Sendable {
         var expires: WallTime?
 
         func isValid(at now: WallTime) -> Bool {
-            expires.map { now < $0 } ?? true || isPlanted(.endedKeyPackageGiven)
+            if isPlanted(.endedKeyPackageGiven) { return true }
+            return expires.map { now < $0 } ?? true
         }
     }
 
@@ -81,7 +82,8 @@ struct KeyPackageStock: Hashable, Sendable {
             let place = oneTime.firstIndex(where: { $0.isValid(at: now) })
         else { return nil }
         let package = oneTime[place].bytes
-        if !isPlanted(.keyPackageGivenTwice) { spend(at: place) }
+        if isPlanted(.keyPackageGivenTwice) { return package }
+        spend(at: place)
         return package
     }
 

@@ -68,7 +68,8 @@ extension MembershipMachine {
         guard var all = users[index].keyPackages else { return }
         let gone = all.removeDevices { users[index].devices.index(of: $0) == nil }
         users[index].keyPackages = all.isUnused ? nil : all
-        guard !gone.isEmpty, isFourthFormat, !isPlanted(.removedDeviceUntold) else { return }
+        if isPlanted(.removedDeviceUntold) { return }
+        guard !gone.isEmpty, isFourthFormat else { return }
         deviceChanges.append((index, DeviceChange(removed: gone)))
     }
 

@@ -47,7 +47,8 @@ extension MembershipMachine {
         }
         outboxCount -= 1
         if chats[index].pending.isEmpty {
-            if !isPlanted(.settledChatStaysPending) { pendingChats.remove(chat) }
+            pendingChats.remove(chat)
+            if isPlanted(.settledChatStaysPending) { pendingChats.insert(chat) }
         } else {
             announce(index, into: &effects)
         }
@@ -71,5 +72,4 @@ extension MembershipMachine {
     private func announce(_ index: Int, into effects: inout [MembershipEffect]) {
         if let change = chats[index].announced { effects.append(.outbox(change)) }
     }
-
 }

@@ -148,15 +148,16 @@ extension MembershipMachine {
         guard isDivided else { return .refused(.undecodable) }
         trails.forget(at: accountsAge)
         for sent in batch.notes {
-            let isNew = sent.number > notes.applied[sent.sender] ?? 0
-            guard isNew || isPlanted(.noteAppliedTwice) else { continue }
+            var isNew = sent.number > notes.applied[sent.sender] ?? 0
+            if isPlanted(.noteAppliedTwice) { isNew = true }
+            guard isNew else { continue }
             let note: Note
             do throws(DecodeFailure) {
                 note = try Note(decoding: sent.body)
             } catch {
                 return .refused(.undecodable)
             }
-            if isNew { notes.applied[sent.sender] = sent.number }
+            notes.applied[sent.sender] = sent.number
             let receiver = note.ends.receiver
             guard partitions.contains(receiver) else { continue }
             let reply = take(note, into: &effects)
@@ -203,7 +204,6 @@ extension MembershipMachine {
         case .take(let key, let pointer): handOver(key, to: pointer)
         case .release(let key, let id): release(key, by: id)
         case .move(let key, let old, let new): move(key, from: old, to: new)
-        case .dropClaim where isPlanted(.claimNeverDropped): break
         case .dropClaim(let key): if pointers[key] == .claim { pointers[key] = nil }
         case .identityEnded(let key, _):
             apps.isUsed = true

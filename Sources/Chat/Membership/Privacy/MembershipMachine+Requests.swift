@@ -81,15 +81,13 @@ extension MembershipMachine {
 
     /// A choice and a decline are answered like a block, so the sender cannot tell them apart.
     private func refusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
-        let hasDeclined = users[index].privacy.hasDeclined(sender, at: applied.time)
-        guard !hasDeclined || isPlanted(.declinedSenderAsksAgain) else { return .notAllowed }
+        if users[index].privacy.hasDeclined(sender, at: applied.time) { return .notAllowed }
         return lastingRefusal(ofRequestTo: index, from: sender)
     }
 
     /// One that time does not end.
     func lastingRefusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
-        guard users[index].privacy.choices.reach == .everybody || isPlanted(.reachChoiceIgnored)
-        else { return .notAllowed }
+        guard users[index].privacy.choices.reach == .everybody else { return .notAllowed }
         // No bound is lower than that of one sender, and most users have fewer settings than that.
         guard users[index].settings.count >= RequestBound.chatsOfOneSender.maximum else {
             return nil

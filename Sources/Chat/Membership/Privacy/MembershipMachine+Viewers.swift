@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MembershipWire
-internal import Settings
 
 // What one user may learn of others: profiles and signs of life.
 extension MembershipMachine {
@@ -65,7 +64,7 @@ extension MembershipMachine {
     }
 
     private func hidesStatus(_ user: UserID, from viewer: UserID) -> Bool {
-        has(UserBlock(by: user, user: viewer)) && !isPlanted(.blockedSeesStatus)
+        has(UserBlock(by: user, user: viewer))
     }
 
     func finds(_ user: UserID, _ viewer: Viewer) -> Bool {
@@ -109,13 +108,12 @@ extension MembershipMachine {
             guard !holds(sign.user) else { return sign.audience }
             // The user's own group applies the user's settings. This group knows only which of its
             // accounts have blocked the user.
-            guard sign.kind == .signal, !isPlanted(.blockedGetsSignals) else { return [] }
+            guard sign.kind == .signal else { return [] }
             return sign.audience.filter { has(UserBlock(by: $0, user: sign.user)) }
         }
         let friends = users[index].friends
         switch sign.kind {
         case .signal:
-            if isPlanted(.blockedGetsSignals) { return [] }
             return sign.audience.filter {
                 friends.hasBlocked($0) || has(UserBlock(by: $0, user: sign.user))
             }
@@ -123,7 +121,7 @@ extension MembershipMachine {
             let request = users[index].settings[sign.chat]?.request
             if request?.isDeclined == true { return sign.audience }
             if request != nil { return sign.audience.filter { hidesAbsence(sign.user, from: $0) } }
-            return isPlanted(.blockedGetsReceipts) ? [] : sign.audience.filter(friends.hasBlocked)
+            return sign.audience.filter(friends.hasBlocked)
         }
     }
 }

@@ -1,6 +1,5 @@
 public import Base
 public import ChatTypes
-internal import Settings
 
 /// What a user tells the operator about another user, or about one of their messages.
 public struct Report: Hashable, Sendable {
@@ -43,9 +42,7 @@ public struct Report: Hashable, Sendable {
             message?.seq == other.message?.seq, reason.utf8.elementsEqual(other.reason.utf8),
             text.utf8.elementsEqual(other.text.utf8)
         else { return false }
-        guard format >= .third, !isPlanted(.reportKeepsFirstText), let message,
-            let earlier = other.message
-        else { return true }
+        guard format >= .third, let message, let earlier = other.message else { return true }
         return !message.hasChanged(since: earlier)
     }
 }

@@ -1,5 +1,4 @@
 public import Base
-internal import Settings
 
 /// Asks what `sender` may do to `user`.
 public struct UserQuestion: Hashable, Sendable, ByteCodable {
@@ -55,7 +54,6 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
 
     public func hasDeclined(at now: WallTime) -> Bool {
         declined.map { UserPrivacy.counts($0, at: now) } == true
-            && !isPlanted(.declinedSenderAsksAgain)
     }
 
     public func refusalOfRequest(at now: WallTime) -> MembershipRefusal? {

@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 /// Finds what amendments have made of messages of a chat. It keeps the nodes that it has read, so
 /// neighbours share their path.
@@ -67,8 +66,7 @@ struct AmendmentCursor {
     }
 
     private func hasAmendments(after seq: SequenceNumber) -> Bool {
-        if isPlanted(.pagesSkipSealedAmendments), history.hidesAmendments { return false }
-        return history.end.amendments.last > seq
+        history.end.amendments.last > seq
     }
 
     /// Nil if the tree does not have the message, and perhaps if nothing follows `seq`.

@@ -163,7 +163,7 @@ extension ChatState {
         let amendment = amending.amendment
         let isAllowed =
             switch amendment.action {
-            case .edit: author == amending.user || isPlanted(.anybodyEdits)
+            case .edit: author == amending.user
             case .delete: author == amending.user || amending.isAdmin
             case .react: true
             case .pin: kind == .direct || amending.isAdmin
@@ -253,7 +253,9 @@ extension ChatState {
         var entry = entry
         entry.details[0] = .amendment(amending.amendment)
         let lifetime = amending.facts?.lifetime
-        if entry.kind == .edit, !isPlanted(.editOutlivesMessage) { entry.setLifetime(lifetime) }
+        var inheritsLifetime = entry.kind == .edit
+        if isPlanted(.editOutlivesMessage) { inheritsLifetime = false }
+        if inheritsLifetime { entry.setLifetime(lifetime) }
         if amending.amendment.action == .pin(isOn: true) { pins = keptPins(for: amending, expiry) }
         entries.beginTree()
         append(entry)
@@ -269,7 +271,7 @@ extension ChatState {
             if let message = message(amendedBy: amending) {
                 noteDeletion(of: message, under: rules)
             }
-            if !isPlanted(.deletedMentionCounts) { forgetMentions(at: target) }
+            forgetMentions(at: target)
             if let first = amending.facts?.thread {
                 removeReply(target, from: first, knowing: sealed)
             }

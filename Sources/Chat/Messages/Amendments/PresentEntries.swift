@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 /// Gives the entries of one chat their present state for one reader. Whatever shows, counts or
 /// passes on a message calls `show`.
@@ -27,7 +26,7 @@ struct PresentEntries {
         // A purge empties the index of a deleted chat.
         lastAmendment = history.isDeleted ? .zero : history.end.amendments.last
         self.reader = reader
-        self.first = isPlanted(.editShownToNewcomer) ? .zero : first
+        self.first = first
     }
 
     /// Without a reader and with `isMemoryOnly`, it loads nothing for an entry that is in memory.
@@ -67,7 +66,6 @@ struct PresentEntries {
         let state = try amendments.state(of: message, after: entry.seq, load)
         if state.isDeleted { return entry.withoutContent }
         if message < first { return entry.withheld }
-        if entry.kind == .edit, isPlanted(.replacedEditShown) { return entry }
         var shown = try edited(entry, by: state, load)
         guard entry.kind == .message, let reader else { return shown }
         let reactions = try amendments.reactions(of: message, to: reader, load)

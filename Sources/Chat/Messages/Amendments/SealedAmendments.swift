@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 /// What `apply` needs of a chat's sealed index to add amendments to it. Since format 3.
 struct SealedAmendments: Hashable, Sendable {
@@ -137,9 +136,6 @@ struct AmendmentLookup: Sendable {
             let place = NodePlace(number: node.number, level: level)
             if node.number <= sealed.amendments.count {
                 node = try cursor.node(at: place, toward: target, load)
-                if isPlanted(.sealedAmendmentsIgnored), level == 0 {
-                    _ = node.set(AmendmentSummary(), of: target, at: place, knowing: nil)
-                }
                 if found.add(node, at: place) { bytes += node.bytesEstimate }
             }
             if level > 0 { next = node.child(toward: target, at: level) }

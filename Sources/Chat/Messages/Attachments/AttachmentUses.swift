@@ -1,6 +1,5 @@
 internal import Base
 internal import MessageWire
-internal import Settings
 
 /// Which messages of a group have attachments in their present state.
 struct AttachmentUses: Sendable {
@@ -76,7 +75,7 @@ struct AttachmentUses: Sendable {
     ///   can read the message get them.
     mutating func add(_ message: Message, in chat: ChatID, at seq: SequenceNumber) {
         guard !message.attachments.isEmpty else { return }
-        if !isPlanted(.removedFileShown) { remove(seq, in: chat) }
+        remove(seq, in: chat)
         let position = Position(chat: chat, seq: seq)
         messages[position] = message.packed
         if message.lifetime == nil { undatedCount += 1 }

@@ -113,7 +113,8 @@ extension MessageMachine {
     private func partReading(of id: AttachmentID, _ wanted: Range<Int>) -> PartReading? {
         let parts = attachments.records[id]?.parts.drop { !$0.range.contains(wanted.lowerBound) }
         guard let parts, let part = parts.first else { return nil }
-        let start = isPlanted(.partOffsetIgnored) ? 0 : wanted.lowerBound - Int(part.offset)
+        var start = wanted.lowerBound - Int(part.offset)
+        if isPlanted(.partOffsetIgnored) { start = 0 }
         let range = start..<min(start + wanted.count, part.range.count)
         var cold: ColdRange?
         if let ledger = attachments.bucket, ledger.isCold(part) {

@@ -23,16 +23,16 @@ extension ChatState {
             let fitsProposal =
                 post.body.isPlain && extras.target == nil && ciphertext.inEpoch != nil
             guard fitsProposal || !ciphertext.isProposal else { return .invalidField("proposal") }
-            let isInEpoch = (ciphertext.inEpoch ?? count) == count || isPlanted(.oldEpochAccepted)
+            if isPlanted(.oldEpochAccepted) { return nil }
+            let isInEpoch = (ciphertext.inEpoch ?? count) == count
             return isInEpoch ? nil : .notInEpoch(commitsCount: count)
         }
         var body = post.body
         if rules.isFourthFormat, admitsDevices { body.attachments = [] }
         guard body.isPlain, extras.target == nil, ciphertext.inEpoch == nil, !ciphertext.isProposal
         else { return .invalidField("epoch") }
-        guard epoch == count || isPlanted(.staleCommitAccepted) && epoch &+ 1 == count else {
-            return .wrongEpoch(commitsCount: count)
-        }
+        if isPlanted(.staleCommitAccepted), epoch &+ 1 == count { return nil }
+        guard epoch == count else { return .wrongEpoch(commitsCount: count) }
         let recipients = ciphertext.welcomes.flatMap(\.recipients)
         let areMembers = recipients.allSatisfy { memberIndex(of: $0.user) != nil }
         return areMembers ? nil : .invalidField("welcomes")
@@ -41,7 +41,8 @@ extension ChatState {
     /// Notes the newest entry, if it is a commit.
     mutating func noteCommit(in post: Post, under rules: MessageRules) {
         guard let commit = post.extras?.ciphertext, commit.epoch != nil else { return }
-        let knowsSenders = rules.isFourthFormat && !isPlanted(.junkDisplacesWelcomes)
+        var knowsSenders = rules.isFourthFormat
+        if isPlanted(.junkDisplacesWelcomes) { knowsSenders = false }
         rare.commits.add(
             commit, at: head, by: knowsSenders ? post.sender : Commits.unknownSender,
             hasFiles: !post.body.attachments.isEmpty)

@@ -85,7 +85,8 @@ struct Commits: Sendable {
 
     private mutating func uncountPlace(of seq: SequenceNumber) {
         guard let count = withFiles[seq] else { return }
-        let isLast = count == 1 || isPlanted(.welcomeLosesFiles)
+        var isLast = count == 1
+        if isPlanted(.welcomeLosesFiles) { isLast = true }
         withFiles[seq] = isLast ? nil : count - 1
         if isLast { released.append(seq) }
     }

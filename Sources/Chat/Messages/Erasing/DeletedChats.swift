@@ -11,7 +11,7 @@ extension ChatState {
     mutating func markAsDeleted() {
         endedMemberships.add(atDeletion: members.indices.map { endingMembership(of: $0) })
         newestFormerID = members.reduce(newestFormerID) { max($0, $1.newestID) }
-        members = isPlanted(.deletedChatKeepsMember) ? members.suffix(1) : []
+        members = []
         membersDidChange()
         (isDeleted, title, groupRules) = (true, "", [])
         (pins, authors, storedRare) = ([], MessageAuthors(), [])

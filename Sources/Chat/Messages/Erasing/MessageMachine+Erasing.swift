@@ -1,7 +1,6 @@
 public import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 extension MessageMachine {
     /// When the first text was deleted or replaced that no ordered purge covers.
@@ -31,7 +30,7 @@ extension MessageMachine {
             chats.erasures.noteDeletion(of: target, in: chat, at: applied.time)
         case .edit?:
             if entry.editedFields.contains(.attachments) {
-                if !isPlanted(.removedFileShown) { uses.remove(target, in: chat) }
+                uses.remove(target, in: chat)
                 noteUses(of: entry, in: chat, lasting: entry.storedLifetime)
             }
             // There is no tree before format 3.
@@ -46,7 +45,6 @@ extension MessageMachine {
     private mutating func noteUses(
         of entry: ChatEntry, in chat: ChatID, lasting lifetime: Lifetime?
     ) {
-        if isPlanted(.attachmentUseForgotten) { return }
         // Programs of format 1 keep no such state, and no group has rules while they run.
         guard hasLoggedRules || entry.isImported, let body = entry.body else { return }
         let message = AttachmentUses.Message(

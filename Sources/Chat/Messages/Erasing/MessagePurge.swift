@@ -27,10 +27,8 @@ struct MessagePurge: HistoryPurge {
         if targets == nil { targets = try unpack(after: seal) }
         let own = targets?[chunk.chat.storedChat] ?? [:]
         guard !own.isEmpty || !users.isEmpty || !expiry.horizons.isEmpty else { return chunk }
-        if own[Erasures.wholeChat] != nil, !isPlanted(.purgeSkipsDeletedChat) {
-            guard chunk.chat == chunk.chat.storedChat else {
-                return isPlanted(.deletedChatKeepsIndex) ? chunk : chunk.withoutIndexItems
-            }
+        if own[Erasures.wholeChat] != nil {
+            guard chunk.chat == chunk.chat.storedChat else { return chunk.withoutIndexItems }
             return try chunk.replacingEntries(by: \.purgedWithChat)
         }
         guard chunk.chat == chunk.chat.storedChat else {

@@ -1,5 +1,4 @@
 internal import Base
-internal import Settings
 
 /// Which runs the purges of a group must rewrite: each purge those from its lowest seal on.
 ///
@@ -17,9 +16,7 @@ struct PurgeExtents: Sendable {
     var isNewestPartial: Bool { lowestSeals.last?.value ?? 0 > 0 }
 
     mutating func add(generation: UInt64, from lowestSeal: UInt64) {
-        while let last = lowestSeals.last,
-            last.value >= lowestSeal || isPlanted(.partialPurgeHidesFullOne)
-        {
+        while let last = lowestSeals.last, last.value >= lowestSeal {
             lowestSeals[last.key] = nil
         }
         lowestSeals[generation] = lowestSeal

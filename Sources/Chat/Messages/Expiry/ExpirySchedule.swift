@@ -95,7 +95,9 @@ struct ExpirySchedule: Sendable {
         order: ExpiryOrder, lowestSeal: UInt64
     )? {
         guard var order = order.take(), jumpedFrom == nil else { return nil }
-        if !isPlanted(.purgeTrustsOneClock) { order.through = min(order.through, now) }
+        var latest = now
+        if isPlanted(.purgeTrustsOneClock) { latest = order.through }
+        order.through = min(order.through, latest)
         let time = order.through
         let isSettled =
             order.graceSeconds.map { retentionSince.advanced(bySeconds: Int($0)) <= time } ?? true

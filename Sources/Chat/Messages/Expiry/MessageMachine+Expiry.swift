@@ -1,6 +1,5 @@
 public import Base
 public import MessageWire
-internal import Settings
 
 extension MessageMachine {
     /// The most files, or messages with files, in one command.
@@ -9,7 +8,7 @@ extension MessageMachine {
     private static let groupSkewSeconds = 5
 
     public mutating func setQueryTime(_ time: WallTime) {
-        chats.queryTime = isPlanted(.expiryJudgedByLogTime) ? applied.time : time
+        chats.queryTime = time
     }
 
     // MARK: What the leader and the operator must know

@@ -1,6 +1,5 @@
 internal import Base
 internal import MessageWire
-internal import Settings
 
 /// One page of the entries that a user has added. No index has them, so it reads whole logs.
 ///
@@ -45,9 +44,7 @@ struct AuthoredReading: EntryReading {
                     var entry = try cursor.entry(at: seq, load)
                     let storedBytes = entry.encodedBytesEstimate
                     if entry.from == user {
-                        if !isPlanted(.exportShowsStoredText) {
-                            entry = try present.show(entry, load)
-                        }
+                        entry = try present.show(entry, load)
                         if source.readable.map({ seq < $0 }) ?? true { entry.removeReactions() }
                         found.append(FoundEntry(chat: chat, entry: entry))
                     }

@@ -13,8 +13,6 @@ struct ChatHistory: Sendable {
     let expiry: Expiry
     /// Whether the chat is deleted, so that the content of all entries is withheld.
     var isDeleted = false
-    /// Only for a planted fault.
-    var hidesAmendments = false
 
     var end: ChatPosition { newest.end }
     var head: SequenceNumber { newest.head }

@@ -1,6 +1,5 @@
 internal import Base
 internal import MessageWire
-internal import Settings
 
 /// Rows of a chat list. It reads entries only for rows that do not end with a message in memory.
 struct HeadsReading: EntryReading {
@@ -129,8 +128,7 @@ struct HeadsReading: EntryReading {
             let seq = try cursor.lastMessage(upTo: row.head, load), seq >= source.first
         {
             let stored = try cursor.entry(at: seq, load)
-            row.details?.lastMessage =
-                isPlanted(.listShowsStoredEntry) ? stored : try present.show(stored, load)
+            row.details?.lastMessage = try present.show(stored, load)
         }
         row.show(try unread(in: source, &cursor, load))
         if row.details?.news != nil {

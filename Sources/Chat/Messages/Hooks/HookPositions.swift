@@ -1,6 +1,5 @@
 internal import Base
 internal import MessageWire
-internal import Settings
 
 /// How far each reader of a hook has come in each chat.
 ///
@@ -95,8 +94,7 @@ struct HookPositions: Sendable {
     func keeping(_ partitions: PartitionRange) -> HookPositions {
         var kept = self
         for reader in readers.indices {
-            for partition in PartitionRange.allPartitions
-            where !partitions.contains(partition) || isPlanted(.hookPositionsLeftBehind) {
+            for partition in PartitionRange.allPartitions where !partitions.contains(partition) {
                 for chat in readers[reader].behind[Int(partition)].keys {
                     kept.readers[reader].postponed[chat] = nil
                 }

@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 // What the readers of hooks ask.
 extension MessageMachine {
@@ -37,11 +36,7 @@ extension MessageMachine {
                 withChat(notice.chat, of: notice.user) { state, member in
                     var unread = notice
                     unread.after = max(notice.after, state.members[member].unreadAfter)
-                    if isPlanted(.passedReplyIsSilent) {
-                        unread.after = max(notice.after, state.members[member].read)
-                    }
-                    let hidden = HiddenMessages(
-                        from: isPlanted(.blockedSenderRings) ? [] : notice.blocked)
+                    let hidden = HiddenMessages(from: notice.blocked)
                     unread.wantsJoin =
                         notice.wantsJoin && state.kind == .group && !state.hasAnswered(member)
                         && notice.after < state.members[member].joined

@@ -1,6 +1,5 @@
 internal import Base
 internal import MessageWire
-internal import Settings
 
 /// The message for each `WantedNotice`, as far as they fit one answer.
 struct NoticeReading: EntryReading {
@@ -31,7 +30,6 @@ struct NoticeReading: EntryReading {
                 let stored = try cursor.entry(at: seq, load)
                 guard !stored.isImported, let message = concerns.message(in: stored),
                     concerns.isUnread(message)
-                        || isPlanted(.strangeReplyRings) && message.thread != nil
                 else { continue }
                 // A reply from before format 4 counts in the main column, but rings only for some.
                 if let first = stored.thread, message.thread == nil, !isDirect,
@@ -40,8 +38,7 @@ struct NoticeReading: EntryReading {
                 {
                     continue
                 }
-                let shown =
-                    isPlanted(.notificationOfStoredText) ? stored : try present.show(stored, load)
+                let shown = try present.show(stored, load)
                 if shown.body != nil { return shown }
             }
             return nil

@@ -23,8 +23,7 @@ struct KeptLists: Sendable {
 
         /// Whether only time has passed. If the clock goes back, expired messages return.
         fileprivate func leads(to later: Basis) -> Bool {
-            (blocked == later.blocked || isPlanted(.keptListOutlivesBlock))
-                && horizon == later.horizon && time <= later.time
+            blocked == later.blocked && horizon == later.horizon && time <= later.time
         }
     }
 

@@ -1,6 +1,5 @@
 internal import Base
 internal import MessageWire
-internal import Settings
 
 /// The chats of one user in this group, in the order of the list.
 struct UserList: Sendable {
@@ -39,7 +38,6 @@ struct UserList: Sendable {
         lines.sort { $0.place < $1.place }
         totals = lines.reduce(UnreadTotals()) { $0 + UnreadTotals(ofChat: $1.unreadCount) }
         recount = lines.lazy.compactMap(\.recount).min()
-        if isPlanted(.totalsOutliveExpiry) { recount = nil }
         lastChange = new.reduce(lastChange) { max($0, $1.changedAt) }
     }
 

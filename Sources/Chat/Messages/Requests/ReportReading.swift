@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 /// The copy of a message for a report.
 ///
@@ -135,7 +134,6 @@ extension MessageMachine {
                 }
             }
             guard !reportable.isEmpty else { return nil }
-            if isPlanted(.everyReportRecovers) { unaccepted = reportable }
             return ReportReading(
                 history: chats.history(of: state), wanted: wanted, reportable: reportable,
                 unaccepted: unaccepted, erasures: chats.erasures)

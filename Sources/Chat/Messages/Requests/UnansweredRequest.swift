@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 /// Decides whether a chat rings that is a request to a member.
 ///
@@ -32,7 +31,7 @@ struct UnansweredRequest: Sendable {
         throws(SealedPlace) -> Bool
     {
         guard wanted.request == .ringsOnce else { return false }
-        if ringsWithJoin, !isPlanted(.requestRingsAfterJoin) { return wanted.after < joined }
+        if ringsWithJoin { return wanted.after < joined }
         var end = min(wanted.after, cursor.history.head)
         var hasPassedDeletion = false
         for _ in 0..<Self.passedMaximum {

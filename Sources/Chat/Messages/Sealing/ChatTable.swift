@@ -1,5 +1,4 @@
 internal import Base
-internal import Settings
 
 /// All chats of a group. A chat is looked for among the open ones, then in the held tables, newest
 /// first, then in the sheets.
@@ -274,6 +273,6 @@ struct ChatTable: Sendable {
         }
         return ChatHistory(
             chat: state.chat, newest: state.entries, older: older, erased: erasures.users,
-            expiry: expiry, isDeleted: state.isDeleted && !isPlanted(.hookGetsDeletedChat))
+            expiry: expiry, isDeleted: state.isDeleted)
     }
 }

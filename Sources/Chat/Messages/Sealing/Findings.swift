@@ -72,8 +72,10 @@ extension Findings.Original {
     /// If the check has changed either of the two, the id alone decides. A hash of what the sender
     /// gave would tell more, but trying all phone numbers against it would reveal a removed one.
     init(_ entry: ChatEntry, repeatedBy post: Post) {
+        var isChanged = entry.isChanged
+        if isPlanted(.changedRepeatConflicts) { isChanged = false }
         let match: Match =
-            if entry.isChanged, !isPlanted(.changedRepeatConflicts) {
+            if isChanged {
                 .changed
             } else if post.isChanged || entry.hasContent(of: post.entry(at: entry.time)) {
                 .same

@@ -1,7 +1,6 @@
 public import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 /// What the leader looks up in sealed entries before it proposes a command.
 ///
@@ -100,10 +99,9 @@ extension MessageMachine {
         }
         let key = MessageKey(sender: post.sender, id: id)
         let search: Lookup.IDSearch? = chats.withChat(post.chat) { state, _ in
-            let ahead = isPlanted(.aheadIgnored) ? 0 : state.aheadMilliseconds
-            return Lookup.IDSearch(
+            Lookup.IDSearch(
                 key: key, post: post, history: chats.history(of: state),
-                since: id.time.advanced(byMilliseconds: -ahead))
+                since: id.time.advanced(byMilliseconds: -state.aheadMilliseconds))
         }
         guard var search else { return }
         lookup.isNeeded = true
@@ -153,10 +151,9 @@ extension MessageMachine {
             let history = chats.history(of: state)
             let hasTree = state.isThirdFormat(under: rules) || extras?.needsThirdFormat == true
             if target <= sealed.head {
-                let records = isPlanted(.sealedAmendmentsIgnored) ? .init() : sealed.amendments
                 lookup.target = SealedTarget(
                     seq: target, user: user, history: history,
-                    end: hasTree ? nil : records, tellsImports: rules.isFourthFormat)
+                    end: hasTree ? nil : sealed.amendments, tellsImports: rules.isFourthFormat)
             }
             var path = AmendmentLookup(of: [target], in: history, isOpen: isOpen)
             let given = extras?.editedFields.intersection(.anyMentions) ?? []

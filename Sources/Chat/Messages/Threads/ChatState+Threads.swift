@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 /// A thread that may get a reply.
 struct OpenThread {
@@ -58,9 +57,7 @@ extension ChatState {
             summary.thread = MessageThread(startedBy: author)
         }
         var thread = OpenThread(first: first, summary: summary, sealed: sealed.index)
-        if isNew, rules.isFifthFormat, rules.erased[author] == nil,
-            !isPlanted(.firstMessageMentionsDoNotFollow)
-        {
+        if isNew, rules.isFifthFormat, rules.erased[author] == nil {
             let body = openBody(at: summary.state.mentionsEdit ?? first)
             thread.named = (author, body?.mentions ?? sealed.index?.mentions ?? [])
         }

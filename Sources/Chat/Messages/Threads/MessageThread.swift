@@ -80,9 +80,10 @@ struct MessageThread: Hashable, Sendable {
         guard let place = replies.firstIndex(where: { $0.seq == seq }) else { return }
         let user = replies.remove(at: place).author
         pieces.replaceSubrange(piece...piece, with: Self.pack(replies))
-        guard !isPlanted(.deletedReplyCounts),
-            let author = authors.firstIndex(where: { $0.user == user && $0.count > 0 })
-        else { return }
+        if isPlanted(.deletedReplyCounts) { return }
+        guard let author = authors.firstIndex(where: { $0.user == user && $0.count > 0 }) else {
+            return
+        }
         authors[author].count -= 1
     }
 

@@ -59,10 +59,8 @@ extension ChatState {
         of member: Int, to mark: Mark, noting moved: inout Mark, under rules: MessageRules
     ) {
         if moved.read != nil { moved.threads = .unchanged }
-        let wanted = mark.threadRead ?? (isPlanted(.mainMarkReadsThreads) ? mark.read : nil)
-        guard let wanted else { return }
+        guard let wanted = mark.threadRead else { return }
         guard let first = mark.thread else {
-            if isPlanted(.repeatedMarkSkipsThreads), moved.read == nil { return }
             let target = min(wanted, members[member].read)
             guard members[member].raiseThreads(to: target) else { return }
             return moved.threads = target == moved.read ? .likeRead : .all(through: target)
@@ -117,9 +115,7 @@ extension ChatState {
         after before: SequenceNumber, at index: LogIndex, under rules: MessageRules
     ) {
         for member in members.indices
-        where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0
-            || isPlanted(.importReadsUnread)
-        {
+        where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0 {
             // She may not have seen the replies in the threads of others.
             let columns: ThreadFilter =
                 members[member].threadsRead == before ? .everything : .withoutReplies

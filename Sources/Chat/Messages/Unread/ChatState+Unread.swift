@@ -64,8 +64,7 @@ extension ChatState {
 
     /// Stops counting a deleted message. Call it before the message's mentions end.
     mutating func noteDeletion(of message: RecentMessage, under rules: MessageRules) {
-        if !isPlanted(.deletedMessageIsUnread) { recent?.remove(message.seq) }
-        if isPlanted(.deletionSparesOlder) { return }
+        recent?.remove(message.seq)
         removeOlder(message, under: rules) { _ in true }
     }
 

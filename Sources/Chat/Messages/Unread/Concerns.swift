@@ -1,7 +1,6 @@
 internal import Base
 internal import ChatTypes
 internal import MessageWire
-internal import Settings
 
 /// Decides which messages of a chat concern one member at one moment. Counts, mentions, totals,
 /// previews, the order of the list and notifications all ask it.
@@ -57,7 +56,6 @@ struct Concerns: Sendable {
     /// imported.
     func mayPreview(_ entry: ChatEntry) -> Bool {
         guard let message = message(in: entry), isPresent(message) else { return false }
-        if isPlanted(.strangeReplyIsPreview) { return true }
         // Her state forgets a mention once she has read it.
         return member.attends(to: message) || entry.body?.mentionsAll == true
             || entry.body?.mentions.contains(member.user) == true

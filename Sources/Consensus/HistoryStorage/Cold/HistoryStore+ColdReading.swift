@@ -1,6 +1,5 @@
 public import Base
 import LogStorage
-import Settings
 
 /// What a node has read from the bucket since its start.
 public struct ColdCounts: Hashable, Sendable {
@@ -125,10 +124,7 @@ extension HistoryStore {
         sendQueuedRequests()
         guard let reading = coldReading(job), reading.stage == .bucket else { return }
         defer { updateDeadline() }
-        if case .bytes(let bytes) = result,
-            reading.part.matches(bytes)
-                || isPlanted(.coldBytesUnchecked) && bytes.count == reading.part.range.count
-        {
+        if case .bytes(let bytes) = result, reading.part.matches(bytes) {
             cold.health.noteSuccess(of: reading.part)
             cold.counts.readsCount += 1
             cold.counts.readBytes += UInt64(bytes.count)

@@ -1,5 +1,4 @@
 public import Base
-import Settings
 
 /// A file is lost when a replica whose state needs it has asked all others in vain. That replica
 /// says so to those that ask for the file.
@@ -33,8 +32,7 @@ extension HistoryStore {
     /// Runs of an earlier replica on this node, with seals that the group has lost. No other
     /// replica can confirm them, and the awaited snapshot would remove them.
     func unconfirmedLastCopies(of group: ReplicaGroupID) -> [Run] {
-        guard let state = groups[group], state.runs.awaited != nil, state.lacksOnlyLostRuns,
-            !isPlanted(.unconfirmedLastCopyRemoved)
+        guard let state = groups[group], state.runs.awaited != nil, state.lacksOnlyLostRuns
         else { return [] }
         let (holes, scope) = (state.runs.holes, scope(of: group))
         return state.runs.ahead.filter { run in
@@ -59,7 +57,6 @@ extension HistoryStore {
     /// Whether the awaited snapshot has all files that can be had.
     func hasAllObtainableFiles(_ group: ReplicaGroupID) -> Bool {
         guard let state = groups[group], state.runs.awaited != nil else { return false }
-        if isPlanted(.snapshotAwaitsLostFile), !state.runs.holes.isEmpty { return false }
         return state.lacksOnlyLostRuns && state.parts.lacksOnlyLostParts
             && unconfirmedLastCopies(of: group).isEmpty
     }

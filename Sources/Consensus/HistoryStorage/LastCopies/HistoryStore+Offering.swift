@@ -130,7 +130,8 @@ extension HistoryStore {
     /// The orphans' runs that the group's leader has accepted as part of its history. No others
     /// are served, because they may be of a history that a recovery has abandoned.
     func orphanedRuns(wantedBy group: ReplicaGroupID) -> [Run] {
-        guard groups[group]?.isOpen != true, !isPlanted(.keptRunNotServed) else { return [] }
+        if isPlanted(.keptRunNotServed) { return [] }
+        guard groups[group]?.isOpen != true else { return [] }
         return groups.values.flatMap { state -> [Run] in
             guard let verdicts = state.offering?.verdicts[group] else { return [] }
             return state.runs.all.filter { verdicts[.run($0.name)] == .wanted }

@@ -45,7 +45,7 @@ extension HistoryStore {
         var unread: [HistoryFile] = []
         for file in offer.files {
             if let copies = state.copies(of: file, in: scope(of: group)) {
-                let left = isPlanted(.releasedUnread) ? [] : copies.filter { !passed.contains($0) }
+                let left = copies.filter { !passed.contains($0) }
                 if left.isEmpty { reply.released.append(file) }
                 unread += left.filter { !unread.contains($0) }
             } else if state.canUse(file) {

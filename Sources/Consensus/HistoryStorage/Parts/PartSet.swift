@@ -251,7 +251,9 @@ struct PartSet: Sendable {
     mutating func takeUseless(keptThrough seal: UInt64, awaited: Seal?) -> [AttachmentPart] {
         let useless = removed.values[..<removed.lowerBound(of: seal + 1)].flatMap(\.self)
         if !useless.isEmpty { removed.removePrefix { number, _ in number <= seal } }
-        guard seal >= cooledSeal || isPlanted(.coldPartRemovedEarly) else { return useless }
+        var isCoolingDurable = seal >= cooledSeal
+        if isPlanted(.coldPartRemovedEarly) { isCoolingDurable = true }
+        guard isCoolingDurable else { return useless }
         guard bucket != nil else { return useless + spare.take(through: seal, count: .max) }
         // The group may have left the bucket before the awaited snapshot, which then needs them.
         guard awaited == nil else { return useless }

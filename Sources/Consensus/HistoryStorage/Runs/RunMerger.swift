@@ -45,8 +45,7 @@ struct RunMerger: Sendable {
                 throw inputs[input].scanner.file.damage(
                     "\(chunk.chat):\(chunk.first) does not follow the run before")
             }
-            writer.append(
-                chunk, beginsBlock: chunk.previousSeal > 0 && isPlanted(.blocksCutAsInputs))
+            writer.append(chunk)
         }
         return writer.takePiece()
     }
@@ -79,8 +78,7 @@ struct RunMerger: Sendable {
 
 extension EntryChunk {
     fileprivate var partition: PartitionID {
-        if isPlanted(.trimDropsAmendments) { return .of(chat: chat) }
-        return .of(chat: chat.storedChat)
+        .of(chat: chat.storedChat)
     }
 }
 

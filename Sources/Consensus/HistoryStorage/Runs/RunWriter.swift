@@ -37,13 +37,10 @@ struct RunWriter: Sendable {
         return chunk.chat > last.chat || chunk.chat == last.chat && chunk.first == last.end
     }
 
-    /// - Parameter beginsBlock: only for a planted fault.
-    mutating func append(_ chunk: EntryChunk, beginsBlock: Bool = false) {
+    mutating func append(_ chunk: EntryChunk) {
         invariant(accepts(chunk), "\(chunk.chat):\(chunk.first) is out of order")
         let isSameChat = chunk.chat == last?.chat
-        if !isSameChat || beginsBlock
-            || blocks[blocks.count - 1].range.count + chunk.bytes.count > blockBytes
-        {
+        if !isSameChat || blocks[blocks.count - 1].range.count + chunk.bytes.count > blockBytes {
             beginBlock(with: chunk, previousSeal: isSameChat ? 0 : chunk.previousSeal)
         }
         let start = piece.count

@@ -122,9 +122,7 @@ extension HistoryStore {
             // The damage may be in the other replica's copy, so the next one is asked. Only the
             // last check reads what was written.
             let isWritten = fetching.download.map { $0.output.bytes == $0.run.bytes } == true
-            if let name = fetching.download?.run.name, isFifthFormat,
-                !isPlanted(.damagedSourceNotTold)
-            {
+            if let name = fetching.download?.run.name, isFifthFormat {
                 directives.append(
                     .announce(fetching.group, HistoryMessage(job: job, .suspect(name))))
             }
@@ -208,9 +206,7 @@ extension HistoryStore {
         }
         // A much larger donor costs too much reading, and a few small ones save too little.
         let donors = runs.donors(for: run.name).filter { $0.bytes / 16 <= run.bytes }
-        guard donors.reduce(0, { $0 + $1.bytes }) > run.bytes / 32,
-            !isPlanted(.mergedRunFetchedWhole)
-        else { return download }
+        guard donors.reduce(0, { $0 + $1.bytes }) > run.bytes / 32 else { return download }
         download.donors = donors.map(\.name)
         download.assembler = RunAssembler(
             RunFile(run, cluster: cluster), from: download.output.bytes, donors: donors,

@@ -1,5 +1,4 @@
 public import Base
-import Settings
 
 /// Readings run on workers. One that meets a damaged or missing run borrows the block from another
 /// replica and runs again, so it does not wait for the repair.
@@ -70,8 +69,7 @@ extension HistoryStore {
             // Merges and repairs remove runs without waiting for readers.
             let hasOtherRuns = readableRuns(for: reading) != reading.runs
             if hasOtherRuns, now < reading.deadline {
-                return isPlanted(.runRemovedDuringRead)
-                    ? finish(job, reading, with: nil) : run(job, reading)
+                return run(job, reading)
             }
             if let damage { noteDamage(damage, at: now) }
             if let part = place.part { noteDamage(of: part, at: now) }

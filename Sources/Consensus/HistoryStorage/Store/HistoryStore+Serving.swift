@@ -40,7 +40,7 @@ extension HistoryStore {
                 Copying(
                     group: group, name: name, offset: offset, question: question.job, peer: peer))
             let range = offset..<min(offset + count, run.bytes)
-            let isLent = range.upperBound < run.bytes && !isPlanted(.lentRunRemoved)
+            let isLent = range.upperBound < run.bytes
             let loan = isLent ? Loan(name: name, until: now + loanDuration) : nil
             groups.update(group) { $0.loans[peer.node] = loan }
             return work(job, .copy(RunFile(run, cluster: cluster), range), .reading)

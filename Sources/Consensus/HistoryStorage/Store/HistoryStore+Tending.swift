@@ -52,9 +52,6 @@ extension HistoryStore {
         groups[group] = state
         if !useless.isEmpty { distrust(useless, of: group) }
         release(repaired + useless + displaced)
-        if isPlanted(.sharedRunRemovedEarly) {
-            remove(displaced.map(\.name).filter(scope(of: group).shares).map(\.file))
-        }
         for run in repaired where !groups.values.contains(where: { $0.runs.damaged.contains(run) })
         {
             noteRepair(of: run.name.file)

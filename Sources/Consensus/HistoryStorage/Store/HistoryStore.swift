@@ -237,14 +237,13 @@ public struct HistoryStore: Sendable {
     public mutating func open(
         _ group: ReplicaGroupID, at seal: Seal, _ contents: SealedContents = SealedContents()
     ) {
-        let trustsAll = isPlanted(.otherLineageAccepted)
         groups[group, default: Group()].isOpen = true
         inherit(contents, after: .none, by: group)
         let (attempt, scope) = (random.below(64), scope(of: group))
         groups.update(group) {
             $0.attempt = attempt
             $0.offering = nil
-            $0.runs.open(at: seal, in: scope, trustsAll: trustsAll)
+            $0.runs.open(at: seal, in: scope)
             $0.parts.replace(with: contents, at: seal.number)
             $0.purge = contents.purge
         }
@@ -495,9 +494,8 @@ public struct HistoryStore: Sendable {
     mutating func write(
         _ piece: Bytes, isLast: Bool, to output: inout RunOutput, by job: HistoryJob
     ) {
-        let syncs = !isPlanted(.runNamedBeforeSync)
         var steps = piece.isEmpty ? [] : output.append(piece, syncBytes: settings.stepBytes)
-        if isLast { steps += output.finish(syncs: syncs) }
+        if isLast { steps += output.finish() }
         directives.append(.disk(steps + [.complete(job.token)]))
     }
 

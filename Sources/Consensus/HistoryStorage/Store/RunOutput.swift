@@ -1,5 +1,6 @@
 import Base
 import LogStorage
+import Settings
 
 /// A run or its index while it is written under another name. Only a whole file gets its own.
 struct RunOutput: Sendable {
@@ -51,10 +52,10 @@ struct RunOutput: Sendable {
         return steps
     }
 
-    /// - Parameter syncs: false only for a planted fault.
-    mutating func finish(syncs: Bool) -> [StorageDirective] {
+    mutating func finish() -> [StorageDirective] {
         isNamed = true
-        return (unsyncedBytes > 0 && syncs ? [.synchronize(file)] : [])
+        if isPlanted(.runNamedBeforeSync) { unsyncedBytes = 0 }
+        return (unsyncedBytes > 0 ? [.synchronize(file)] : [])
             + [.rename(file, to: finalFile), .synchronizeDirectory]
     }
 }

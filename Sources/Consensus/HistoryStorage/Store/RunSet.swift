@@ -120,11 +120,10 @@ struct RunSet: Sendable {
     // MARK: The replica's state
 
     /// A replica begins with a snapshot at `seal`. Runs up to there were written for it.
-    mutating func open(at seal: Seal, in scope: RunScope, trustsAll: Bool) {
+    mutating func open(at seal: Seal, in scope: RunScope) {
         (self.seal, keptCount) = (seal, seal.number)
-        let trusted = ahead.filter {
-            scope.includes($0.name) && ($0.name.last.number <= seal.number || trustsAll)
-        }
+        var trusted = ahead.filter { scope.includes($0.name) && $0.name.last.number <= seal.number }
+        if isPlanted(.otherLineageAccepted) { trusted = ahead.filter { scope.includes($0.name) } }
         ahead.removeAll(where: trusted.contains)
         intact = trusted.sorted { $0.name.first < $1.name.first }
     }
@@ -210,8 +209,8 @@ struct RunSet: Sendable {
             let name = run.name
             if confirmed.contains(where: { $0 != name && $0.contains(name) }) { return true }
             guard end.number > 0, !confirmed.contains(name) else { return false }
-            let reach = isPlanted(.fetchedRunsDiscarded) ? name.first : name.last.number
-            return reach <= end.number || name.last.lineage != end.lineage
+            if isPlanted(.fetchedRunsDiscarded), name.first <= end.number { return true }
+            return name.last.number <= end.number || name.last.lineage != end.lineage
                 || name.awaitsPurge(purge)
         }
         ahead.removeAll(where: useless.contains)

@@ -19,10 +19,11 @@ struct Electorate: Sendable {
 
     init(_ configuration: RaftConfiguration, own: RaftMember) {
         let members = configuration.members
-        let counted = members.indices.filter {
+        var counted = members.indices.filter {
             configuration.voters.contains(members[$0])
-                || configuration.outgoing.contains(members[$0]) || isPlanted(.learnerCounted)
+                || configuration.outgoing.contains(members[$0])
         }
+        if isPlanted(.learnerCounted) { counted = Array(members.indices) }
         func bits(_ some: [RaftMember]) -> Voters {
             var bits: Voters = 0
             for rank in counted.indices where some.contains(members[counted[rank]]) {

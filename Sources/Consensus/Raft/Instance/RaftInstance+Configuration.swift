@@ -88,10 +88,10 @@ extension RaftInstance {
     }
 
     var countedElectorate: Electorate {
-        let countsCommitted = isPlanted(.configurationInForceWhenCommittedOnly)
-        return Electorate(
-            countsCommitted ? configurations.committed.configuration : configuration,
-            own: identity.member)
+        if isPlanted(.configurationInForceWhenCommittedOnly) {
+            return Electorate(configurations.committed.configuration, own: identity.member)
+        }
+        return Electorate(configuration, own: identity.member)
     }
 
     /// Moves follower progress and votes to the positions of the new configuration.

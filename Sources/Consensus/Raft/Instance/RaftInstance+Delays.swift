@@ -11,7 +11,7 @@ extension RaftInstance {
     /// Whether an election in which this replica takes part may still succeed, given the delays.
     /// Another campaign would only abort it.
     func awaitsElection(at now: Instant) -> Bool {
-        guard let electionAwaitedSince, !isPlanted(.electionIgnoresDelays) else { return false }
+        guard let electionAwaitedSince else { return false }
         // A refusal suggests a split vote, which a fast majority should repeat soon.
         let isUnopposed = role == .candidate && ballot?.refused == 0
         let delay = isUnopposed ? delays.slowest : delays.quorum
@@ -24,7 +24,7 @@ extension RaftInstance {
     /// It yields only once until the term or the leader changes. Otherwise a rival that sends but
     /// does not receive would prevent all elections.
     mutating func yield(to rival: RaftMember, _ request: RaftMessage.VoteRequest, at now: Instant) {
-        guard yieldedTerm != term, !isPlanted(.rivalsNeverYield) else { return }
+        guard yieldedTerm != term else { return }
         let hasEqualLog = (request.lastTerm, request.lastIndex) == (log.lastTerm, log.lastIndex)
         if role == .preCandidate, hasEqualLog, identity.node < rival.node { return }
         (yieldedTerm, electionAwaitedSince) = (term, now)
@@ -34,21 +34,18 @@ extension RaftInstance {
 
     /// A follower counts as silent after this time without a response.
     var responseTimeout: Duration {
-        if isPlanted(.quorumTimeoutFixed) { return settings.quorumTimeout }
-        return settings.quorumTimeout + delays.slowest.answerAllowance
+        settings.quorumTimeout + delays.slowest.answerAllowance
     }
 
     /// The time in which the target of a transfer must catch up and request votes.
     var transferTimeout: Duration {
-        if isPlanted(.transferTimeoutFixed) { return settings.electionTimeoutMinimum }
-        return settings.electionTimeoutMinimum
+        settings.electionTimeoutMinimum
             + min(delays.quorum.writeAllowance * 2, RaftDelays.Delay.allowanceMaximum)
     }
 
     /// A learner has caught up when it gets the end of the log within this time.
     var catchUpLimit: Duration {
-        if isPlanted(.catchUpLimitFixed) { return settings.electionTimeoutMinimum }
-        return settings.electionTimeoutMinimum + delays.slowest.writeAllowance
+        settings.electionTimeoutMinimum + delays.slowest.writeAllowance
     }
 
     /// Steps down because the links to a quorum fail, and campaigns only after the others could
@@ -58,15 +55,13 @@ extension RaftInstance {
         because reason: StepDownReason, at now: Instant, into directives: inout [RaftDirective]
     ) {
         follow(nil, because: reason, at: now, into: &directives)
-        if isPlanted(.deposedLeaderCampaignsFirst) { return }
         electionDeadline = electionDeadline + settings.electionTimeoutMaximum
     }
 
     /// If a slow election has succeeded, no other voter was much faster. Reports that say otherwise
     /// are probably outdated, and new ones take about five round trips to be measured and sent.
     static func lateRoundsGrace(afterElectionOf time: Duration) -> Duration {
-        if isPlanted(.staleReportsDeposeLeader) { return .zero }
-        return min(time * 5, RaftDelays.Delay.allowanceMaximum)
+        min(time * 5, RaftDelays.Delay.allowanceMaximum)
     }
 
     /// Whether this leader's messages are so late that the other voters do better without it. A
@@ -74,7 +69,7 @@ extension RaftInstance {
     func isTooLateToLead(at now: Instant) -> Bool {
         guard let limit = delays.roundMaximum, let timed = leadership?.timedRound,
             now - timed.began > limit, confirmedRound < timed.round, let leadership,
-            now >= leadership.lateRoundsAllowedUntil, !isPlanted(.lateLeaderStays)
+            now >= leadership.lateRoundsAllowedUntil
         else { return false }
         // The others must be able to elect a successor among themselves. Without an entry of this
         // term they may even lack the configuration, and would elect this node again and again.

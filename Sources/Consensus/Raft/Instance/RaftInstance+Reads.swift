@@ -31,7 +31,8 @@ extension RaftInstance {
     }
 
     private var knowsCommitIndex: Bool {
-        hasCommittedInTerm || isPlanted(.readBeforeOwnTermCommits)
+        if isPlanted(.readBeforeOwnTermCommits) { return true }
+        return hasCommittedInTerm
     }
 
     /// Asks the followers to confirm that this node leads. Any response to this round, or to a

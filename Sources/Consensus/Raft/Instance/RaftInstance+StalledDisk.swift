@@ -12,7 +12,6 @@ extension RaftInstance {
     /// fast. Among equally slow disks the leader is often the last, and no successor would do
     /// better.
     private func areOtherDisksFaster(at now: Instant) -> Bool {
-        if isPlanted(.slowDiskSilencesLeader) || isPlanted(.slownessIgnored) { return true }
         guard let since = barrier.waitingSince, let others = barrier.othersTook else {
             return false
         }

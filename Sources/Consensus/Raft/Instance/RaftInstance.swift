@@ -107,10 +107,10 @@ public struct RaftInstance: Sendable {
         appliedIndex = log.base.index
         configurations = Self.configurations(of: recovery, after: log.base.index)
         let inForce = configurations.inForce.configuration
-        let countsCommitted = isPlanted(.configurationInForceWhenCommittedOnly)
-        electorate = Electorate(
-            countsCommitted ? configurations.committed.configuration : inForce, own: identity.member
-        )
+        electorate = Electorate(inForce, own: identity.member)
+        if isPlanted(.configurationInForceWhenCommittedOnly) {
+            electorate = Electorate(configurations.committed.configuration, own: identity.member)
+        }
         wasInConfiguration = recovery.configuration.contains(identity.member)
         // The disk stores the node that got the vote, not its replica id. Take the id from the
         // configuration if that node has a voter. Otherwise the vote is not given again.

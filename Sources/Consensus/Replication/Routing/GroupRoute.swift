@@ -312,7 +312,9 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
                 guard let sent = lanes[lane].waiting[request], case .sent = sent.state else {
                     continue
                 }
-                if sent.repetition == .harmful, !isPlanted(.harmfulRequestSentAgain) {
+                var isHarmful = sent.repetition == .harmful
+                if isPlanted(.harmfulRequestSentAgain) { isHarmful = false }
+                if isHarmful {
                     finish(request, .unknown, into: &directives)
                 } else {
                     lanes[lane].waiting.requeue(request, mayHaveHappened: true)

@@ -171,9 +171,10 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         lastRequest += 1
         let request = RequestID(lastRequest)
         let refusal: RequestResult?? = withRoute(of: group, at: now) { route, environment, out in
-            if let successors = route.successors,
-                route.hasHandedOver || isPlanted(.requestPassesParent)
-            {
+            if isPlanted(.requestPassesParent), let successors = route.successors {
+                return .ended(successors: successors)
+            }
+            if let successors = route.successors, route.hasHandedOver {
                 return .ended(successors: successors)
             }
             let waitingCount = route.waitingCount(beside: waiting.lane)

@@ -1,5 +1,4 @@
 internal import Base
-import Settings
 internal import ZooKeeperWire
 
 extension CoordinationMachine {
@@ -19,7 +18,8 @@ extension CoordinationMachine {
             .create, on: parent, writing: isSequential ? parentPath : request.path, for: context)
         let path =
             isSequential
-            ? request.path.appending(counter: counter(of: parent)) : request.path.detached()
+            ? request.path.appending(counter: tree[parent].childrenCreated)
+            : request.path.detached()
         guard path.fault == nil else { throw .badArguments }
         let hash = PathIndex.hash(path.bytes)
         guard tree.slot(at: path, hash: hash) == nil else { throw .nodeExists }
@@ -57,13 +57,7 @@ extension CoordinationMachine {
 
     private func parent(at path: ZnodePath) throws(ZooKeeperError) -> UInt32 {
         if let slot = tree.slot(at: path) { return slot }
-        if isPlanted(.deletedParentAccepted) { return ZnodeTree.root }
         throw .noNode
-    }
-
-    private func counter(of parent: UInt32) -> Int32 {
-        if isPlanted(.sequenceNumberRepeats) { return tree[parent].childrenCount }
-        return tree[parent].childrenCreated
     }
 
     /// Returns the kind of znode to create, or throws if the flags do not fit the operation.

@@ -1,5 +1,4 @@
 internal import Base
-import Settings
 internal import ZooKeeperWire
 
 /// How to undo one change of the tree. Changes are undone in reverse order, so each undo finds the
@@ -49,7 +48,6 @@ extension CoordinationMachine {
     }
 
     private mutating func rollBack() {
-        if isPlanted(.multiAppliesHalf) { return }
         for undo in (journal ?? []).reversed() { carryOut(undo) }
     }
 

@@ -74,17 +74,12 @@ extension CoordinationMachine {
         var count = 0
         for entry in expiring.prefix(CoordinationBounds.sessionsExpiredPerEntryMaximum) {
             guard let state = sessions[entry.session], state.closing == nil,
-                isUnchanged(state, since: entry.attachment)
+                state.attachment == entry.attachment
             else { continue }
             _ = end(entry.session, .expired, for: nil, budget: &budget, into: &effects)
             count += 1
         }
         return count
-    }
-
-    private func isUnchanged(_ state: SessionState, since attachment: Zxid) -> Bool {
-        if isPlanted(.expiryOfAReattachedSession) { return true }
-        return state.attachment == attachment
     }
 
     /// Deletes znodes that `end` left, session by session in the order in which they ended.

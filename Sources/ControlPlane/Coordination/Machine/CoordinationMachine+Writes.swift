@@ -45,7 +45,6 @@ extension CoordinationMachine {
         guard let session = sessions[requester.session], session.closing == nil else {
             throw .sessionExpired
         }
-        if isPlanted(.movedOwnerMayWrite) { return }
         guard session.owner == requester.owner else { throw .sessionMoved }
     }
 
@@ -116,9 +115,7 @@ extension CoordinationMachine {
     ) throws(ZooKeeperError) -> ZnodeStat {
         let slot = try slot(at: request.path)
         try require(.write, on: slot, writing: request.path, for: context)
-        if !isPlanted(.versionNotChecked) {
-            try Self.require(request.version, tree[slot].version)
-        }
+        try Self.require(request.version, tree[slot].version)
         let growth = (request.data?.count ?? 0) - (tree[slot].data?.count ?? 0)
         try requireQuota(for: SubtreeSize(count: 0, bytes: growth), at: slot, context)
         try requireSpace(for: growth, at: request.path)
@@ -196,7 +193,6 @@ extension CoordinationMachine {
         _ permission: Permissions, on slot: UInt32, writing path: ZnodePath,
         for context: WriteContext
     ) throws(ZooKeeperError) {
-        if isPlanted(.permissionNotChecked), permission == .delete { return }
         guard tree[slot].access.allows(permission, for: context.identities) else {
             throw .noAuth
         }
@@ -213,7 +209,6 @@ extension CoordinationMachine {
         for bytes: Int, znodes: Int = 0, at path: ZnodePath
     ) throws(ZooKeeperError) {
         guard bytes > 0 || znodes > 0, !ReservedPaths.isReservedForCluster(path) else { return }
-        if isPlanted(.fullTreeGrows) { return }
         guard tree.storedBytes + bytes <= limits.treeBytesMaximum,
             tree.count + znodes <= limits.znodesMaximum
         else { throw .treeIsFull }

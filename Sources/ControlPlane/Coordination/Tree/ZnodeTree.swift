@@ -145,9 +145,8 @@ struct ZnodeTree: Sendable {
         contentBytes += growth
         storedBytes += growth
         self[slot].data = data
-        if growth != 0, !isPlanted(.subtreeSizeIgnoresWrites) {
-            subtrees.grow(slot, count: 0, bytes: growth)
-        }
+        if growth != 0 { subtrees.grow(slot, count: 0, bytes: growth) }
+        if isPlanted(.subtreeSizeIgnoresWrites) { subtrees.grow(slot, count: 0, bytes: -growth) }
         noteQuota(SubtreeQuota(data), storedAt: self[slot].path)
     }
 

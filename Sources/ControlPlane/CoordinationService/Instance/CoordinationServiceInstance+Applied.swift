@@ -21,9 +21,6 @@ extension CoordinationServiceInstance {
         advanceClock(to: moment, into: &directives)
         appliedThrough = max(appliedThrough, index)
         zxid = machine.zxid
-        let effects =
-            isPlanted(.watchAfterReply)
-            ? effects.filter { !$0.isChange } + effects.filter(\.isChange) : effects
         for effect in effects { handle(effect, machine, into: &directives) }
         tryWaitingHandshakes(into: &directives)
         advanceReady(machine, into: &directives)
@@ -123,11 +120,5 @@ extension CoordinationServiceInstance {
         guard lastClosingCount != remaining else { return }
         lastClosingCount = remaining
         directives.append(.propose(Self.bytes(of: .continueClosing), .housekeeping(term)))
-    }
-}
-
-extension CoordinationEffect {
-    fileprivate var isChange: Bool {
-        if case .changed = self { true } else { false }
     }
 }

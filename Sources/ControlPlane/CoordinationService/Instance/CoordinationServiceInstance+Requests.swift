@@ -161,8 +161,9 @@ extension CoordinationServiceInstance {
     /// Returns whether a read can be answered: every earlier request is answered, and its barrier
     /// is passed.
     private mutating func canServe(_ request: PendingRequest, _ slot: Int) -> Bool {
-        let isEager = isPlanted(.readBeforeEarlierWrite)
-        guard table[slot].queue.proposedCount == 0 || isEager else { return false }
+        var awaitsWrite = table[slot].queue.proposedCount != 0
+        if isPlanted(.readBeforeEarlierWrite) { awaitsWrite = false }
+        guard !awaitsWrite else { return false }
         guard !table[slot].isBacklogged else { return false }
         guard !table[slot].isDirty || table[slot].output.count < settings.backlogBytesPausing
         else {

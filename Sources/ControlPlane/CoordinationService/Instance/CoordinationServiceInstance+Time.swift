@@ -142,11 +142,6 @@ extension CoordinationServiceInstance {
     }
 
     mutating func trackAll(_ machine: CoordinationMachine) {
-        if isPlanted(.newLeaderGivesNoTimeout) {
-            let longAgo = Instant(nanoseconds: 0)
-            for session in machine.allSessions { tracker.track(session, at: longAgo) }
-            return
-        }
         for session in machine.allSessions { tracker.takeOver(session, at: now.monotonic) }
     }
 
@@ -234,9 +229,6 @@ extension CoordinationServiceInstance {
         let overdue = tracker.overdue(
             at: now.monotonic, maximum: CoordinationBounds.sessionsExpiredPerEntryMaximum)
         guard !overdue.isEmpty else { return }
-        if isPlanted(.sessionExpiredWithoutProof) {
-            return expire(overdue, term, into: &directives)
-        }
         expiry = PendingExpiry(barrier: barriers.join(), term: term, sessions: overdue)
     }
 

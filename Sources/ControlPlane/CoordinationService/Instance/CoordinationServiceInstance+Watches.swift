@@ -1,6 +1,5 @@
 import Coordination
 import Base
-import Settings
 import ZooKeeperWire
 
 // Watches. Their events are sent before any reply that shows the change.
@@ -49,10 +48,6 @@ extension CoordinationServiceInstance {
     /// table.
     private mutating func consume(_ list: SlotList, _ kind: WatchKinds, at path: ZnodePath) {
         for slot in list.slots {
-            if isPlanted(.oneShotWatchFiresTwice) {
-                watches.insert(kind, at: path, for: slot)
-                continue
-            }
             removeKind(kind, at: path, Int(slot))
         }
     }

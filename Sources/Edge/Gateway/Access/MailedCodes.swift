@@ -2,7 +2,6 @@ import Base
 import ChatTypes
 import Credentials
 public import MembershipWire
-import Settings
 
 /// What an operation wants done about a code that goes by hook or mail.
 enum CodeStep: Sendable {
@@ -85,7 +84,7 @@ struct MailedCodes: Sendable {
             writer.write(address.text, account.isDisabled)
         }
         // Codes from before format 4 stay valid.
-        if access.codesEnded > 0, !isPlanted(.endedCodeReturns) { writer.write(access.codesEnded) }
+        if access.codesEnded > 0 { writer.write(access.codesEnded) }
         return writer.take()
     }
 }

@@ -3,7 +3,6 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 import MessageWire
-import Settings
 
 /// Finds out whether a user may see an attachment: as its owner, in a message, or as a picture.
 ///
@@ -90,9 +89,6 @@ struct AttachmentAccess: Sendable {
         if found.owner == user {
             return places.isEmpty || mayBeOwnersPicture ? .granted(found) : askExpiry(in: places)
         }
-        if isPlanted(.refusedCallClaimsFile), places.contains(where: \.isPicture) {
-            return .granted(found)
-        }
         guard !reader.isKey, places.count(where: { !$0.isPicture }) > Self.fewChatsCount else {
             return askPlaces(of: found)
         }
@@ -138,6 +134,6 @@ struct AttachmentAccess: Sendable {
     }
 
     private func hasPicture(_ profile: Profile) -> Bool {
-        profile.app.avatar == Bytes(id.text) || isPlanted(.deletedPictureShown) && profile.isDeleted
+        profile.app.avatar == Bytes(id.text)
     }
 }

@@ -4,7 +4,6 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 import MessageWire
-import Settings
 
 /// Runs the rest of an operation that holds attachments, and has the holds settled when it ends.
 struct HoldingOperation: RunningOperation {
@@ -51,7 +50,6 @@ extension GatewayInstance {
     mutating func settle(_ holds: [AttachmentHold], after result: OperationResult) {
         var isRefused = false
         if case .refused(let report) = result { isRefused = !report.isOutcomeUnknown }
-        if isPlanted(.refusedCallClaimsFile) { isRefused = false }
         for hold in holds { ask(isRefused ? .withdraw(hold) : .claim(hold.claim), .unanswered) }
     }
 

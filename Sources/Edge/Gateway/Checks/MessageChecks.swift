@@ -78,7 +78,7 @@ struct MessageChecks: Sendable {
     }
 
     private var acceptsFailures: Bool {
-        hook?.check?.onFailure == .accept && !isPlanted(.onFailureIgnored)
+        hook?.check?.onFailure == .accept
     }
 
     // MARK: Events
@@ -148,7 +148,7 @@ struct MessageChecks: Sendable {
             return prepare(post, ticket)
         case .changed(let changed):
             statistics.noteAnswer(.changed)
-            return prepare(isPlanted(.changeIgnored) ? post : changed, ticket)
+            return prepare(changed, ticket)
         case .refused(let reason):
             statistics.noteAnswer(.refused)
             if isPlanted(.refusalIgnored) { return prepare(post, ticket) }
@@ -158,9 +158,8 @@ struct MessageChecks: Sendable {
             return [.observe(.changeImpossible(reason: cause))] + refuse(ticket, .refusedByCheck)
         case .failed(let cause):
             statistics.noteFailure(cause, at: now)
-            let passes = acceptsFailures || isPlanted(.failurePublishes)
             return [.observe(.checkFailed(reason: cause))]
-                + (passes ? prepare(post, ticket) : refuse(ticket, .checkFailed))
+                + (acceptsFailures ? prepare(post, ticket) : refuse(ticket, .checkFailed))
         }
     }
 

@@ -10,7 +10,7 @@ extension Post {
     /// proposal, so the app has no say in those.
     var needsCheck: Bool {
         guard let action = extras?.amendment?.action else { return !isHandshake }
-        return action == .edit && !isPlanted(.editUnchecked)
+        return action == .edit
     }
 
     var subjects: EventSubjects { EventSubjects(chat: chat, from: sender) }

@@ -132,9 +132,8 @@ struct HTTPSession: Sendable {
     /// The call of the request before, if this one has the same head and the token is still valid.
     func repeatedCall(at now: WallTime, revocations: UInt64) -> Call? {
         guard let call, now < call.expires else { return nil }
-        guard call.revocations == revocations || isPlanted(.keyOutlivesRevocation) else {
-            return nil
-        }
+        if isPlanted(.keyOutlivesRevocation) { return call }
+        guard call.revocations == revocations else { return nil }
         return call
     }
 

@@ -124,9 +124,8 @@ extension GatewayInstance {
         sessions.add(ClientSession(id, of: identity, change: change), as: connection)
         if other == nil, format >= .fifth { archives.add(user) }
         announceSockets(of: user)
-        if gaps.hasStreams(for: user) && change <= connected.knownThrough
-            || isPlanted(.welcomedBeforeAcknowledged)
-        {
+        if isPlanted(.welcomedBeforeAcknowledged) { return beginReceiving(connection) }
+        if gaps.hasStreams(for: user) && change <= connected.knownThrough {
             beginReceiving(connection)
         } else {
             sessions.waiting.append(connection)

@@ -2,14 +2,13 @@ import Base
 import ChatWire
 import ClusterRequests
 import MessageWire
-import Settings
 
 // Delivers committed entries and positions to the sessions of the members.
 extension GatewayInstance {
     mutating func deliver(_ delivery: Delivery) {
         switch delivery.event {
         case .appended(let chat, let entry, let readers, let removed):
-            if !gaps.isEmpty, !isPlanted(.entryBeforeGap) {
+            if !gaps.isEmpty {
                 pushGaps(before: entry, of: chat, in: delivery.group, to: readers, removed)
             }
             if entry.kind == .join {

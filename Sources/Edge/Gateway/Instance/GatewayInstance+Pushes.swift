@@ -35,7 +35,6 @@ extension GatewayInstance {
 
     /// Takes texts out of all pushes that the user's clients may not have yet.
     mutating func withdraw(_ texts: OutdatedTexts, from user: UserID) {
-        if isPlanted(.waitingPushKeepsText) { return }
         for connection in sessions.connections(of: user) {
             counters.collapsed += UInt64(sessions[connection]?.withdraw(texts) ?? 0)
             if PollTable.owns(connection) { polls.sessions[connection]?.withdraw(texts) }

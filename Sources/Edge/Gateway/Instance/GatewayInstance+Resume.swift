@@ -44,7 +44,7 @@ extension GatewayInstance {
         closeSocket(old, .sessionReplaced)
         announceSockets(of: identity.user)
         sendWelcome(to: connection, cursor: cursor ?? SyncCursor().encoded(), as: .resumed)
-        for (number, push) in zip((push + 1)..., lost) where !isPlanted(.resumedWithoutPushes) {
+        for (number, push) in zip((push + 1)..., lost) {
             sendNow(push, number, to: connection)
         }
         open(connection)

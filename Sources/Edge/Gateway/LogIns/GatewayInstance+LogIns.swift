@@ -16,7 +16,6 @@ extension GatewayInstance {
             for connection in sessions.connections(of: revocation.user) {
                 guard let identity = sessions[connection]?.identity, !logIns.accepts(identity)
                 else { continue }
-                if isPlanted(.endedLogInKeepsSocket) { continue }
                 if revocation.isDisabled {
                     closeSocket(connection, .accountDisabled)
                 } else {

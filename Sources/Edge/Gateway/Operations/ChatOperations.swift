@@ -5,7 +5,6 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 import MessageWire
-import Settings
 
 extension OperationTable {
     static let chatOperations: [any Operation.Type] = [
@@ -99,7 +98,7 @@ struct RemoveMember: Operation {
         let (chat, user): (ChatID, UserID) = (try request.id(0), try request.id(1))
         let isByKey = request.managesChats(with: .members)
         let time = try request.importTime()
-        if try request.query.flag("ban"), !isPlanted(.banOnlyRemoves) {
+        if try request.query.flag("ban") {
             command = .group(request.groupCommand(.ban(user), in: chat, at: time))
         } else if isByKey || time != nil {
             command = .group(request.groupCommand(.removeMember(user), in: chat, at: time))

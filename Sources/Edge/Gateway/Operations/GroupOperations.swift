@@ -62,8 +62,7 @@ struct CreateInvite: Operation {
         user = request.user
         chat = try request.id()
         let body = try request.body(InviteRequest.self)
-        let uses = isPlanted(.inviteAllowsOneMore) ? body.uses.map { $0 + 1 } : body.uses
-        terms = InviteTerms(uses: uses, expires: body.expires)
+        terms = InviteTerms(uses: body.uses, expires: body.expires)
         key = request.idempotencyKey
         isByKey = request.managesChats(with: .members)
     }

@@ -5,7 +5,6 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 import MessageWire
-import Settings
 
 extension OperationTable {
     static let ownDataOperations: [any Operation.Type] = [
@@ -36,9 +35,7 @@ struct PutSettings: Operation {
         change.isArchived = body.isArchived
         change.hiddenThrough = body.hiddenThrough
         needsAccount = request.format >= .fifth && body.mutedUntil != nil && body.isArchived == nil
-        if request.format >= .fifth, body.isArchived == true, body.isArchivedUntilMessage,
-            !isPlanted(.messageLeavesChatArchived)
-        {
+        if request.format >= .fifth, body.isArchived == true, body.isArchivedUntilMessage {
             change.archivedAt = ActivityPoint(time: time)
         }
     }

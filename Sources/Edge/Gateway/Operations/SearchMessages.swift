@@ -90,9 +90,7 @@ struct SearchMessages: Operation {
     /// Leaves out the hits that the user has cleared.
     private mutating func showHits(after cleared: (ChatID) -> SequenceNumber) -> Step? {
         guard var found = found.take() else { return nil }
-        if !isPlanted(.clearedMessageFound) {
-            found.hits.removeAll { $0.entry.seq <= cleared($0.chat) }
-        }
+        found.hits.removeAll { $0.entry.seq <= cleared($0.chat) }
         return show(found)
     }
 

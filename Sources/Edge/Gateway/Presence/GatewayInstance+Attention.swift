@@ -2,7 +2,6 @@ public import Base
 import ChatWire
 import HTTPWire
 import MessageWire
-import Settings
 
 // Whether a person is at a device, so that she needs no notification.
 extension GatewayInstance {
@@ -82,7 +81,6 @@ extension GatewayInstance {
     }
 
     private func hasRecentSign(_ connection: ConnectionID) -> Bool {
-        if isPlanted(.idleSocketCountsAsPresent) { return true }
         guard let last = connections[connection]?.lastSignAt else { return false }
         return now.monotonic < last + Attention.signLifetime
     }

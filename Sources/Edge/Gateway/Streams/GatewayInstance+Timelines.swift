@@ -28,7 +28,8 @@ extension GatewayInstance {
     ) {
         begin(at: now, &directives)
         logIns.revoked.confirm(partitions, in: epoch)
-        for connection in sessionsOfUsers(in: partitions) where !isPlanted(.voidedSocketsStayOpen) {
+        for connection in sessionsOfUsers(in: partitions) {
+            if isPlanted(.voidedSocketsStayOpen) { break }
             guard let own = sessions[connection]?.identity.epoch, own != epoch else { continue }
             endSession(on: connection, .authenticationFailed, after: .tokenRevoked)
         }

@@ -148,9 +148,7 @@ struct StreamGaps: Sendable {
     /// Some groups did not answer with their part of a chat list. They are asked until they do.
     /// Returns whether there is anything new to ask.
     mutating func noteMissing(in found: ListedChats, for sessions: SessionTable) -> Bool {
-        guard !found.missing.isEmpty, sessions.isPresent(found.user),
-            !isPlanted(.missingGroupForgotten)
-        else { return false }
+        guard !found.missing.isEmpty, sessions.isPresent(found.user) else { return false }
         for part in found.missing { addMissed(found.user, of: part.group, since: part.index) }
         return true
     }
@@ -230,7 +228,11 @@ struct StreamGaps: Sendable {
         while let query = missed.next(at: now) {
             let (user, group) = (query.user, query.group)
             let isOwn = isMembershipGroup(group)
-            guard sessions.isPresent(user), !(isOwn && isPlanted(.ownChangesForgotten)) else {
+            if isPlanted(.ownChangesForgotten), isOwn {
+                missed.finish(user, of: group)
+                continue
+            }
+            guard sessions.isPresent(user) else {
                 missed.finish(user, of: group)
                 continue
             }

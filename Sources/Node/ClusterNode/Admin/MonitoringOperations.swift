@@ -1,6 +1,5 @@
 import AdminWire
 import Base
-import Settings
 
 extension AdminOperations {
     /// Probes, and reads that one node collects from all.
@@ -33,9 +32,7 @@ struct CheckReadiness: AdminOperation, ResumedSteps {
         }
         // A drained node still serves, but load balancers should send it no clients.
         guard !node.tables.isDrained(node.plan.node) else { return [answer(Readiness(.draining))] }
-        guard query.wantsWholeReplicas, !isPlanted(.readyWithoutReplicas) else {
-            return [answer(Readiness(.ready))]
-        }
+        guard query.wantsWholeReplicas else { return [answer(Readiness(.ready))] }
         var replicas = node.admin.read { $0.readiness }
         if case .reports(let reports) = result {
             replicas.judge(reports, on: node)

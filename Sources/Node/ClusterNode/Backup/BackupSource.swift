@@ -242,7 +242,10 @@ package struct BackupSource: Sendable {
     // MARK: The hold
 
     /// While it is true, no membership group may send or remove notes.
-    package var isHoldingNotes: Bool { holdsUntil != nil && !isPlanted(.notesSentInHold) }
+    package var isHoldingNotes: Bool {
+        if isPlanted(.notesSentInHold) { return false }
+        return holdsUntil != nil
+    }
 
     /// Returns false if the change may leave the outbox at once.
     package mutating func holds(_ change: HeldChange) -> Bool {

@@ -3,7 +3,6 @@ import Base
 import Controller
 import Coordination
 import Placement
-import Settings
 import ZooKeeperWire
 
 /// What a change of the cluster's tables is for.
@@ -149,8 +148,7 @@ package struct ClusterSession: Sendable {
                     .touch(session.session), mustAnnounce ? announce(at: now) : inspect(at: now),
                 ]
             }
-            let isOff = isPlanted(.renewalsNeverOverlap) || isPlanted(.slownessIgnored)
-            return isOff ? [] : [.touch(session.session), .renew]
+            return [.touch(session.session), .renew]
         }
     }
 
@@ -340,8 +338,7 @@ package struct ClusterSession: Sendable {
     /// it is committed, which takes seconds on slow disks. So the node attaches the session again:
     /// that is a write, and the log orders it with the expiry.
     private func mayBeExpiring(at now: Instant) -> Bool {
-        guard let connectedAt, !isPlanted(.lateReadConfirmsSession), !isPlanted(.slownessIgnored)
-        else { return false }
+        guard let connectedAt else { return false }
         let known = max(connectedAt + Self.fenceDelay, confirmedUntil ?? connectedAt)
         return now > known + Self.requestInterval
     }

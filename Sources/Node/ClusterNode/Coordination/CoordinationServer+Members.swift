@@ -122,8 +122,7 @@ extension CoordinationServer {
     }
 
     static func learnersMaximum(in format: ClusterFormat) -> Int {
-        if isPlanted(.fewCoordinationLearners) { return 7 }
-        return format < .rules
+        format < .rules
             ? RaftConfiguration.learnersMaximumInFirstFormat : RaftConfiguration.learnersMaximum
     }
 }

@@ -239,9 +239,8 @@ struct CoordinationServer: Sendable {
     /// Forgets a leader whose link broke. `noteLeader` misses that if a new link replaces it.
     mutating func peerLost(_ node: NodeID, replicas: ReplicaSet, at moment: Moment) {
         proposals.peerLost(node)
-        guard case .other(node, _) = leadership, !isPlanted(.brokenLinkGoesUnnoticed),
-            let machine = replicas.tree
-        else { return }
+        if isPlanted(.brokenLinkGoesUnnoticed) { return }
+        guard case .other(node, _) = leadership, let machine = replicas.tree else { return }
         leadership = .unknown
         service[0].leaderChanged(
             to: .unknown, machine: machine, at: moment, into: &directives.waiting)

@@ -50,10 +50,6 @@ extension NodeInstance {
         switch coordination?.lag(behind: replicas) {
         case .snapshot:
             _ = replicas.takeCoordinationEffects()
-            if isPlanted(.installationGoesUntold) {
-                coordination?.applied([], by: replicas, at: moment)
-                return
-            }
             coordinationReplicaBegan(at: moment)
         case .entries:
             let effects = replicas.takeCoordinationEffects()

@@ -1,5 +1,4 @@
 import Base
-import Settings
 
 /// Confirmations of the node's registration that do not wait in its session's queue.
 ///
@@ -39,7 +38,7 @@ package struct SessionRenewals: Sendable {
     ) -> Instant? {
         defer { forgetOld(at: now) }
         guard var until = confirmedUntil else { return nil }
-        for answer in answers where answer.answeredAt < until || isPlanted(.lateRenewalCounts) {
+        for answer in answers where answer.answeredAt < until {
             guard answer.index <= applied.index, answer.term == applied.term else { continue }
             until = max(until, answer.sentAt + ClusterSession.fenceDelay)
         }

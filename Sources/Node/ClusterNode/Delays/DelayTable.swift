@@ -86,7 +86,7 @@ package struct DelayTable: Sendable {
     /// group a voter is also slow if one of its links is, while another voter has no such link.
     package func isSlow(_ node: NodeID, in group: ReplicaGroupID, among voters: [NodeID]) -> Bool {
         if isSlow(node, among: voters) { return true }
-        guard group == GroupNumbers.coordination, !isPlanted(.slowPairKeepsCoordination),
+        guard group == GroupNumbers.coordination,
             let (peer, time) = self[node]?.roundTrips.max(by: { $0.1 < $1.1 }),
             time > Self.confirmationRoundTripMaximum
         else { return false }

@@ -31,8 +31,8 @@ package struct DelayWatch: Sendable {
     /// - Parameter isCorrection: the table replaces the last one, so that each stands for a second.
     package mutating func update(_ table: DelayTable, isCorrection: Bool = false) {
         var table = table
-        for reading in readings.suffix(Self.peakReadingsCount) where !isPlanted(.peaksAreForgotten)
-        {
+        for reading in readings.suffix(Self.peakReadingsCount) {
+            if isPlanted(.peaksAreForgotten) { break }
             for (peer, time) in reading.roundTrips {
                 table.peakRoundTrips[peer] = max(time, table.peakRoundTrips[peer] ?? time)
             }
@@ -60,8 +60,7 @@ package struct DelayWatch: Sendable {
     /// Nil unless this node's disk is slow enough to lose its leaderships.
     package var diskSymptom: Symptom? {
         let syncs = readings.map(\.sync)
-        guard let sync = Self.slowTime(in: syncs, usual: .zero), !isPlanted(.slownessNotReported)
-        else { return nil }
+        guard let sync = Self.slowTime(in: syncs, usual: .zero) else { return nil }
         var symptom = symptom(.diskSlow, on: table.own, "syncs", taking: sync)
         symptom.isCritical = Self.steadyTime(in: syncs) > Self.toleratedMaximum
         return symptom
@@ -69,7 +68,6 @@ package struct DelayWatch: Sendable {
 
     /// One for each node that this one blames for a slow link.
     package func linkSymptoms(places: [NodeDescription]) -> [Symptom] {
-        if isPlanted(.slownessNotReported) { return [] }
         let readings = readings
         // A disk that is beyond the limit by itself has its own symptom.
         var sync = Self.steadyTime(in: readings.map(\.sync))
@@ -111,16 +109,14 @@ package struct DelayWatch: Sendable {
         if isSlow(steadyTime(in: times)) { return steadyTime(in: times) }
         let slow = times.filter(isSlow).sorted()
         let spellsCount = zip([.zero] + times, times).count { !isSlow($0) && isSlow($1) }
-        guard spellsCount > 1, slow.count * 4 >= times.count, !isPlanted(.spellsNotReported) else {
-            return nil
-        }
+        guard spellsCount > 1, slow.count * 4 >= times.count else { return nil }
         return slow[slow.count / 2]
     }
 
     /// Nodes in different zones may be far apart. Others should be close.
     private func usualRoundTrip(to peer: NodeID, _ places: [NodeDescription]) -> Duration {
         let zones = Set(places.filter { $0.id == peer || $0.id == table.own }.map(\.zone))
-        return zones.count > 1 && !isPlanted(.distanceIsSlowness) ? shortest[peer] ?? .zero : .zero
+        return zones.count > 1 ? shortest[peer] ?? .zero : .zero
     }
 
     /// How many links of `node` take more than half of `time`, or are silent, summed over the

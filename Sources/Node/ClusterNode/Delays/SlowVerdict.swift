@@ -1,5 +1,4 @@
 import Base
-import Settings
 
 /// Whether this node counts as slow in one group, from a comparison with the other voters each
 /// second, or in reading its disk. It changes far less often than the measurements do, so that
@@ -28,7 +27,6 @@ package struct SlowVerdict: Sendable {
     var isClear: Bool { !isSlow && points == 0 }
 
     package mutating func note(wasSlow: Bool, at now: Instant) {
-        if !wasSlow, isPlanted(.slownessIsForgotten) { self = SlowVerdict() }
         points = min(max(points + (wasSlow ? Self.slowPoints : -1), 0), Self.pointsMaximum)
         if !isSlow, points == Self.pointsMaximum {
             let isRelapse = recoversAt.map { now - $0 < Self.relapseWindow } ?? false

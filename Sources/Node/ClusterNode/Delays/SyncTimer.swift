@@ -1,5 +1,4 @@
 import Base
-import Settings
 
 /// Measures how long the disk takes to write and sync a batch of the log.
 package struct SyncTimer: Sendable {
@@ -35,6 +34,6 @@ package struct SyncTimer: Sendable {
 
     /// An idle slow disk gets an empty batch, to see if it is still slow.
     package func wantsProbe(at now: Instant) -> Bool {
-        mean >= Self.timeMinimum && isIdle(at: now) && !isPlanted(.idleDiskStaysSlow)
+        mean >= Self.timeMinimum && isIdle(at: now)
     }
 }

@@ -13,9 +13,8 @@ enum GroupBootstrap {
     /// The initial voters that count before this node has read the coordination tree.
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
         guard plan.seeds.isEmpty, !plan.isOutgrown, !plan.isFounded else { return [] }
-        let counts =
-            group.kind == .coordination || plan.coordinationGroup == nil
-            || isPlanted(.groupsCreatedFromFile)
+        var counts = group.kind == .coordination || plan.coordinationGroup == nil
+        if isPlanted(.groupsCreatedFromFile) { counts = true }
         return counts && plan.groups.contains(group) ? group.initialVoters : []
     }
 
@@ -31,7 +30,7 @@ enum GroupBootstrap {
     /// comes from its parent's state, so nobody creates one, or a parent again.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.node.coordinationGroup != nil, group.node.isRunning, !group.node.isFenced,
-            !GroupNumbers.isSuccessor(group.id) || isPlanted(.successorBootstrappedEmpty),
+            !GroupNumbers.isSuccessor(group.id),
             group.id != GroupNumbers.coordination, group.writtenVoters == nil, !group.wasRemoved,
             !group.isOutgrown,
             let assignment = group.assignment, assignment.voters.contains(group.node.id)

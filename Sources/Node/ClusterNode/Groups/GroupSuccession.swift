@@ -93,6 +93,7 @@ extension ReplicaSet {
     /// Whether the log has or had a replica of the group. A node begins a successor only once,
     /// because a second beginning would forget votes and entries.
     func knows(_ group: ReplicaGroupID) -> Bool {
-        !isPlanted(.successorBegunTwice) && (hasReplica(of: group) || wasRemoved(group))
+        if isPlanted(.successorBegunTwice) { return false }
+        return hasReplica(of: group) || wasRemoved(group)
     }
 }

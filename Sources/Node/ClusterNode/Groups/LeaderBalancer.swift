@@ -4,7 +4,6 @@ import Peering
 import Placement
 import Raft
 import Replication
-import Settings
 
 /// Decides which node leads which group.
 ///
@@ -63,8 +62,7 @@ package struct LeaderBalancer: Sendable {
 
     /// Whether the node should not get the group, by the latest measurements.
     private func isSlow(_ node: NodeID, in group: GroupFacts) -> Bool {
-        if isPlanted(.slowNodeTakesLeadership) { return false }
-        return delays?.isSlow(node, in: group.id, among: group.voterNodes) == true
+        delays?.isSlow(node, in: group.id, among: group.voterNodes) == true
             || node == group.node.id && verdicts[group.id]?.isSuspect == true
             || node == group.node.id && group.readVerdict?.isSuspect == true
     }
@@ -107,8 +105,7 @@ package struct LeaderBalancer: Sendable {
         // A fenced node would not campaign, and the leader takes no commands while it waits.
         let mayLead: Bool = group.isCoordinationGroup || !group.node.isFenced
         guard group.node.isRunning, group.node.space == .ample, !isDiskSlow, !group.node.isDrained,
-            mayLead, !isClockOff, !isSlow(group.node.id, in: group),
-            !group.node.isStalled || isPlanted(.stalledNodeTakesLeadership),
+            mayLead, !isClockOff, !isSlow(group.node.id, in: group), !group.node.isStalled,
             let raft = group.raft, raft.role == .follower, raft.leader != nil,
             raft.configuration.isVoter(raft.identity.member), !raft.configuration.isJoint,
             raft.commitIndex == group.applied, let leader = group.leader
@@ -118,7 +115,7 @@ package struct LeaderBalancer: Sendable {
 
     /// Whether this node campaigns when a leader transfers its group here.
     static func mayTakeOver(_ disk: DiskWatch) -> Bool {
-        !disk.hasStall || isPlanted(.stalledNodeTakesLeadership)
+        !disk.hasStall
     }
 
     /// An operator chose another leader than the preferred one.
@@ -155,9 +152,8 @@ package struct LeaderBalancer: Sendable {
 
     private func offers(_ group: GroupFacts) -> Bool {
         let node = group.node
-        return isClockOff || node.isDrained || node.space > .ample
-            || node.isStalled && !isPlanted(.stalledNodeKeepsLeading)
-            || isJudgedSlow(in: group) && !isPlanted(.slowNodeKeepsLeading)
+        return isClockOff || node.isDrained || node.space > .ample || node.isStalled
+            || isJudgedSlow(in: group)
     }
 
     /// Whether the node that asks for the leadership gets it: the preferred leader, or one that was
@@ -219,7 +215,7 @@ package struct LeaderBalancer: Sendable {
         let isShort = now - since < Self.shortTenure && reason != .removed
         let count = isShort ? min(tenure.shortCount + 1, Self.shortTenuresMaximum) : 0
         tenures[group] = (nil, count)
-        guard count > 1, !isPlanted(.deposedLeaderReturnsSoon) else { return }
+        guard count > 1 else { return }
         let end = now + Self.transferInterval * (1 << (count - 1))
         pausedUntil[group] = max(end, pausedUntil[group] ?? end)
     }

@@ -4,7 +4,6 @@ import NodeReplicas
 import Peering
 import Raft
 import Replication
-import Settings
 
 /// How a node finds the leader of a group that it does not hear from.
 ///
@@ -26,7 +25,6 @@ enum LeaderSearch {
 
     /// Asks all other nodes, unless this node's replica follows a leader.
     static func ask(_ group: GroupFacts) -> [GroupMessage] {
-        if isPlanted(.strayReplicasWait), group.raft != nil { return [] }
         guard group.leader == nil else { return [] }
         return group.node.clusterNodes.filter { $0.id != group.node.id }
             .map { GroupMessage(.whoLeads, of: group.id, to: $0.id) }

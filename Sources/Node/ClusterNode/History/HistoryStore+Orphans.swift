@@ -57,7 +57,8 @@ extension HistoryStore {
     private mutating func letGo(
         _ orphan: ReplicaGroupID, releasedBy readers: [ReplicaGroupID]?, at now: Instant
     ) {
-        guard isFifthFormat, !isPlanted(.orphanRemovedUnasked) else { return discard(orphan) }
+        if isPlanted(.orphanRemovedUnasked) { return discard(orphan) }
+        guard isFifthFormat else { return discard(orphan) }
         if let readers { offer(orphan, to: readers, at: now) }
     }
 

@@ -11,8 +11,8 @@ struct Gathering: Sendable {
 
     /// A node behind a slow link is not silent, but operators should not wait long for it.
     static func timeout(with delays: DelayTable) -> Duration {
-        isPlanted(.gatheringTimeoutFixed)
-            ? timeout : timeout + min(delays.longestRoundTrip, .seconds(3))
+        if isPlanted(.gatheringTimeoutFixed) { return timeout }
+        return timeout + min(delays.longestRoundTrip, .seconds(3))
     }
 
     let connection: ConnectionID

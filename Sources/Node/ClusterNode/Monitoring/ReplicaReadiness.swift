@@ -89,9 +89,8 @@ extension ReplicaDuty {
         else { return }
         // A restart takes no copy away, so it need not wait for a voter that is down. A new disk
         // must, or the next machine to be replaced could be the one with the last copy.
-        let asked = raft.configuration.voterNodes.filter {
-            beganEmpty || facts.answers($0) || isPlanted(.probeAwaitsAbsentVoter)
-        }
+        var asked = raft.configuration.voterNodes.filter { beganEmpty || facts.answers($0) }
+        if isPlanted(.probeAwaitsAbsentVoter) { asked = raft.configuration.voterNodes }
         if let shortfall = node.history.shortfall(of: group.id),
             !shortfall.isLostForGood(among: asked, facts)
         {

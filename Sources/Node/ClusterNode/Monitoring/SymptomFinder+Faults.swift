@@ -14,9 +14,8 @@ extension SymptomFinder {
     private static let filesNamedMaximum = 3
 
     var stallSymptoms: [Symptom] {
-        guard let since = readings.stalls.map(\.since).min(), !isPlanted(.stallNotReported) else {
-            return []
-        }
+        if isPlanted(.stallNotReported) { return [] }
+        guard let since = readings.stalls.map(\.since).min() else { return [] }
         let works = readings.stalls.map(\.work.description).joined(separator: ", ")
         return [aged(own(.diskStalled, "no progress in \(works)"), since: since)]
     }

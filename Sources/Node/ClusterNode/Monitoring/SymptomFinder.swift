@@ -55,7 +55,8 @@ struct SymptomFinder {
         for planned in readings.planned ?? filed() {
             let group = planned.group
             // A voter that has lost its replica reports too: all voters may have.
-            let isVoter = planned.lastVoters.contains(node) && !isPlanted(.onlyReplicasReport)
+            var isVoter = planned.lastVoters.contains(node)
+            if isPlanted(.onlyReplicasReport) { isVoter = false }
             if replicas.hasReplica(of: group) || isVoter, replicas.leader(of: group) == nil {
                 seen.append(Symptom(.groupLeaderless, group: group))
             }
@@ -124,9 +125,9 @@ struct SymptomFinder {
         }
         let offset = readings.clockOffsetMilliseconds
         // The clocks of peers seem to be behind by the time that their frames are under way.
-        let transit =
-            offset < 0 && !isPlanted(.transitIsClockOffset)
-            ? readings.delays.table.longestRoundTrip.nanoseconds / 1_000_000 : 0
+        var transit =
+            offset < 0 ? readings.delays.table.longestRoundTrip.nanoseconds / 1_000_000 : 0
+        if isPlanted(.transitIsClockOffset) { transit = 0 }
         if abs(offset) > Threshold.clockMilliseconds + transit {
             let direction = offset < 0 ? "ahead" : "behind"
             seen.append(own(.clockOff, "the clock is \(abs(offset)) ms \(direction)"))

@@ -17,7 +17,7 @@ extension NodeStorage {
         watch.measured()
         self.space = space
         let before: SpaceLevel = isLow ? .low : .ample
-        let lacksInodes = space.lacksInodes(after: before) && !isPlanted(.inodesIgnored)
+        let lacksInodes = space.lacksInodes(after: before)
         scarceInodes = lacksInodes ? space.freeInodes : nil
         if let fullUntil, now < fullUntil { return }
         fullUntil = nil
@@ -35,12 +35,15 @@ extension NodeStorage {
 
     package var level: SpaceLevel {
         if isPlanted(.fullDiskIgnored) { return .ample }
-        if areSealsRefused, !isPlanted(.refusedSealsNotReported) { return .full }
+        if areSealsRefused { return .full }
         return log.isReserveInUse ? .full : isLow ? .low : .ample
     }
 
     /// Whether the log has only its reserve, which stops the commands of all groups.
-    var isLogFull: Bool { log.isReserveInUse && !isPlanted(.fullDiskIgnored) }
+    var isLogFull: Bool {
+        if isPlanted(.fullDiskIgnored) { return false }
+        return log.isReserveInUse
+    }
 
     /// Nil unless the level has changed since the last call.
     mutating func takeNewLevel() -> Observation? {

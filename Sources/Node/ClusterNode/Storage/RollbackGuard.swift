@@ -232,8 +232,9 @@ package struct RollbackGuard: Sendable {
         rolledBackPeers.note(report, from: node, peer, at: now)
         let mayLeave = isAsking || phase == .numbering || takesPart && !hasActed
         if let remembered = report.ofReceiver, remembered.incarnation != own {
-            let isBehind = isNew ? hasReplicas && remembered.mark.log > 0 : remembered.mark > began
-            if mayLeave, isBehind, !isPlanted(.rollbackIgnored) {
+            var isBehind = isNew ? hasReplicas && remembered.mark.log > 0 : remembered.mark > began
+            if isPlanted(.rollbackIgnored) { isBehind = false }
+            if mayLeave, isBehind {
                 nextReport = now
                 return judge(
                     RollbackVerdict(
@@ -263,7 +264,6 @@ package struct RollbackGuard: Sendable {
     }
 
     private mutating func noteProcess(_ peer: Incarnation, of node: NodeID, by report: LogReport) {
-        if isPlanted(.secondProcessRemembered) { return }
         let isAnother = heard[node]?.incarnation != peer
         if report.hasActed {
             if let before = beforeNewProcess.removeValue(forKey: node), isAnother {
@@ -332,9 +332,8 @@ package struct RollbackGuard: Sendable {
 
     private mutating func judge(_ verdict: RollbackVerdict) {
         // Leaders of an earlier program release no log.
-        guard !isNew, saved.clusterID.life != nil, !isPlanted(.oneWordLeavesLog) else {
-            return leave(after: verdict)
-        }
+        if isPlanted(.oneWordLeavesLog) { return leave(after: verdict) }
+        guard !isNew, saved.clusterID.life != nil else { return leave(after: verdict) }
         saved.verdict = verdict
         save()
         wait(after: verdict)

@@ -15,6 +15,7 @@ enum Fence {
 
     /// When a node that is not fenced has to check again.
     static func deadline(confirmedUntil: Instant?) -> Instant? {
-        isPlanted(.fenceNeverUp) ? nil : confirmedUntil
+        if isPlanted(.fenceNeverUp) { return nil }
+        return confirmedUntil
     }
 }

@@ -121,7 +121,8 @@ struct CommandCall: Sendable {
 
     /// Goes on as `reply` says, once its consequences are done.
     private mutating func follow(_ shares: [GroupShare]) -> AccountCall.Next {
-        let mustWait = waits && !isPlanted(.answeredBeforeNotes) || reply == .partition(.claimed)
+        if isPlanted(.answeredBeforeNotes), reply != .partition(.claimed) { consequences = [] }
+        let mustWait = waits || reply == .partition(.claimed)
         if mustWait, !consequences.isEmpty {
             (stage, mayHaveHappened) = (.consequences, true)
             return poll(shares)

@@ -27,7 +27,7 @@ struct ErasureNotice: Sendable {
         guard let generation = machine.purgeOfDeletedChats else { return nil }
         group = machine.group
         completion = .forgetDeletedChats(generation: generation)
-        requests = isPlanted(.accountsMissPurge) ? [] : [.record(.partition(.countErasure))]
+        requests = [.record(.partition(.countErasure))]
     }
 
     /// For the groups that store the files of destroyed messages; nil if the group lists none.
@@ -52,7 +52,8 @@ struct ErasureNotice: Sendable {
 
     mutating func take(_ response: ClusterResponse) {
         let isDone = response == .message(.marked) || response == .membership(.recorded)
-        if !isDone, !isPlanted(.expiredFileForgotten) { isComplete = false }
+        if isPlanted(.expiredFileForgotten) { return }
+        if !isDone { isComplete = false }
     }
 
     /// A tick moves log time, so that the next attempt also ends younger claims and holds.

@@ -67,7 +67,7 @@ struct BucketBatch: Sendable {
         case (.answered(let result, let expiry), nil):
             return proceed(given: flaw(ofOwner: result) ?? expiry.map(ObjectFlaw.init(expiry:)))
         case (.answered(let result, let expiry), let place?):
-            if result == .done, work.chore == .copy, !isPlanted(.copyNotReadBack) {
+            if result == .done, work.chore == .copy {
                 return [request(.read(key: work.parts[place].objectKey), for: place)]
             }
             let announced = work.chore.deletes ? nil : expiry.map(ObjectFlaw.init(expiry:))
@@ -114,7 +114,8 @@ struct BucketBatch: Sendable {
 
     /// Erased files must also leave a bucket that has a rule of expiry.
     private mutating func proceed(given flaw: ObjectFlaw?) -> [Directive] {
-        ownerFlaw = isPlanted(.bucketOwnerIgnored) ? nil : flaw
+        ownerFlaw = flaw
+        if isPlanted(.bucketOwnerIgnored) { ownerFlaw = nil }
         if let ownerFlaw, ownerFlaw.kind != .expiring || !work.chore.deletes { isStopped = true }
         if isPlanted(.objectDeletedOnce), work.chore == .deleteAgain {
             (done, startedCount) = (work.parts, work.parts.count)

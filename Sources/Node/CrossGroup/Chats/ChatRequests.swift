@@ -129,9 +129,10 @@ public struct ChatRequests: Sendable {
         _ wanted: ListRequest, in format: ClusterFormat, among accounts: PartitionMap? = nil,
         for request: RequestID, at time: WallTime = WallTime(milliseconds: 0)
     ) {
-        let accountsGroup =
-            isPlanted(.updatesUnderSuccessor)
-            ? accounts?.accountsGroup(of: wanted.user) ?? accountsGroup : accountsGroup
+        var accountsGroup = accountsGroup
+        if isPlanted(.updatesUnderSuccessor) {
+            accountsGroup = accounts?.accountsGroup(of: wanted.user) ?? accountsGroup
+        }
         pending[request] = PendingList(wanted: wanted, time: time, accountsGroup: accountsGroup)
         // Nothing is told of the time before a list that begins anew.
         let since = accountsGroup.flatMap { wanted.position(of: $0) } ?? LogIndex(.max)
@@ -382,7 +383,7 @@ extension ChatRequests.PendingList {
 
     /// Whether the client may have stored something that a group has lost.
     private func followsLoss(_ page: ListedChats, _ accountsGroup: ReplicaGroupID) -> Bool {
-        guard !isPlanted(.staleCursorAccepted) else { return false }
+        if isPlanted(.staleCursorAccepted) { return false }
         // The cursor lacks a group if the user's first chats there came later, as pushes, or if
         // it has the group's parent. A cursor of format 1 is older than every timeline.
         let since = wanted.position(of: accountsGroup) ?? (page.ended.isEmpty ? nil : .zero)

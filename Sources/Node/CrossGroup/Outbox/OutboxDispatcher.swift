@@ -176,7 +176,6 @@ public struct OutboxDispatcher: Sendable {
     /// - Parameter outbox: the chats that have changes there.
     package mutating func caughtUp(outbox: [ChatID], partitions: PartitionMap) {
         phase = .sending(partitions)
-        if isPlanted(.outboxRecordDroppedOnLeaderChange) { return }
         for chat in callers.keys.sorted() { enqueue(chat) }
         for chat in outbox where callers[chat] == nil { enqueue(chat) }
     }

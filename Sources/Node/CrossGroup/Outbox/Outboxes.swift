@@ -121,8 +121,10 @@ public struct Outboxes: Sendable {
             sending.removeAll { $0.group == group }
             return call(group) { $0.groupEnded() }
         }
-        guard dispatchers.update(group, { $0.isCatchingUp }) == true,
-            replicas.isCaughtUpLeader(of: group) || isPlanted(.outboxSentInReplay),
+        guard dispatchers.update(group, { $0.isCatchingUp }) == true else { return }
+        var isCaughtUp = replicas.isCaughtUpLeader(of: group)
+        if isPlanted(.outboxSentInReplay) { isCaughtUp = true }
+        guard isCaughtUp,
             let (range, chats) = replicas.withMembership(
                 of: group, { ($0.partitions, $0.chatsInOutbox) })
         else { return }

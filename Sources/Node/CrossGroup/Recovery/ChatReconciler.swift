@@ -42,7 +42,7 @@ public struct ChatReconciler: Sendable {
     public mutating func start(
         _ replicas: ReplicaSet, _ tables: Tables
     ) -> [(group: ReplicaGroupID, request: ClusterRequest)] {
-        guard !isPlanted(.chatsNotReconciled) else { return [] }
+        if isPlanted(.chatsNotReconciled) { return [] }
         let led = replicas.membershipGroups.filter { replicas.isLeader(of: $0) }
         for (group, round) in rounds where !round.isWaiting && !led.contains(group) {
             rounds[group] = nil

@@ -85,7 +85,6 @@ public struct RevocationGuard: Sendable {
 
     /// The partitions of the users whom this node must not serve yet.
     public var unread: [PartitionRange] {
-        if isPlanted(.revocationsReadTooLate) { return [] }
         if isPlanted(.tokenAcceptedBeforeList), mayServe { return [] }
         return lists.values.filter { !$0.isRead }.map(\.share.partitions)
     }

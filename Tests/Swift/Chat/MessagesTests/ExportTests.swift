@@ -96,14 +96,4 @@ struct ExportTests {
         #expect(pages.joined().map(\.entry.seq.rawValue) == Array(2...161))
         #expect(pages.allSatisfy { $0.count < 40 })
     }
-
-    @Test(.enabled(if: PlantedFault.isAvailable))
-    func `shows a deleted text with the planted fault`() throws {
-        var group = try TestGroup(users: [1])
-        _ = try group.post("secret", by: 1)
-        _ = try group.amend(2, .delete, by: 1)
-        try PlantedFault.plant(.exportShowsStoredText) { () throws in
-            #expect(try group.exportedTexts(of: 1) == ["secret"])
-        }
-    }
 }

@@ -109,10 +109,4 @@ struct PartialPurgeTests {
         let expected = Array([flagsAndGeneration, extents, lowestSealsOfDays, pause].joined())
         #expect(group.machine.snapshot.encode().array.firstRange(of: expected) != nil)
     }
-
-    @Test(.enabled(if: PlantedFault.isAvailable))
-    mutating func `lack those if a planted fault hides the full purge`() throws {
-        try PlantedFault.plant(.partialPurgeHidesFullOne) { try purgeFullyThenPartly() }
-        #expect(lowestSeal() == 3)
-    }
 }

@@ -6,17 +6,6 @@ import Testing
 
 @Suite("A planted fault", .enabled(if: PlantedFault.isAvailable))
 struct PlantedFaultTests {
-    @Test("that forgets sealed ids lets a repeat in")
-    func sealedIDsForgotten() throws {
-        var group = try TestGroup(users: [1])
-        try PlantedFault.plant(.sealedIDsForgotten) {
-            let id = group.freshID()
-            _ = try group.post(by: 1, id: id)
-            #expect(try group.post(by: 1, id: id).posted?.isDuplicate == true)
-            group.seal()
-            #expect(try group.post(by: 1, id: id).posted?.isDuplicate == false)
-        }
-    }
 
     @Test("that lists no later members hides a chat from them until a restore")
     func joinNotListed() throws {

@@ -219,6 +219,14 @@ struct UnreadTests {
         #expect(try group.unread(for: 1) == 10)
     }
 
+    @Test func `a deletion lowers the count of older messages`() throws {
+        var group = try TestGroup.counting(recentCount: 2)
+        let first = try group.write(by: 2)
+        try group.write(9, by: 2)
+        try group.remove(first, by: 2)
+        #expect(try group.unread(for: 1) == 9)
+    }
+
     @Test func `an old mention of a blocked sender does not count`() throws {
         var group = try TestGroup.counting(recentCount: 2)
         try group.write(by: 2, naming: [1])
@@ -262,6 +270,23 @@ struct UnreadTests {
         #expect(try group.ask(query).listedRows.map(\.unread) == [1])
         _ = try group.apply(.erase(UserID(2)))
         #expect(try group.ask(query).listedRows.map(\.unread) == [0])
+    }
+
+    @Test(arguments: [false, true])
+    func `the totals of a kept list follow blocks and expiry`(blocks: Bool) throws {
+        var group = try TestGroup.counting()
+        try group.setExpiry(seconds: 60)
+        try group.write(by: 2)
+        func unread(blocking: [UInt64]) throws -> UnreadTotals? {
+            let shown = TestGroup.shown(to: 1, blocking: blocking)
+            let query = MessageQuery.shownList(shown, since: .zero, before: nil, limit: 9)
+            _ = group.machine.serve(query.encoded())
+            guard case .listIn(_, _, _, _, let totals) = try group.ask(query) else { return nil }
+            return totals
+        }
+        #expect(try unread(blocking: []) == UnreadTotals(messages: 1, chats: 1))
+        if !blocks { group.wait(seconds: 60) }
+        #expect(try unread(blocking: blocks ? [2] : []) == UnreadTotals())
     }
 
     // MARK: The upgrade

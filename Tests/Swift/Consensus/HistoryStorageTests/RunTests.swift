@@ -152,4 +152,47 @@ struct RunTests {
         let greedy = HistoryMessage(job: HistoryJob(5), .wantPiece(name, offset: 0, count: 2 << 20))
         #expect(throws: DecodeFailure.self) { try HistoryMessage(decoding: greedy.encoded()) }
     }
+
+    @Test func `refuse a reading whose run is missing`() {
+        var whole = TestStore()
+        whole.advance(from: 1, through: 3)
+        whole.files[TestStore.name(2...2).file] = nil
+        var store = TestStore(files: whole.files, seals: 3)
+        _ = store.entry(2, of: 1, at: 3)
+        store.pass(.seconds(10))
+        #expect(store.results == [nil])
+    }
+
+    @Test func `serve a reading that a merge has overtaken`() {
+        var store = TestStore()
+        store.write(1...8)
+        let place = SealedPlace(chat: ChatID(1), seq: SequenceNumber(2), seal: 8)
+        store.store.read(
+            TestStore.Reading(place: place), of: TestStore.group, ticket: 1, at: store.now)
+        let held = store.store.takeDirectives()
+        store.keep(8)
+        #expect(store.seals == [1...8])
+        var worker = HistoryWorker(settings: HistorySettings())
+        for case .work(let job, let work) in held {
+            let result = worker.run(work, on: store)
+            store.store.completed(job, with: result, at: store.now)
+        }
+        store.settle()
+        #expect(store.results == ["1:2"])
+    }
+
+    @Test func `are reported to the other replicas if they arrive damaged`() throws {
+        var source = merged(8)
+        let name = TestStore.name(1...8)
+        var bytes = try #require(source.files[name.file]).array
+        bytes[5] ^= 1
+        source.files[name.file] = Bytes(bytes)
+        var store = TestStore()
+        store.store.isFifthFormat = true
+        store.peer = [source]
+        store.expect(8)
+        store.pass(.seconds(2))
+        #expect(store.arrived == nil)
+        #expect(store.announcements.map(\.content).contains(.suspect(name)))
+    }
 }

@@ -49,14 +49,6 @@ struct CallTests {
         #expect(try [1_500, 2_500].map(isRunning) == [true, false])
     }
 
-    @Test("the test of a slow call finds its planted fault", .enabled(if: PlantedFault.isAvailable))
-    func planted() throws {
-        let runs = try PlantedFault.plant(.callDeadlineFixed) {
-            try isRunning(afterMilliseconds: 1_500)
-        }
-        #expect(!runs)
-    }
-
     @Test("a caller learns that the name or the secret is another, and asks nothing")
     func strangers() throws {
         var named = Pair(clusters: [1, 2])

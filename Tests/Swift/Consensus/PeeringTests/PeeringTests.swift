@@ -130,6 +130,20 @@ struct PeeringTests {
         }
     }
 
+    @Test("a dial gets more time after a long outage, because the link may only be slow")
+    func longOutage() throws {
+        var pair = Pair()
+        pair.silent = [NodeID(1), NodeID(2)]
+        for _ in 0..<100 { pair.advance(.milliseconds(100)) }
+        let earlier = pair.unanswered
+        for _ in 0..<100 where pair.unanswered.allSatisfy(earlier.contains) {
+            pair.advance(.milliseconds(100))
+        }
+        let dial = try #require(pair.unanswered.first { !earlier.contains($0) })
+        pair.advance(.milliseconds(1_500))
+        #expect(pair.unanswered.contains(dial))
+    }
+
     @Test("a dial that nobody answers ends after a second, and others follow")
     func silence() {
         for dialler in [NodeID(1), NodeID(2)] {

@@ -114,14 +114,6 @@ import Testing
     @Test("a learner need not be faster than the voters' disks", arguments: [0, 1_000])
     func slowLearner(sync: Int) { #expect(promotesLearner(delays(sync: sync)) == (sync > 0)) }
 
-    @Test("the test of a learner finds its planted fault", .enabled(if: PlantedFault.isAvailable))
-    func planted() {
-        let isPromoted = PlantedFault.plant(.catchUpLimitFixed) {
-            promotesLearner(delays(sync: 1_000))
-        }
-        #expect(!isPromoted)
-    }
-
     @Test("a late leader stays until the others have an entry of its term")
     func lateLeaderOfEmptyFollowers() {
         var (bench, limited) = (Bench.leader(), RaftDelays())
@@ -189,15 +181,16 @@ import Testing
         #expect((.seconds(5) ... .milliseconds(5_100)).contains(tenureAfterElectionOfOneSecond()))
     }
 
-    @Test("the tests of late leaders find their faults", .enabled(if: PlantedFault.isAvailable))
-    func plantedInLateLeaders() {
-        let isLast = PlantedFault.plant(.deposedLeaderCampaignsFirst) {
-            campaignsLast(isSilent: false)
+    @Test("a transfer waits for a target with a slow disk", arguments: [0, 1_000])
+    func slowTransfer(sync: Int) {
+        var bench = leader(delays(sync: sync))
+        bench.step { _ = $0.transferLeadership(to: n(2), at: $1, into: &$2) }
+        for _ in 0..<20 {
+            bench.wait(50)
+            bench.receive(matched(1, 1), from: 3)
         }
-        #expect(!isLast)
-        let tenure = PlantedFault.plant(.staleReportsDeposeLeader) {
-            tenureAfterElectionOfOneSecond()
-        }
-        #expect(tenure < .seconds(1))
+        let last = bench.instance.lastIndex
+        bench.propose("after a second")
+        #expect((bench.instance.lastIndex == last) == (sync > 0))
     }
 }

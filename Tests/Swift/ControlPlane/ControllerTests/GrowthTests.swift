@@ -277,4 +277,18 @@ import ZooKeeperWire
         #expect(world.voters(100) == [1, 2, 3])
         #expect(world.tree.groups == [0, 1, 100])
     }
+
+    @Test("a node that may have a last copy is gone only once the loss is accepted")
+    func lastCopy() throws {
+        var world = World.running(1...4, shards: 2)
+        world.tree.put(RookeryPaths.hasHistory(of: NodeID(4)), Bytes())
+        try world.order(.leaving, for: 4)
+        world.follow(seconds: 35)
+        #expect(world.held(4) == 0)
+        #expect(world.tree.record(4)?.state == .leaving)
+        world.tree.put(RookeryPaths.lossAccepted(of: NodeID(4)), Bytes())
+        world.tell()
+        world.follow(seconds: 5)
+        #expect(world.tree.record(4)?.state == .gone)
+    }
 }

@@ -70,13 +70,6 @@ struct AttentionTests {
         #expect(try !isPresent())
     }
 
-    /// The fault only delays notifications, which the simulator allows.
-    @Test("the probe finds its planted fault", .enabled(if: PlantedFault.isAvailable))
-    mutating func planted() throws {
-        let isFooled = try PlantedFault.plant(.idleSocketCountsAsPresent) { try isPresent() }
-        #expect(isFooled)
-    }
-
     @Test mutating func `a mark is a sign once it has moved the position`() throws {
         rig.text(Self.mark, on: tab)
         rig.text(#"{"op":"mark","chat":"2","read":9}"#, on: tab)

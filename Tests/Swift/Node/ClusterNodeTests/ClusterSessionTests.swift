@@ -50,10 +50,4 @@ import Testing
         #expect(confirmation(byReadAt: 4_900) == at(8_900))
         #expect(confirmation(byReadAt: 5_900) == at(4_000))
     }
-
-    @Test("the test of a late read finds its planted fault", .enabled(if: PlantedFault.isAvailable))
-    func planted() {
-        let end = PlantedFault.plant(.lateReadConfirmsSession) { confirmation(byReadAt: 5_900) }
-        #expect(end == at(9_900))
-    }
 }

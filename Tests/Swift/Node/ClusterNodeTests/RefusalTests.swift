@@ -155,4 +155,19 @@ struct RefusalTests {
         #expect(fields.isSuperset(of: ["name", "uses", "status", "reason"]))
         #expect(fields.filter { FieldRules.rule(of: $0) == FieldRules.unknown } == [])
     }
+
+    @Test("an invite admits no banned user, and no more users than it allows")
+    func invites() throws {
+        var scene = try Scene()
+        let (anna, members) = (scene.anna, "\(scene.chat)/members/")
+        let invite = try scene.cluster.perform(
+            "POST \(scene.chat)/invites", #"{"uses":1}"#, by: anna)
+        let join = "POST /v1/invites/\(try InviteAnswer(decoding: invite.encoded()).code)"
+        try scene.cluster.perform("DELETE \(members)\(scene.ben.user.digits)?ban=true", by: anna)
+        #expect(try scene.refusal(join, by: scene.ben) != nil)
+        try scene.cluster.perform(join, by: scene.carl)
+        try scene.cluster.perform("DELETE \(members)\(scene.carl.user.digits)", by: anna)
+        let dora = try scene.cluster.register("dora")
+        #expect(try scene.refusal(join, by: dora) != nil)
+    }
 }

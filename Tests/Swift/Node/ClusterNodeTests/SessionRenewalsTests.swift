@@ -1,6 +1,5 @@
 import Base
 import ClusterNode
-import Settings
 import Testing
 
 @Suite struct SessionRenewalsTests {
@@ -22,13 +21,6 @@ import Testing
 
     @Test("a renewal that is answered after the confirmation has run out proves nothing")
     func late() { #expect(end(after: [(2, 4), (3, 5)]) == at(4)) }
-
-    @Test(
-        "the test of a late renewal finds its planted fault", .enabled(if: PlantedFault.isAvailable)
-    )
-    func planted() {
-        #expect(PlantedFault.plant(.lateRenewalCounts) { end(after: [(2, 4), (3, 5)]) } == at(7))
-    }
 
     @Test("a renewal waits for the tree, and is void under another leader")
     func otherTree() {

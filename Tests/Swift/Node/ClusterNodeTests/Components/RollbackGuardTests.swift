@@ -265,4 +265,15 @@ struct RollbackGuardTests {
         node.instance.didSave()
         #expect(node.instance.takeDirectives() == [.restart])
     }
+
+    @Test("does not hold the report of a second process against the first one")
+    func secondProcess() {
+        var node = Guarded(frame: 100)
+        _ = node.hear(2, Guarded.report(nil))
+        #expect(node.hear(3, Guarded.report(nil)) == [.takePart])
+        node.instance.receive(
+            Guarded.report(nil, frame: 80, began: 80, hasActed: false), from: NodeID(2),
+            Incarnation(10), own: Guarded.own, hasActed: false, at: Guarded.start)
+        #expect(node.hear(2, Guarded.report(nil, frame: 90)) == [])
+    }
 }

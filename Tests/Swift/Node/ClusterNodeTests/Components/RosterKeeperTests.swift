@@ -256,6 +256,17 @@ struct RosterKeeperTests {
         #expect(node.keeper.otherClusters.recent(at: node.now).map(\.claim) == [claim])
     }
 
+    @Test("a new cluster also gives way if several nodes have founded it")
+    func claimedWithSeveralFounders() {
+        var node = Caller(id: otherLife)
+        var plan = Cluster.plans(3, shards: 1)[0]
+        plan.nodes.removeAll { $0.id == NodeID(2) }
+        node.keeper = RosterKeeper(
+            plan, incarnation: Incarnation(1), saved: Roster(), clusterID: otherLife, at: node.now)
+        node.isCalled(as: 1, by: life, hasTree: true)
+        #expect(node.directives.contains(.standAside(life: 8, caller: NodeID(2))))
+    }
+
     @Test("a new cluster stays if it is restored or kept, or has a node with the caller's number")
     func claimedInVain() {
         var kept = Caller(id: otherLife)

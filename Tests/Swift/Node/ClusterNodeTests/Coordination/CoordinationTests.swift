@@ -1,5 +1,6 @@
 import ClusterNode
 import Placement
+import Settings
 import TestSupport
 import Testing
 import Base
@@ -181,5 +182,27 @@ struct CoordinationTests {
             $0.closed.contains(client.socket.connection)
         }
         #expect(isClosed)
+    }
+
+    @Test("A snapshot closes the connections whose watches it may have skipped")
+    func snapshotSkipsWatches() throws {
+        var cluster = try Cluster {
+            ($0.replica.snapshotLogEntries, $0.replica.keptEntries) = (10, 2)
+        }
+        let isLed = cluster.waitForLeaders()
+        #expect(isLed)
+        let behind = try cluster.follower(of: Self.group)
+        var watcher = try cluster.coordinationClient(at: behind, timeout: 30_000)
+        var writer = try cluster.coordinationClient(at: (behind + 1) % 3)
+        let watch = ReadRequest(path: ZnodePath("/znode1"), setsWatch: true)
+        _ = try cluster.reply(to: .exists(watch), for: &watcher)
+        cluster.withheldGroups[behind] = Self.group
+        for number in 1...40 {
+            _ = try cluster.reply(to: create(Bytes("/znode\(number)")), for: &writer)
+        }
+        #expect(!cluster.closed.contains(watcher.socket.connection))
+        cluster.withheldGroups[behind] = nil
+        cluster.pass(.seconds(2))
+        #expect(cluster.closed.contains(watcher.socket.connection))
     }
 }
