@@ -3,7 +3,6 @@ import ChatTypes
 import ClientOperations
 import Credentials
 public import MembershipWire
-import Settings
 
 /// Makes and checks the codes that reset the password of one account, or confirm its address.
 struct MailedCodes: Sendable {
@@ -69,7 +68,7 @@ struct MailedCodes: Sendable {
             writer.write(address.text, account.isDisabled)
         }
         // Codes from before format 4 stay valid.
-        if access.codesEnded > 0, !isPlanted(.endedCodeReturns) { writer.write(access.codesEnded) }
+        if access.codesEnded > 0 { writer.write(access.codesEnded) }
         return writer.take()
     }
 }

@@ -3,7 +3,6 @@ import ChatWire
 import ClientOperations
 import HTTPWire
 import MessageWire
-import Settings
 
 // Whether a person is at a device, so that she needs no notification.
 extension GatewayInstance {
@@ -83,7 +82,6 @@ extension GatewayInstance {
     }
 
     private func hasRecentSign(_ connection: ConnectionID) -> Bool {
-        if isPlanted(.idleSocketCountsAsPresent) { return true }
         guard let last = connections[connection]?.lastSignAt else { return false }
         return now.monotonic < last + Attention.signLifetime
     }
