@@ -4,7 +4,6 @@ import ChatWire
 import ClientOperations
 import ClusterRequests
 import MessageWire
-import Settings
 
 // Keeps the attachments that a call names until its outcome is known.
 extension GatewayInstance {
@@ -22,7 +21,6 @@ extension GatewayInstance {
     mutating func settle(_ holds: [AttachmentHold], after result: OperationResult) {
         var isRefused = false
         if case .refused(let report) = result { isRefused = !report.isOutcomeUnknown }
-        if isPlanted(.refusedCallClaimsFile) { isRefused = false }
         for hold in holds { ask(isRefused ? .withdraw(hold) : .claim(hold.claim), .unanswered) }
     }
 
