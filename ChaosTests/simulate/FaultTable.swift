@@ -25,7 +25,9 @@ struct FaultTable {
         Swift.print(FaultPage.heading)
         for fault in faults {
             var found: Found?
-            if !options.hasPlan { found = try replay(regressions, with: fault, into: &complaints) }
+            if !options.hasPlan, !options.hasSeeds {
+                found = try replay(regressions, with: fault, into: &complaints)
+            }
             let search = self.search(for: fault)
             if found == nil, let finding = try find(search) { found = (search, finding) }
             if found == nil { missed += 1 }
@@ -36,7 +38,12 @@ struct FaultTable {
             fflush(nil)
             // Another plan, or a miss among a few seeds, says nothing about the usual search.
             if !options.hasPlan, found != nil || !options.hasSeeds {
-                try page.replaceRow(of: fault, with: row)
+                do throws(OptionsFailure) {
+                    try page.replaceRow(of: fault, with: row)
+                } catch {
+                    // The search is also of use in a read-only checkout.
+                    Swift.print("simulate: \(error.message)")
+                }
             }
         }
         for complaint in complaints { Swift.print(complaint) }

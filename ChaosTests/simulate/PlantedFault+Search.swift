@@ -224,7 +224,6 @@ extension PlantedFault {
         case .seedsCountOnce: (.plan("addresses"), "a node that is cut off calls its seeds")
         case .claimDuringBootstrap:
             (.plan("empty_founders"), "a new cluster never gets the id of the older one")
-        case .quorumTimeoutFixed: (.plan("slow_machines"), "check-quorum allows for the round trip")
         case .peaksAreForgotten:
             (.plan("slow_machines"), "time-outs allow for the recent round trips")
         case .listTimeoutFixed:

@@ -186,9 +186,7 @@ public struct HistoryWorker: Sendable {
                             at: place, after: &last, in: runs, cluster: cluster, from: files)
                     } catch {
                         if case .damage(let found) = error { damage = found }
-                        if damage == nil, isPlanted(.holeTakenForEmpty) {
-                            return []
-                        }
+                        if isPlanted(.holeTakenForEmpty), damage == nil { return [] }
                         throw place
                     }
                 })

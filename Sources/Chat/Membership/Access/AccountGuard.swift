@@ -92,7 +92,7 @@ struct AccountGuard: Sendable {
     /// Nil if the caller has proof. This uses up the caller's one-time code, if it is needed.
     mutating func refusalOfProof(from caller: Caller) -> MembershipRefusal? {
         guard let id = caller.logIn, devices.logIn(id)?.isFresh(at: now) != true else { return nil }
-        if caller.proof == nil, isPlanted(.refreshedLogInIsProof) { return nil }
+        if isPlanted(.refreshedLogInIsProof), caller.proof == nil { return nil }
         guard let proof = caller.proof else { return .access(.needsProof) }
         return refusal(of: proof.code)
     }

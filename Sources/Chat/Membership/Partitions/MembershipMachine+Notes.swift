@@ -148,16 +148,17 @@ extension MembershipMachine {
         guard isDivided else { return .refused(.undecodable) }
         trails.forget(at: accountsAge)
         for sent in batch.notes {
-            var isNew = sent.number > notes.applied[sent.sender] ?? 0
-            if isPlanted(.noteAppliedTwice) { isNew = true }
-            guard isNew else { continue }
+            let isNew = sent.number > notes.applied[sent.sender] ?? 0
+            var applies = isNew
+            if isPlanted(.noteAppliedTwice) { applies = true }
+            guard applies else { continue }
             let note: Note
             do throws(DecodeFailure) {
                 note = try Note(decoding: sent.body)
             } catch {
                 return .refused(.undecodable)
             }
-            notes.applied[sent.sender] = sent.number
+            if isNew { notes.applied[sent.sender] = sent.number }
             let receiver = note.ends.receiver
             guard partitions.contains(receiver) else { continue }
             let reply = take(note, into: &effects)

@@ -31,8 +31,9 @@ extension ChatState {
         if rules.isFourthFormat, admitsDevices { body.attachments = [] }
         guard body.isPlain, extras.target == nil, ciphertext.inEpoch == nil, !ciphertext.isProposal
         else { return .invalidField("epoch") }
-        if isPlanted(.staleCommitAccepted), epoch &+ 1 == count { return nil }
-        guard epoch == count else { return .wrongEpoch(commitsCount: count) }
+        var isNext = epoch == count
+        if isPlanted(.staleCommitAccepted), epoch &+ 1 == count { isNext = true }
+        guard isNext else { return .wrongEpoch(commitsCount: count) }
         let recipients = ciphertext.welcomes.flatMap(\.recipients)
         let areMembers = recipients.allSatisfy { memberIndex(of: $0.user) != nil }
         return areMembers ? nil : .invalidField("welcomes")

@@ -89,7 +89,7 @@ extension HistoryStore {
         switch event {
         case .worked(.merged(let merger, let piece)):
             let isLast = merger.writer.isFinished
-            if isLast, isPlanted(.inputsRemovedTooEarly) {
+            if isPlanted(.inputsRemovedTooEarly), isLast {
                 remove(merging.inputs.map(\.name.file))
             }
             merging.merger = isLast ? nil : merger

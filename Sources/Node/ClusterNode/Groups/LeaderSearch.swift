@@ -4,6 +4,7 @@ import NodeReplicas
 import Peering
 import Raft
 import Replication
+import Settings
 
 /// How a node finds the leader of a group that it does not hear from.
 ///

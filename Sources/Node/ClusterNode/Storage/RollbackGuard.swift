@@ -331,8 +331,8 @@ package struct RollbackGuard: Sendable {
     // MARK: A log that was rolled back
 
     private mutating func judge(_ verdict: RollbackVerdict) {
-        // Leaders of an earlier program release no log.
         if isPlanted(.oneWordLeavesLog) { return leave(after: verdict) }
+        // Leaders of an earlier program release no log.
         guard !isNew, saved.clusterID.life != nil else { return leave(after: verdict) }
         saved.verdict = verdict
         save()

@@ -6,7 +6,6 @@ import Testing
 
 @Suite("A planted fault", .enabled(if: PlantedFault.isAvailable))
 struct PlantedFaultTests {
-
     @Test("that lists no later members hides a chat from them until a restore")
     func joinNotListed() throws {
         var group = try TestGroup(users: [1])
