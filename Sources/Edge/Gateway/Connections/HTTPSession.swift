@@ -1,5 +1,6 @@
 import Base
 import ChatWire
+import ClientOperations
 import HTTPWire
 import Settings
 
@@ -132,9 +133,8 @@ struct HTTPSession: Sendable {
     /// The call of the request before, if this one has the same head and the token is still valid.
     func repeatedCall(at now: WallTime, revocations: UInt64) -> Call? {
         guard let call, now < call.expires else { return nil }
-        guard call.revocations == revocations || isPlanted(.keyOutlivesRevocation) else {
-            return nil
-        }
+        if isPlanted(.keyOutlivesRevocation) { return call }
+        guard call.revocations == revocations else { return nil }
         return call
     }
 
@@ -154,7 +154,7 @@ struct HTTPSession: Sendable {
     /// has already been answered.
     mutating func finish(
         _ exchange: UInt64, at now: Instant
-    ) -> (method: HTTPMethod, keepsAlive: Bool, route: GatewayTraffic.Route)? {
+    ) -> (method: HTTPMethod, keepsAlive: Bool, route: OperationTable.Route)? {
         guard exchange == self.exchange, case .answering(let method, let keepsAlive) = phase else {
             return nil
         }

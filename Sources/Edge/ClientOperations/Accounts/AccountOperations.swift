@@ -1,0 +1,269 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import MembershipWire
+import MessageWire
+
+extension OperationTable {
+    static let accountOperations: [any Operation.Type] = [
+        CreateUser.self, ShowGateway.self, ShowOwnUser.self, EditProfile.self,
+        DeleteUser.self,
+    ]
+}
+
+struct CreateUser: Operation {
+    static let endpoint = Endpoint("POST /v1/users", .anyone, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "createUser", body: .registration, answers: [200: .userAnswer, 201: .userAnswer],
+        errors: [.nameTaken])
+    private let request: UserRequest
+    private let password: NewPassword
+    /// A server key vouches for the address. A user gets a code to confirm it.
+    private let isFromApp: Bool
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        self.request = try request.body(UserRequest.self)
+        password = try NewPassword(self.request.password, in: "password", of: request)
+        isFromApp = request.isKey(with: .users)
+        try request.check(email: self.request.email)
+    }
+
+    static func unavailableFields(for request: OperationRequest) -> [String] {
+        request.confirmsAddress ? [] : [ConfirmingOperation.field]
+    }
+
+    func start() -> Step { password.hash(unlike: [request.name, email]) }
+
+    func next(_ result: OperationWorkResult) -> Step? {
+        guard case .hashed(let hash) = result else { return nil }
+        let (name, shown) = (request.name, request.displayName?.asShownName ?? "")
+        return .ask(
+            .decide(
+                needsConfirmation
+                    ? .access(.register(name: name, displayName: shown, email: email, hash: hash))
+                    : .register(name: name, displayName: shown, email: email, hash: hash)))
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.registered(let user)) = answer else { return nil }
+        let end = Step.end(.body(status: 201, UserAnswer(user: user).encoded()))
+        return needsConfirmation ? .code(.offerConfirmation(to: user), then: end) : end
+    }
+
+    private var email: String { request.email ?? "" }
+    private var needsConfirmation: Bool { !isFromApp && !email.isEmpty }
+}
+
+struct ShowGateway: Operation {
+    static let endpoint = Endpoint("GET /v1/gateway", .user, onBehalf: .needs(.read))
+    static let contract = Contract("showGateway", answers: [200: .homeNodeAnswer])
+    private let user: UserID
+    init(_ request: OperationRequest) { user = request.user }
+    func start() -> Step { .showHomeNode(user) }
+}
+
+struct ShowOwnUser: Operation {
+    static let endpoint = Endpoint("GET /v1/users/me", .user, onBehalf: .needs(.read))
+    static let contract = Contract("showOwnUser", answers: [200: .ownUserAnswer])
+    private let user: UserID
+    private let format: ClusterFormat
+    /// Format 3 needs a second look-up for the user's choices. This waits for it.
+    private var shown: OwnUserAnswer?
+
+    init(_ request: OperationRequest) { (user, format) = (request.user, request.format) }
+
+    func start() -> Step { .ask(.lookUp(format >= .fourth ? .ownAccount(user) : .user(user))) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .found(.ownAccount(let account, let choices)):
+            var own = OwnUserAnswer(account)
+            own.showAccess(of: account)
+            return end(own, with: choices)
+        case .found(.account(let account)):
+            let own = OwnUserAnswer(account)
+            guard format >= .third else { return end(own, with: PrivacyChoices()) }
+            shown = own
+            return .ask(.lookUp(.privacy(.choices(of: user))))
+        case .found(.choices(let choices)): return shown.map { end($0, with: choices) }
+        default: return nil
+        }
+    }
+
+    private func end(_ own: OwnUserAnswer, with choices: PrivacyChoices) -> Step {
+        var own = own
+        own.privacy = choices
+        return .end(.body(status: 200, own.encoded()))
+    }
+}
+
+struct EditProfile: Operation, ProvenOperation {
+    static let endpoint = Endpoint("PATCH /v1/users/me", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "editProfile", body: .profileRequest, answers: [204: .nothing], errors: [.wrongCredentials])
+
+    var check: ProofCheck
+    private let user: UserID
+    /// Until it is stored. It goes first, because only the membership group knows whether it fits.
+    /// Only keys give it, and they need no proof.
+    private var data: AppData?
+    /// Until it is stored. It precedes the commands, so that a call without proof changes nothing.
+    private var email: String?
+    /// Format 3 has only one address, so there the gateway asks for the password.
+    private var guardsEarlierFormat: Bool
+    private var offersConfirmation = false
+    /// In order.
+    private var commands: [MembershipCommand]
+    private var claims: AttachmentClaims
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let body = try request.body(ProfileRequest.self)
+        if let avatar = body.avatar, avatar.utf8.starts(with: "https://".utf8) {
+            try request.check(pictureAddress: avatar)
+        }
+        let status = body.status.map {
+            UserStatus(emoji: $0.emoji, text: $0.text, until: $0.until)
+        }
+        var change = ProfileChange(
+            displayName: body.displayName?.asShownName, email: body.email, about: body.about,
+            status: status)
+        try request.check(body.data, needing: .users)
+        data = body.data
+        // These two are stored first, and a refused call must change nothing.
+        if body.email != nil || body.data != nil, let field = change.refusedField {
+            throw ErrorReport(MembershipRefusal.invalidField(field))
+        }
+        try request.check(email: body.email)
+        (user, email, change.email) = (request.user, body.email, nil)
+        check = email == nil ? ProofCheck(Proof(), of: request) : try ProofCheck(request)
+        guardsEarlierFormat =
+            email != nil && request.format < .fourth && request.sendsResetCodes
+            && check.isDone && request.caller != .trusted
+        change.sharesReads = body.sharesReads
+        claims = AttachmentClaims(body.avatar, for: .userPicture(request.user), by: request.user)
+        if let avatar = body.avatar {
+            commands = [.app(.editProfile(request.user, change, avatar: Bytes(avatar)))]
+        } else {
+            commands = [.account(AccountCommand(request.user, .editProfile(change)))]
+        }
+        let privacy = body.privacy
+        if privacy != PrivacyChange() {
+            try request.requireThirdFormat(
+                field: privacy.reach != nil
+                    ? "reach" : privacy.presence != nil ? "presence" : "directory")
+            commands.append(.privacy(.choose(privacy, by: request.user)))
+        }
+        guard let isDisabled = body.isDisabled else { return }
+        try request.require(.users)
+        try request.refuseOwnBot()
+        commands.append(.access(.change(user, .account(.setDisabled(isDisabled)), by: .trusted)))
+    }
+
+    static func unavailableFields(for request: OperationRequest) -> [String] {
+        request.confirmsAddress ? [] : [ConfirmingOperation.field]
+    }
+
+    mutating func begin() -> Step {
+        if guardsEarlierFormat { return .ask(.lookUp(.user(user))) }
+        return claims.start() ?? data.map { .ask(.decide(.app(.editData(user, $0)))) }
+            ?? email.map { check.decide(.setEmail($0)) }
+            ?? .ask(.decide(commands.removeFirst()))
+    }
+
+    mutating func resume(_ answer: ClusterResponse) -> Step? {
+        if guardsEarlierFormat {
+            guard case .found(.account(let account)) = answer else { return nil }
+            // Texts that Swift calls equal can name different mailboxes.
+            let isUnchanged = email?.utf8.elementsEqual(account.email.utf8) == true
+            guard account.hash.isEmpty || email == "" || isUnchanged else {
+                let reason = "is needed to change email until the cluster's upgrade is finished"
+                return .end(.refused(ErrorReport(.notAllowed, in: "password", reason)))
+            }
+            guardsEarlierFormat = false
+            return begin()
+        }
+        guard claims.isDone else { return claims.next(answer) ?? begin() }
+        guard let end = answer.recorded else { return nil }
+        guard data.take() == nil else { return begin() }
+        if email != nil { (email, offersConfirmation) = (nil, check.caller != .trusted) }
+        guard commands.isEmpty else { return begin() }
+        return offersConfirmation ? .code(.offerConfirmation(to: user), then: end) : end
+    }
+}
+
+/// The user leaves all groups, some with each command, then the account is emptied.
+struct DeleteUser: Operation, ProvenOperation {
+    static let endpoint = Endpoint("DELETE /v1/users/me", .user, onBehalf: .needs(.users))
+    static let revokesTokens = true
+    static let contract = Contract(
+        "deleteUser", body: .object("DeletionRequest", extending: .proof, with: [:]),
+        isBodyOptional: true, answers: [204: .nothing], errors: [.wrongCredentials])
+
+    var check: ProofCheck
+    private let user: UserID
+    private let format: ClusterFormat
+    /// Groups have their heirs, and direct chats take no messages, when the call returns.
+    private var settlement: Settlement?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.refuseOwnBot()
+        (user, format, check) = (request.user, request.format, try ProofCheck(request))
+    }
+
+    func begin() -> Step { check.decide(.account(.delete)) }
+
+    mutating func resume(_ answer: ClusterResponse) -> Step? {
+        guard settlement == nil else { return settlement?.next(answer) ?? .end(.noContent) }
+        if case .membership(.unfinished) = answer {
+            // The first command has accepted the proof, and used up its code.
+            return .ask(.decide(.access(.change(user, .account(.delete), by: .trusted))))
+        }
+        guard format >= .third, answer.recorded != nil else { return answer.recorded }
+        settlement = Settlement(of: user)
+        return settlement?.start()
+    }
+}
+
+extension OwnUserAnswer {
+    fileprivate init(_ account: Account) {
+        self.init(
+            user: account.user, name: account.name,
+            displayName: account.displayName.isEmpty ? nil : account.displayName,
+            email: account.email.isEmpty ? nil : account.email)
+        about = account.about.isEmpty ? nil : account.about
+        status = account.status.map(StatusNote.init)
+        sharesReads = account.sharesReads
+        avatar = account.app.avatar.isEmpty ? nil : account.app.avatar.text
+        isBot = account.app.isBot
+        data = account.app.data
+    }
+
+    fileprivate mutating func showAccess(of account: Account) {
+        let access = account.access
+        recoveryEmail = access.recovery.text.isEmpty ? nil : access.recovery.text
+        isEmailConfirmed = access.recovery.isConfirmed(account.email)
+        unconfirmedEmail = access.recovery.unconfirmed?.text
+        hasPassword = !account.hash.isEmpty
+        recoveryCodesCount = access.recoveryCodesCount.map(Int.init)
+        accountVersion = access.version
+    }
+}
+
+extension ClusterResponse {
+    /// The end of an operation that has no result.
+    var recorded: Step? {
+        switch self {
+        case .membership(.recorded), .membership(.revoked), .membership(.settled):
+            .end(.noContent)
+        default: nil
+        }
+    }
+}
+
+extension StatusNote {
+    init(_ status: UserStatus) {
+        self.init(emoji: status.emoji, text: status.text, until: status.until)
+    }
+}

@@ -1,0 +1,123 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import MembershipWire
+import MessageWire
+
+/// A page of the user's uploads. One message group has them all.
+struct ListUploads: Operation {
+    static let endpoint = Endpoint(
+        "GET /v1/attachments", .user, onBehalf: .needs(.read), since: .third)
+    static let contract = Contract(
+        "listUploads", query: ["cursor?": .cursor],
+        answers: [
+            200: .object(
+                "UploadsAnswer",
+                [
+                    "attachments": .list(.listedUpload), "bytes": .number, "cursor?": .cursor,
+                    "done": .flag,
+                ])
+        ])
+    private let user: UserID
+    private let place: UploadPlace?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        user = request.user
+        let cursor = try request.query.value(of: "cursor") ?? Bytes()
+        place = cursor.isEmpty ? nil : try UploadPlace(cursor: cursor)
+    }
+
+    func start() -> Step {
+        .ask(.query(.attachment(.uploads(of: user, before: place)), chat: user.uploadsRoute))
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .page(.attachment(.uploads(let list))) = answer else { return nil }
+        let page = UploadsAnswer(
+            attachments: list.rows.map { ListedUpload($0) }, usedBytes: list.usedBytes,
+            cursor: list.next?.cursor)
+        return .end(.body(status: 200, page.encoded()))
+    }
+}
+
+/// Ends one of the user's uploads, or anybody's for a key that moderates. One that has ended
+/// already is no error.
+struct DeleteUpload: Operation {
+    static let endpoint = Endpoint(
+        "DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write), since: .third)
+    static let contract = Contract("deleteUpload", answers: [204: .nothing])
+    private let user: UserID
+    private let id: AttachmentID
+    private let now: WallTime
+    /// The name of the server key, if one deletes the upload as a moderator.
+    private let keyName: String?
+    private var owner: UserID
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        (user, id, now) = (request.user, try request.attachment(), request.time)
+        (owner, keyName) = (user, request.moderatesAsKey ? request.serverKey?.name : nil)
+        guard keyName == nil else { return }
+        // It cannot be this user's, and the answer must not tell whether it exists.
+        guard PartitionID.of(chat: id.route) == PartitionID.of(chat: user.uploadsRoute) else {
+            throw ErrorReport(MessageRefusal.attachmentMissing)
+        }
+    }
+
+    func start() -> Step {
+        keyName == nil ? deletion : .ask(.query(.attachment(.describe(id)), chat: id.route))
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .page(.attachment(.description(let upload, _, _))):
+            owner = upload.owner
+            return deletion
+        case .page(.refused(.attachmentMissing)): return .end(.noContent)
+        case .message(.marked): return end(.noContent, as: "done")
+        default:
+            let report = ErrorReport(answer)
+            return report.isOutcomeUnknown ? end(.refused(report), as: "unknown") : nil
+        }
+    }
+
+    private var deletion: Step {
+        .ask(.command(.attachment(.delete(id, by: owner)), chat: id.route))
+    }
+
+    /// The audit log notes the deletion of another user's file.
+    private func end(_ result: OperationResult, as outcome: String) -> Step {
+        guard let keyName, owner != user else { return .end(result) }
+        var entry = AuditEntry(
+            .key, action: "delete attachment \(id.text) of \(owner)", result: outcome, at: now)
+        (entry.key, entry.user) = (keyName, user)
+        return .audit(entry, end: result)
+    }
+}
+
+extension UploadPlace {
+    fileprivate var cursor: String { HexDigits.encode(encoded()) }
+
+    fileprivate init(cursor: Bytes) throws(ErrorReport) {
+        let bytes = cursor.text.flatMap { HexDigits.decode($0) } ?? Bytes()
+        do throws(DecodeFailure) {
+            self = try UploadPlace(decoding: bytes)
+        } catch {
+            throw .invalidField("cursor", "must be that of the previous page of attachments")
+        }
+    }
+}
+
+extension ListedUpload {
+    fileprivate init(_ row: UploadList.Row) {
+        // The gateway has made both texts from strings.
+        let upload = UploadRequest(
+            name: row.upload.name.text ?? "", type: row.upload.type.text ?? "",
+            size: UInt64(row.upload.bytesCount))
+        self.init(
+            attachment: row.attachment.text, upload: upload,
+            offset: row.storedBytes < row.upload.bytesCount ? UInt64(row.storedBytes) : nil,
+            time: row.time)
+    }
+}

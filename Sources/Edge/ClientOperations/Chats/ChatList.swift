@@ -1,0 +1,159 @@
+import Base
+import ChatTypes
+public import ChatWire
+public import ClusterRequests
+import MessageWire
+
+/// One page of a user's chat list, the most recent chats first.
+///
+/// All pages of a list are based on the log indexes that the cursor contains. A chat that changes
+/// in the meantime moves to the top, which later pages do not show. The next `sync` returns it,
+/// because it changed after these indexes. So a chat can appear twice, but never be missing.
+struct ChatList: Sendable {
+    struct Page: Sendable {
+        /// As JSON.
+        let rows: Bytes
+        /// Without its `chats` and `people`.
+        var rest: ConversationPage
+
+        func encoded(people: [UserProfile]) -> Bytes {
+            var page = rest
+            page.people = people
+            return page.encoded(rows: rows)
+        }
+    }
+
+    let cursor: SyncCursor
+    let limit: Int
+
+    private static let pageBytesMaximum = 512 << 10
+    /// About the most that one of `people` takes.
+    private static let profileBytes = 700
+
+    /// - Parameter text: the client's cursor. One that does not decode leads to a full sync.
+    init(cursor text: Bytes?, limit: Int) {
+        self.init(cursor: text.flatMap(SyncCursor.init(decoding:)) ?? SyncCursor(), limit: limit)
+    }
+
+    init(cursor: SyncCursor, limit: Int) {
+        self.cursor = cursor
+        self.limit = limit
+    }
+
+    /// Whether this is a later page of a list.
+    var isContinued: Bool { cursor.unfinished != nil }
+
+    /// Only chats that changed after the cursor's positions are needed, below the last one of the
+    /// previous page.
+    func request(of user: UserID) -> ListRequest {
+        ListRequest(
+            user: user, since: cursor.headsPositions,
+            before: cursor.unfinished.map { ListPlace(time: $0.time, chat: $0.chat) }, limit: limit)
+    }
+
+    /// The page without its `people`, and who they are.
+    func page(of found: ListedChats) -> (page: Page, people: [UserID]) {
+        var people = HashTable<UserID, Bool>()
+        var rows = JSONWriter(reserving: 512 * found.heads.count)
+        var (count, bytes) = (0, 0)
+        for row in found.heads {
+            bytes += 256 + row.title.utf8.count
+            var plain = row.encodedLast?.plain(in: row.chat)
+            if plain?.text.count ?? 0 >= EntryFrame.previewScalarsCount { plain = nil }
+            let last = plain == nil ? row.last : nil
+            bytes += plain?.text.count ?? last.map(Self.textBytes) ?? 0
+            bytes += Self.weight(of: row.details?.settings)
+            let message = row.details?.lastMessage
+            if let message { bytes += 256 + Self.textBytes(of: message) }
+            if let preview = row.details?.news?.preview {
+                bytes += 256 + Self.textBytes(of: preview)
+            }
+            if bytes + people.count * Self.profileBytes > Self.pageBytesMaximum, count > 0 { break }
+            var head = ConversationHead(row, last: last)
+            if let settings = found.settings[row.chat] { head.apply(settings, to: row) }
+            if let sender = plain?.from { people[sender] = true }
+            Self.notePeople(in: head, &people)
+            head.write(into: &rows, plainLast: plain)
+            count += 1
+        }
+        let next = cursor(after: count, of: found)
+        var page = ConversationPage(
+            chats: [], cursor: next.encoded(), isDone: next.unfinished == nil)
+        // Later pages are of the same moment as the first one.
+        if !isContinued { page.changes = found.updates.compactMap(UserChange.init) }
+        (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
+        if found.accountVersion > 0 { page.accountVersion = found.accountVersion }
+        return (Page(rows: rows.take(), rest: page), people.sortedKeys())
+    }
+
+    private static func notePeople(
+        in row: ConversationHead, _ people: inout HashTable<UserID, Bool>
+    ) {
+        if let sender = row.settings.requestedBy { people[sender] = true }
+        if let sender = row.lastMessage?.from { people[sender] = true }
+        if case .message(let preview) = row.preview { people[preview.from] = true }
+        for user in row.users { people[user] = true }
+        guard let last = row.last else { return }
+        people[last.from] = true
+        for user in last.users.prefix(4) { people[user] = true }
+    }
+
+    /// About what an entry's text adds to a row.
+    private static func textBytes(of entry: ChatEntry) -> Int {
+        for case .settings(let settings) in entry.details { return weight(of: settings) }
+        return min(entry.body?.text.count ?? 0, EntryFrame.wholeBytesMaximum)
+    }
+
+    /// A chat's `data` counts four times: two of its bytes can be a JSON value, and the Swift
+    /// library parses only `JSONValue.valuesMaximum` of them in one page.
+    private static func weight(of settings: GroupSettings?) -> Int {
+        4 * (settings?.data?.json.count ?? 0)
+    }
+
+    /// The cursor for the next page, or for the next list if there is none.
+    ///
+    /// - Parameter count: how many of the chats that were found are used.
+    func cursor(after count: Int, of found: ListedChats) -> SyncCursor {
+        var groups = cursor.unfinished?.groups ?? cursor.raised(by: found)
+        if !found.missing.isEmpty {
+            // The next list begins where this one did, for the chats that are left out. That is
+            // before the cursor if this one had to repeat unchanged rows.
+            groups = groups.compactMap { position in
+                guard let part = found.missing.first(where: { $0.group == position.group }) else {
+                    return position
+                }
+                return cursor.groups.first { $0.group == part.group }.map {
+                    SyncCursor.GroupPosition(
+                        group: $0.group, index: part.index, timeline: $0.timeline)
+                }
+            }
+        }
+        let stream = cursor.unfinished?.stream ?? found.stream
+        let isDone = found.isDone && count == found.heads.count
+        guard !isDone, count > 0 else { return SyncCursor(groups: groups, stream: stream) }
+        let last = found.heads[count - 1].place
+        var next = cursor
+        next.unfinished = SyncCursor.Unfinished(
+            groups: groups, stream: stream, time: last.time, chat: last.chat)
+        return next
+    }
+}
+
+extension SyncCursor {
+    public var headsPositions: [HeadsPosition] {
+        groups.map { HeadsPosition(group: $0.group, index: $0.index, timeline: $0.timeline) }
+    }
+
+    /// The cursor's positions and the new ones. The higher one counts for each group. A position of
+    /// another timeline stays, so that it leads to a `reset`. Groups that have ended drop out.
+    public func raised(by found: ListedChats) -> [GroupPosition] {
+        var merged: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
+        for next in headsPositions + found.positions where !found.ended.contains(next.group) {
+            let known = merged[next.group] ?? next
+            merged[next.group] = known.timeline == next.timeline ? max(known, next) : known
+        }
+        return merged.values.map {
+            GroupPosition(group: $0.group, index: $0.index, timeline: $0.timeline)
+        }
+    }
+}

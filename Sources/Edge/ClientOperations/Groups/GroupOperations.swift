@@ -1,0 +1,245 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import MembershipWire
+import MessageWire
+import Settings
+
+extension OperationTable {
+    static let groupOperations: [any Operation.Type] = [
+        EditGroup.self, CreateInvite.self, ListInvites.self, ShowInvite.self, JoinGroup.self,
+        RevokeInvite.self, ListBans.self, LiftBan.self,
+    ]
+}
+
+struct EditGroup: Operation {
+    static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "editGroup", query: ["time?": .importTime], body: .groupEditRequest,
+        answers: [200: .object("GroupEditAnswer", ["seq": .number, "expire_s?": .expireSeconds])])
+    private let command: GroupCommand
+    private let expireSeconds: UInt32?
+    private var claims: AttachmentClaims
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let chat: ChatID = try request.id()
+        var edit = try request.body(GroupEditRequest.self).edit
+        edit.title = edit.title?.asShownName
+        expireSeconds = edit.settings.expireSeconds
+        if expireSeconds != nil { try request.requireThirdFormat(field: "expire_s") }
+        try request.check(edit.settings.data, needing: .members)
+        command = request.groupCommand(.edit(edit), in: chat, at: try request.importTime())
+        claims = AttachmentClaims(edit.settings.avatar, for: .groupPicture(chat), by: request.user)
+    }
+
+    func start() -> Step { claims.start() ?? .ask(.decide(.group(command))) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        guard claims.isDone else { return claims.next(answer) ?? start() }
+        guard case .membership(.settled(_, _, let seq, _)) = answer else { return nil }
+        var body = GroupEditAnswer(seq: seq)
+        body.expireSeconds = expireSeconds
+        return .end(.body(status: 200, body.encoded()))
+    }
+}
+
+struct CreateInvite: Operation {
+    static let endpoint = Endpoint("POST /v1/chats/{id}/invites", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "createInvite", headers: ["Idempotency-Key?": .idempotencyKey],
+        body: .object("InviteRequest", ["uses?": .number(from: 1), "expires?": .time]),
+        answers: [201: .inviteAnswer], errors: [.clientIDConflict])
+    private let user: UserID
+    private let chat: ChatID
+    private let terms: InviteTerms
+    private let key: Bytes
+    private let isByKey: Bool
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.refuseIfConfined()
+        user = request.user
+        chat = try request.id()
+        let body = try request.body(InviteRequest.self)
+        terms = InviteTerms(uses: body.uses, expires: body.expires)
+        key = request.idempotencyKey
+        isByKey = request.managesChats(with: .members)
+    }
+
+    func start() -> Step { .makeSecret }
+
+    func next(_ secret: InviteSecret) -> Step? {
+        let change = GroupCommand.Change.createInvite(
+            Invite(secret: secret, terms: terms), key: key)
+        var command = GroupCommand(change, in: chat, by: user)
+        command.isByKey = isByKey
+        return .ask(.decide(.group(command)))
+    }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.invited(let secret)) = answer else { return nil }
+        let code = InviteCode(chat: chat, secret: secret).text
+        return .end(.body(status: 201, InviteAnswer(code: code).encoded()))
+    }
+}
+
+struct ListInvites: Operation {
+    // The codes let anybody join, so a key needs more than `read`.
+    static let endpoint = Endpoint("GET /v1/chats/{id}/invites", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "listInvites", answers: [200: .object("InvitesAnswer", ["invites": .list(.inviteAnswer)])])
+    private var query: InviteQuery
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        try request.refuseIfConfined()
+        query = InviteQuery(
+            chat: try request.id(), user: request.user, secret: nil, time: request.time)
+        query.isByKey = request.managesChats(with: .members)
+    }
+
+    func start() -> Step { .ask(.lookUp(.invites(query))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .found(.invites(let found)) = answer else { return nil }
+        let invites = found.map { invite in
+            InviteAnswer(
+                code: InviteCode(chat: query.chat, secret: invite.secret).text,
+                uses: invite.terms.uses, expires: invite.terms.expires)
+        }
+        return .end(.body(status: 200, InvitesAnswer(invites: invites).encoded()))
+    }
+}
+
+struct ShowInvite: Operation {
+    static let endpoint = Endpoint("GET /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "showInvite",
+        answers: [
+            200: .object(
+                "InvitedGroupAnswer",
+                ["chat": .id, "title?": .text, "avatar?": .text, "members_count": .number])
+        ])
+    private let query: InviteQuery
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let code = try InviteCode(request.ids[0])
+        query = InviteQuery(
+            chat: code.chat, user: request.user, secret: code.secret, time: request.time)
+    }
+
+    func start() -> Step { .ask(.lookUp(.invites(query))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .found(.preview(let group)) = answer else { return answer.unknownInvite }
+        let shown = InvitedGroupAnswer(
+            chat: query.chat, title: group.title.isEmpty ? nil : group.title,
+            avatar: group.avatar.isEmpty ? nil : group.avatar,
+            membersCount: UInt64(group.membersCount))
+        return .end(.body(status: 200, shown.encoded()))
+    }
+}
+
+struct JoinGroup: Operation {
+    static let endpoint = Endpoint("POST /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let contract = Contract("joinGroup", answers: [200: .conversationAnswer])
+    private let command: GroupCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let code = try InviteCode(request.ids[0])
+        command = GroupCommand(.join(code.secret), in: code.chat, by: request.user)
+    }
+
+    func start() -> Step { .ask(.decide(.group(command))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.settled(let chat, _, let seq, _)) = answer else {
+            return answer.unknownInvite
+        }
+        return .end(.body(status: 200, ConversationAnswer(chat: chat, seq: seq).encoded()))
+    }
+}
+
+struct RevokeInvite: Operation {
+    static let endpoint = Endpoint("DELETE /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let contract = Contract("revokeInvite", answers: [204: .nothing])
+    private let command: GroupCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let code = try InviteCode(request.ids[0])
+        command = request.groupCommand(.revokeInvite(code.secret), in: code.chat)
+    }
+
+    func start() -> Step { .ask(.decide(.group(command))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.recorded) = answer else { return answer.unknownInvite }
+        return .end(.noContent)
+    }
+}
+
+struct ListBans: Operation {
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/bans", .user, onBehalf: .needs(.members), since: .third)
+    static let contract = Contract(
+        "listBans",
+        answers: [
+            200: .object(
+                "BansAnswer",
+                [
+                    "bans": .list(.object("Ban", ["user": .id, "time": .time])),
+                    "people": .list(.userProfile),
+                ])
+        ])
+    private static let peopleMaximum = 1_000
+    private let query: PrivacyQuery
+    private let viewer: Viewer
+    /// While its people are looked up.
+    private var list: BansAnswer?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let chat: ChatID = try request.id()
+        let isByKey = request.managesChats(with: .read) || request.managesChats(with: .members)
+        query = isByKey ? .bansForKey(of: chat) : .bans(of: chat, for: request.user)
+        viewer = request.viewer
+    }
+
+    func start() -> Step { .ask(.lookUp(.privacy(query))) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if var list {
+            list.people = answer.people
+            return .end(.body(status: 200, list.encoded()))
+        }
+        guard case .found(.bans(let found)) = answer else { return nil }
+        let bans = found.all.map(BansAnswer.Ban.init(user:time:)).sorted { $0.time > $1.time }
+        list = BansAnswer(bans: bans)
+        // An admin can ban any id, so that must not show him a profile which he cannot find.
+        let named = ProfileQuery.people(bans.prefix(Self.peopleMaximum).map(\.user))
+        return .ask(.lookUp(.privacy(.profiles(named, for: viewer))))
+    }
+}
+
+struct LiftBan: Operation {
+    static let endpoint = Endpoint(
+        "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members), since: .third)
+    static let contract = Contract("liftBan", answers: [204: .nothing])
+    private let command: GroupCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        command = request.groupCommand(.unban(try request.id(1)), in: try request.id(0))
+    }
+
+    func start() -> Step { .ask(.decide(.group(command))) }
+    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+}
+
+extension ClusterResponse {
+    fileprivate var unknownInvite: Step? {
+        switch self {
+        case .membership(.refused(.notFound)), .found(.refused(.notFound)):
+            .end(.refused(InviteCode.unknown))
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,24 @@
+import Base
+import ChatSchema
+import ChatWire
+import Settings
+
+/// What a log-in screen can offer.
+struct ShowLogIns: Operation {
+    static let endpoint = Endpoint("GET /v1/logins", .anyone, onBehalf: .never, since: .third)
+    static let contract = Contract(
+        "showLogIns",
+        answers: [
+            200: .object(
+                "LogInsAnswer",
+                [
+                    "registration": .flag, "password_reset": .flag, "email_confirmation?": .flag,
+                    "strict?": .flag, "reach?": .choice(AccountReach.self),
+                    "providers": .list(.provider),
+                ])
+        ])
+
+    init(_ request: OperationRequest) {}
+
+    func start() -> Step { .showLogIns }
+}

@@ -1,0 +1,123 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import MembershipWire
+import MessageWire
+import Settings
+
+struct SearchMessages: Operation {
+    static let endpoint = Endpoint("GET /v1/search", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "searchMessages",
+        query: [
+            "q": .text(bytes: 1...Search.bytesMaximum), "chat?": .reference, "cursor?": .cursor,
+            "limit?": .limit,
+        ],
+        answers: [
+            200: .object(
+                "SearchAnswer",
+                [
+                    "entries": .list(.entry), "people": .list(.userProfile), "cursor?": .cursor,
+                    "done": .flag,
+                ])
+        ])
+    /// So many previews fit a page.
+    private static let hitsMaximum = 30
+    /// Up to so many message groups, most users have chats in all of them. A search then asks all,
+    /// and needs the user's chat list only if it has hits.
+    private static let fewGroupsMaximum = 8
+    private static let invalidWords = ErrorReport.invalidField(
+        "q", "must have 1 to \(Search.wordsMaximum) words and \(Search.bytesMaximum) bytes at most")
+
+    private let search: Search
+    private let reader: ChatReader
+    private let hasFewGroups: Bool
+    /// The user's cleared chats, once the chat list has been looked up.
+    private var cleared: [ClearedChat]?
+    /// While the user's settings are looked up.
+    private var found: SearchPage?
+    /// While its people are looked up.
+    private var page: SearchAnswer?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let query = request.query
+        guard let words = try query.value(of: "q"), words.count <= Search.bytesMaximum else {
+            throw Self.invalidWords
+        }
+        reader = request.chatReader
+        hasFewGroups = request.messageGroupsCount <= Self.fewGroupsMaximum
+        search = Search(
+            user: request.user, words: words,
+            chat: try query.number("chat").map(ChatID.init(rawValue:)),
+            before: try EntryPlace(cursorIn: query, of: "a search"),
+            limit: UInt16(min(try Page.clamped(try query.number("limit")), Self.hitsMaximum)))
+    }
+
+    func start() -> Step {
+        if let chat = search.chat { return reader.ask(.search(search), about: chat) }
+        return hasFewGroups
+            ? askGroups(of: PartitionID.everyPartition) : .ask(.lookUp(.chatList(of: search.user)))
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if var page {
+            page.people = answer.people
+            return .end(.body(status: 200, page.encoded()))
+        }
+        switch answer {
+        case .page(.refused(.invalidField)): return .end(.refused(Self.invalidWords))
+        case .page(.found(let found)):
+            guard !found.hits.isEmpty else { return show(found) }
+            self.found = found
+            if let cleared { return showHits(after: cleared.through) }
+            let all = MembershipQuery.chatList(of: search.user)
+            return .ask(.lookUp(search.chat.map { .settings(of: search.user, $0) } ?? all))
+        case .found(.settings(let settings)): return showHits { _ in settings.hiddenThrough }
+        case .found(.chatList(let list)):
+            let cleared = list.cleared
+            self.cleared = cleared
+            return found == nil ? askGroups(of: list.partitions) : showHits(after: cleared.through)
+        default: return nil
+        }
+    }
+
+    private func askGroups(of partitions: [PartitionID]) -> Step {
+        .ask(.merged(.search(search), partitions: [partitions]))
+    }
+
+    /// Leaves out the hits that the user has cleared.
+    private mutating func showHits(after cleared: (ChatID) -> SequenceNumber) -> Step? {
+        guard var found = found.take() else { return nil }
+        found.hits.removeAll { $0.entry.seq <= cleared($0.chat) }
+        return show(found)
+    }
+
+    private mutating func show(_ found: SearchPage) -> Step {
+        let hits = found.hits.prefix(Int(search.limit))
+        let reached = hits.count < found.hits.count ? hits.last?.place : found.reached
+        let page = SearchAnswer(
+            entries: hits.map { EntryFrame(listing: $0.entry, chat: $0.chat) },
+            cursor: reached?.cursor)
+        guard !hits.isEmpty else { return .end(.body(status: 200, page.encoded())) }
+        self.page = page
+        return .ask(.lookUp(.people(Set(hits.map(\.entry.from)).sorted(), for: search.user)))
+    }
+}
+
+extension EntryPlace {
+    var cursor: String { Base64URL.encode(encoded()) }
+
+    /// Nil for the first page.
+    ///
+    /// - Parameter list: for the words of a refusal.
+    init?(cursorIn query: Query, of list: String) throws(ErrorReport) {
+        guard let cursor = try query.value(of: "cursor")?.text, !cursor.isEmpty else { return nil }
+        do throws(DecodeFailure) {
+            try self.init(decoding: Base64URL.decode(cursor) ?? Bytes())
+        } catch {
+            throw .invalidField("cursor", "is not that of \(list)")
+        }
+    }
+}

@@ -1,0 +1,164 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import MembershipWire
+import MessageWire
+
+extension OperationTable {
+    static let ownDataOperations: [any Operation.Type] = [
+        PutSettings.self, ListValues.self, ShowValue.self, PutValue.self, RemoveValue.self,
+    ]
+}
+
+/// Changes how the user sees a chat.
+struct PutSettings: Operation {
+    static let endpoint = Endpoint("PUT /v1/chats/{id}/settings", .user, onBehalf: .needs(.write))
+    static let contract = Contract("putSettings", body: .settingsRequest, answers: [204: .nothing])
+    private let user: UserID
+    private let chat: ChatID
+    private let time: WallTime
+    private var change = ChatSettingsChange()
+    /// A muting hides whether the chat has returned from the archive, so that is settled first.
+    private let needsAccount: Bool
+    /// The settings by which the chat may have returned.
+    private var before: ChatSettings?
+    private var isReadingRow = false
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let body = try request.body(SettingsRequest.self)
+        (user, chat, time) = (request.user, try request.id(), request.time)
+        change.mutedUntil = body.mutedUntil
+        change.notifiesMentionsOnly = body.notifiesMentionsOnly
+        change.isPinned = body.isPinned
+        change.isArchived = body.isArchived
+        change.hiddenThrough = body.hiddenThrough
+        needsAccount = request.format >= .fifth && body.mutedUntil != nil && body.isArchived == nil
+        if request.format >= .fifth, body.isArchived == true, body.isArchivedUntilMessage {
+            change.archivedAt = ActivityPoint(time: time)
+        }
+    }
+
+    static func unavailableFields(for request: OperationRequest) -> [String] {
+        let flag = request.body["until_message"]?.bool
+        guard let archives = request.body["archived"]?.bool, let flag else {
+            return ["until_message"]
+        }
+        return !flag || archives && request.format >= .fifth ? [] : ["until_message"]
+    }
+
+    mutating func start() -> Step {
+        if change.archivedAt != nil { return readRow(blocking: []) }
+        return needsAccount ? .ask(.lookUp(.chatList(of: user))) : store()
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if exchange(&isReadingRow, with: false) {
+            // Settings can also change while the chat's group is unavailable.
+            if let row = answer.row { note(row) }
+            return store()
+        }
+        guard case .found(.chatList(let account)) = answer else { return answer.recorded }
+        var own = account.settings(of: chat)
+        own.mutedUntil = min(own.mutedUntil, change.mutedUntil ?? own.mutedUntil)
+        before = own
+        return own.returnsAfter(at: time) == nil ? store() : readRow(blocking: account.blocked)
+    }
+
+    private mutating func readRow(blocking blocked: [UserID]) -> Step {
+        isReadingRow = true
+        return .ask(.row(of: chat, for: user, blocking: blocked))
+    }
+
+    private mutating func note(_ row: ChatHead) {
+        change.returnedAt = before?.returnPoint(in: row, at: time)
+        // `active` is a time of the chat's log, whose clock may differ from this node's.
+        if change.archivedAt != nil, let last = row.last {
+            change.archivedAt = ActivityPoint(time: last.time, seq: row.head)
+        }
+    }
+
+    private func store() -> Step {
+        .ask(.decide(.account(AccountCommand(user, .setChat(chat, change)))))
+    }
+}
+
+struct ListValues: Operation {
+    static let endpoint = Endpoint("GET /v1/users/me/data", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listValues", answers: [200: .object("ValuesAnswer", ["data": .list(.valueAnswer)])])
+    private let user: UserID
+    init(_ request: OperationRequest) { user = request.user }
+    func start() -> Step { .ask(.lookUp(.data(of: user, key: nil))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .found(.data(let values)) = answer else { return nil }
+        let list = ValuesAnswer(
+            data: values.map { ValueAnswer(key: $0.key, version: $0.version) })
+        return .end(.body(status: 200, list.encoded()))
+    }
+}
+
+struct ShowValue: Operation {
+    static let endpoint = Endpoint("GET /v1/users/me/data/{key}", .user, onBehalf: .needs(.read))
+    static let contract = Contract("showValue", answers: [200: .valueAnswer])
+    private let user: UserID
+    private let key: String
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        user = request.user
+        key = try request.key()
+    }
+
+    func start() -> Step { .ask(.lookUp(.data(of: user, key: key))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        switch answer {
+        case .found(.data(let values)):
+            values.first.map { value in
+                let body = ValueAnswer(value: value.value, version: value.version)
+                return .end(.body(status: 200, body.encoded()))
+            }
+        case .found(.refused(.notFound)):
+            .end(.refused(ErrorReport(.notFound, "there is no value with this key")))
+        default: nil
+        }
+    }
+}
+
+struct PutValue: Operation {
+    static let endpoint = Endpoint("PUT /v1/users/me/data/{key}", .user, onBehalf: .needs(.users))
+    static let contract = Contract(
+        "putValue", body: .object("ValueRequest", ["value": .anyJSON, "version?": .number]),
+        answers: [200: .valueAnswer], errors: [.versionConflict])
+    private let command: AccountCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let body = try request.body(ValueRequest.self)
+        let change = AccountCommand.Change.setData(
+            key: try request.key(), value: body.value.encoded(), version: body.version)
+        command = AccountCommand(request.user, change)
+    }
+
+    func start() -> Step { .ask(.decide(.account(command))) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .membership(.stored(let version)) = answer else { return nil }
+        return .end(.body(status: 200, ValueAnswer(version: version).encoded()))
+    }
+}
+
+struct RemoveValue: Operation {
+    static let endpoint = Endpoint(
+        "DELETE /v1/users/me/data/{key}", .user, onBehalf: .needs(.users))
+    static let contract = Contract("removeValue", answers: [204: .nothing])
+    private let command: AccountCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        command = AccountCommand(request.user, .removeData(key: try request.key()))
+    }
+
+    func start() -> Step { .ask(.decide(.account(command))) }
+    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+}

@@ -1,0 +1,31 @@
+public import Base
+public import Credentials
+public import MembershipWire
+
+/// The user and the device that a token names.
+public struct Identity: Hashable, Sendable {
+    public let user: UserID
+    public let device: DeviceID
+    /// Tells the log-ins of a device apart.
+    public var generation: UInt32
+    /// Of the token; nil for a server key.
+    public var epoch: TokenEpoch?
+
+    public init(user: UserID, device: DeviceID, generation: UInt32 = 0, epoch: TokenEpoch? = nil) {
+        (self.user, self.device, self.generation, self.epoch) = (user, device, generation, epoch)
+    }
+
+    public var logIn: LogInID { LogInID(device: device, generation: generation) }
+
+    /// For operations that are open to anyone.
+    public static let nobody = Identity(user: UserID(0), device: DeviceID(0))
+}
+
+extension Identity {
+    public init(_ token: AccessToken) {
+        self.init(user: token.user, device: token.device, generation: token.generation)
+        epoch = token.epoch
+    }
+
+    public init(_ key: ServerKey) { self.init(user: key.bot, device: key.id) }
+}
