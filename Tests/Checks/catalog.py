@@ -188,6 +188,8 @@ def fault_parts() -> Iterator[Part]:
     yield Part("chaos", "each plan that chaos can run", chaos_units(), is_listed_by_release=True)
     domains = "python3 -B Tests/Nodes/lose_domains.py"
     yield long("domains", "the loss of each node, host and zone", domains)
+    hosts = "python3 -B Tests/Nodes/lose_hosts.py"
+    yield long("hosts", "twelve nodes lose each of three hosts for over the grace time", hosts)
     disks = {
         "all": "need_root; " + real_nodes("full_disks.py"),
         "outage": "need_root; " + real_nodes("long_outage.py"),

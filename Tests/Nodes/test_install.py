@@ -112,10 +112,24 @@ class InstallTests(unittest.TestCase):
         self.assertEqual(shown["stopSeconds"], 230)
         self.assertGreater(int(re.search(r"TimeoutStopSec=(\d+)", UNIT.read_text())[1]), 230)
 
+    def test_the_nodes_of_a_machine_get_their_ports_and_share_the_rate_of_merges(self):
+        said = self.call(*"clusterctl cluster create tea a@x,b@y,c@z --nodes-per-machine 2".split())
+        self.assertRegex(said, r"on b: +systemctl enable --now rookery@2 rookery@5\n")
+        command = "clusterctl config show --json --config tea/cluster.json5"
+        shown = json.loads(self.call(*command.split()))
+        self.assertEqual([node["host"] for node in shown["nodes"]], [*"abcabc"])
+        self.assertEqual([node["clientPort"] for node in shown["nodes"]], [8081] * 3 + [8082] * 3)
+        file = (self.folder / "tea/cluster.json5").read_text()
+        self.assertIn("\n  shards: 12,", file)
+        self.assertIn(f"\n  history: {{ mergeBytesPerSecondMaximum: {20 << 20} }},", file)
+
     def test_a_wrong_cluster_leaves_no_files(self):
         for reason, *words in [
             ("a-z", "Tea", "a"), ("host", "tea", "a,,b"), ("host", "tea", 'a", zone: "b'),
             ("256 nodes", "tea", "a," * 256), ("shards", "tea", "a", "--shards", "0"),
+            ("1 to 64", "tea", "a", "--nodes-per-machine", "0"),
+            ("once", "tea", "a,a", "--nodes-per-machine", "2"),
+            ("256 nodes", "tea", "a,b,c,d,e", "--nodes-per-machine", "64"),
         ]:
             self.assertIn(reason, self.call("clusterctl", "cluster", "create", *words, status=2))
         self.assertEqual(os.listdir(self.folder), ["home"])

@@ -3,6 +3,7 @@
 import concurrent.futures
 import os
 import shutil
+import signal
 import unittest
 
 from harness.nodes import Cluster, User, attempts, free_ports, message
@@ -65,6 +66,31 @@ class NewMachines(unittest.TestCase):
         self.assertEqual((again["node"], again["outcome"]), (answers[0]["node"], "unchanged"))
         rows = cluster.order("node", "remove", "--zone", "b", "--wait", 60)
         self.assertEqual([row["state"] for row in rows], ["gone", "gone"])
+
+    def test_the_nodes_of_a_new_machine_start_with_the_common_file(self):
+        controller = {"stepMilliseconds": 100, "arcsPerStepMaximum": 16384}
+        cluster = self.enterContext(Cluster(1, shards=1, replicas=1, controller=controller))
+        self.enterContext(cluster.showing_its_log())
+        cluster.start()
+        # No other test has this address, so the ports after those of n1 are free there.
+        line = ["node", "add", "127.0.4.2", "--directory", cluster.folder, "--nodes-per-machine"]
+        self.assertEqual([answer["node"] for answer in cluster.order(*line, 1)], [2])
+        outcomes = [(answer["node"], answer["outcome"]) for answer in cluster.order(*line, 2)]
+        self.assertEqual(outcomes, [(2, "unchanged"), (3, "done")])
+        for node in [1, 2]:
+            cluster.start_node(node)
+        self.assertEqual(len(cluster.order("status", "--wait", 60)["nodes"]), 3)
+        cluster.await_line("n3.json5; nodes on this host: 2,")
+        self.assertEqual([answer["node"] for answer in cluster.order(*line, 2)], [2, 3])
+        self.assertIn("has 2 nodes already", cluster.run("clusterctl", *line, "1").stderr)
+
+        file = cluster.folder / "n3.json5"
+        file.write_text(file.read_text().replace("{", "{ gateway: { messagesPerSecond: 7 },", 1))
+        cluster.running[2].send_signal(signal.SIGHUP)
+        cluster.await_line("messagesPerSecond")
+        self.assertNotIn("has no node", cluster.log())
+        file.unlink()
+        cluster.await_line("cluster.json5 has no node 3")
 
 
 if __name__ == "__main__":

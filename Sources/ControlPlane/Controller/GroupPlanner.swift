@@ -18,7 +18,8 @@ struct GroupPlanner {
     /// The groups that are on their way to the assigned voters, and the others.
     private(set) var moving: [ReplicaGroupID] = []
     private var settled: [ReplicaGroupID] = []
-    /// The room that the replicas need which are on their way to each node.
+    /// The room that the replicas need which are on their way to each node's host. Its nodes may
+    /// share a disk, and then each of them reports the same room.
     private var incomingBytes = SortedMap<NodeID, Int>()
     let moves: ReplicaMoves
     private(set) var budget = MoveBudget()
@@ -40,7 +41,7 @@ struct GroupPlanner {
                 !voters.allSatisfy(assignment.voters.contains)
                 || targets.contains(where: watch.isPresent)
             if isMoving { moving.append(id) } else { settled.append(id) }
-            for node in targets {
+            for node in targets.flatMap({ Self.nodes(onHostOf: $0, in: picture, watch) }) {
                 incomingBytes[node, default: 0] += NodeSpace.bytesNeeded(for: picture.sizes[id])
             }
         }
@@ -51,6 +52,14 @@ struct GroupPlanner {
         }
         budget = makeBudget(beside: moving)
         repairBudget = makeBudget(beside: repairs)
+    }
+
+    /// Those that have reported their space, since only they can lack room.
+    private static func nodes(
+        onHostOf node: NodeID, in picture: DecodedTables, _ watch: NodeWatch
+    ) -> [NodeID] {
+        guard let host = watch.place(of: node)?.host else { return [node] }
+        return picture.spaces.keys.filter { watch.place(of: $0)?.host == host }
     }
 
     private func makeBudget(beside running: [ReplicaGroupID]) -> MoveBudget {

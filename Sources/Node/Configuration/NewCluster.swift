@@ -1,4 +1,5 @@
 import Base
+import Settings
 
 /// The configuration file of a new cluster on machines with the installed package.
 public struct NewCluster: Sendable {
@@ -14,13 +15,14 @@ public struct NewCluster: Sendable {
     public let configuration: ClusterConfiguration
     private let bytes: [UInt8]
 
-    /// - Parameter hosts: one for each node, as `HOST` or `HOST@ZONE`. Nodes of the same host get
-    ///   consecutive ports.
+    /// - Parameters:
+    ///   - hosts: as `HOST` or `HOST@ZONE`. Nodes of the same host get consecutive ports.
+    ///   - nodesPerHost: at least 1. The ids go round the hosts, so n1 to n3 are on different ones.
     public init(
-        name: String, hosts: [String], shardsCount: Int, folder: String
+        name: String, hosts: [String], nodesPerHost: Int = 1, shardsCount: Int, folder: String
     ) throws(ConfigurationFailure) {
         file = Path.join(folder, Self.fileName)
-        let places = try Self.places(hosts, file: file)
+        let places = try Self.places((0..<nodesPerHost).flatMap { _ in hosts }, file: file)
         let nodes = places.enumerated().map { index, place in
             let step = places[..<index].count { $0.host == place.host }
             let host = Self.quoted(place.host)
@@ -43,7 +45,7 @@ public struct NewCluster: Sendable {
               // inside your private network.
               nodes: [
             \(nodes.joined(separator: "\n"))
-              ],
+              ],\(Self.mergeRate(sharedBy: nodesPerHost))
               gateway: { connectionsMaximum: \(Self.connectionsMaximum) },
               // strict: stronger passwords, and users prove who they are before risky changes.
               accounts: { strict: true },
@@ -65,6 +67,17 @@ public struct NewCluster: Sendable {
         } catch {
             throw ConfigurationFailure(file: file, error.message)
         }
+    }
+
+    /// The rate stands in the file, so that an operator whose nodes have a disk each can remove it.
+    private static func mergeRate(sharedBy nodesCount: Int) -> String {
+        guard nodesCount > 1 else { return "" }
+        let rate = HistorySettings().mergeBytesPerSecondMaximum / nodesCount
+        return """
+
+              // The \(nodesCount) nodes of a machine share its disk, so they divide the default rate.
+              history: { mergeBytesPerSecondMaximum: \(rate) },
+            """
     }
 
     /// Refuses what would make `status` promise more than the machines can keep.

@@ -17,7 +17,15 @@ struct ChatNodeArguments {
     /// The node shall use the log that it holds back, or has left, under this number.
     var keptLog: UInt64?
     var servesEcho = false
-    var threads = ConnectionThreads.Options()
+    var threadsCount: Int?
+    var handsOverSingleWrites = false
+
+    func threads(for share: MachineShare) -> ConnectionThreads.Options {
+        var threads = ConnectionThreads.Options(for: share)
+        if let threadsCount { threads.count = threadsCount }
+        if handsOverSingleWrites { threads.writesMinimum = 1 }
+        return threads
+    }
 
     static func parse(_ arguments: [String]) -> Outcome {
         var config: String?
@@ -26,7 +34,8 @@ struct ChatNodeArguments {
         var term: Term?
         var keptLog: UInt64?
         var servesEcho = false
-        var threads = ConnectionThreads.Options()
+        var threadsCount: Int?
+        var handsOverSingleWrites = false
         var rest = arguments[...]
         while let argument = rest.popFirst() {
             switch argument {
@@ -34,7 +43,7 @@ struct ChatNodeArguments {
             case "--version": return .version
             case "--json": log.isJSON = true
             case "--test-echo": servesEcho = true
-            case "--test-hand-over": threads.writesMinimum = 1
+            case "--test-hand-over": handsOverSingleWrites = true
             case "--connection-threads":
                 let counts = ConnectionThreads.Options.counts
                 guard let count = rest.popFirst().flatMap({ Int($0) }), counts.contains(count)
@@ -42,7 +51,7 @@ struct ChatNodeArguments {
                     return .wrong(
                         "--connection-threads needs a number from 1 to \(counts.upperBound)")
                 }
-                threads.count = count
+                threadsCount = count
             case "--log-level":
                 guard let level = rest.popFirst().flatMap({ LogLevel(name: $0) }) else {
                     return .wrong("--log-level needs debug, info, warn or error")
@@ -75,6 +84,7 @@ struct ChatNodeArguments {
         return .run(
             ChatNodeArguments(
                 config: config, node: node, log: log, lostCoordinationTerm: term,
-                keptLog: keptLog, servesEcho: servesEcho, threads: threads))
+                keptLog: keptLog, servesEcho: servesEcho, threadsCount: threadsCount,
+                handsOverSingleWrites: handsOverSingleWrites))
     }
 }

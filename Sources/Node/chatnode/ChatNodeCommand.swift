@@ -16,7 +16,8 @@ enum ChatNodeCommand {
         Runs one node of the cluster that FILE describes, until SIGTERM.
 
           --config FILE      the cluster's configuration (reference.json5 explains all keys)
-          --node ID          the id of this node in that file
+          --node ID          the id of this node. If FILE does not name it, the node runs with
+                             the file nID.json5 beside FILE
           --json             print the log as JSON, one object a line
           --log-level LEVEL  leave out lines below debug, info, warn or error (default: info)
           --test-echo        for WebSocket test suites: /echo sends every message back
@@ -25,7 +26,8 @@ enum ChatNodeCommand {
 
           --connection-threads COUNT
                             so many threads write to clients, and as many compute TLS handshakes:
-                            1 to 64 (default: a quarter of the processors, at least 1)
+                            1 to 64 (default: a quarter of this node's processors, at least 1;
+                            the nodes of one host divide its processors)
           --recover-coordination TERM
                             go on from this node's replica of the coordination group alone, after
                             its majority was lost for good
@@ -69,13 +71,14 @@ enum ChatNodeCommand {
 
     private static func start(_ arguments: ChatNodeArguments) {
         var printer = ObservationPrinter(node: arguments.node, format: arguments.log)
-        let configuration: ClusterConfiguration
+        let file: NodeFile
         do {
             try ProcessRestart.restoreName()
-            configuration = try ClusterConfiguration.load(arguments.config)
+            file = try NodeFile(of: arguments.node, startingAt: arguments.config)
         } catch {
             refuse("\(error)", arguments)
         }
+        let configuration = file.configuration
         let certificateVersions = configuration.tls?.versions ?? []
         let files = StartFiles(of: configuration)
         guard files.failures.isEmpty else {
@@ -85,11 +88,16 @@ enum ChatNodeCommand {
         guard let node = configuration.node(arguments.node) else {
             let known = configuration.nodes.map(\.id.digits).joined(separator: ", ")
             let what =
-                "\(arguments.config) has no node \(arguments.node.digits): use --node with one of"
+                "\(file.path) has no node \(arguments.node.digits): use --node with one of"
                 + " \(known)"
             refuse(what, arguments)
         }
-        var settings = shellSettings(node, of: configuration, arguments)
+        let share = MachineShare(
+            nodesCount: file.nodesCount(on: node.host, startingAt: arguments.config))
+        printer.print(
+            ShellObservation.configurationRead(
+                path: file.path, nodesCount: share.nodesCount, processors: share.processorsCount))
+        var settings = shellSettings(node, of: configuration, share, arguments)
         settings.tls = files.hookLibrary
         settings.curl = files.checkLibrary
         settings.push = files.push
@@ -102,7 +110,7 @@ enum ChatNodeCommand {
         let shell: NodeShell
         do throws(ShellFailure) {
             shell = try NodeShell(
-                plan: plan(configuration, files.secrets, arguments), settings: settings,
+                plan: plan(configuration, files.secrets, share, arguments), settings: settings,
                 configuration: configuration, certificates: files.certificates,
                 inspection: inspection)
         } catch {
@@ -118,7 +126,7 @@ enum ChatNodeCommand {
     }
 
     private static func plan(
-        _ configuration: ClusterConfiguration, _ secrets: NodeSecrets,
+        _ configuration: ClusterConfiguration, _ secrets: NodeSecrets, _ share: MachineShare,
         _ arguments: ChatNodeArguments
     ) -> NodePlan {
         var plan = NodePlan(
@@ -127,7 +135,7 @@ enum ChatNodeCommand {
             groups: configuration.groups, ring: configuration.ring,
             partitions: configuration.partitions, secrets: secrets,
             settings: configuration.settings.node)
-        plan.settings.gateway.passwordWorkersCount = HashingWorkers.usualCount
+        plan.settings.gateway.passwordWorkersCount = HashingWorkers.count(for: share)
         plan.settings.gateway.servesEcho = arguments.servesEcho
         plan.lostCoordinationTerm = arguments.lostCoordinationTerm
         plan.keptLog = arguments.keptLog
@@ -139,7 +147,7 @@ enum ChatNodeCommand {
     }
 
     private static func shellSettings(
-        _ node: NodeConfiguration, of configuration: ClusterConfiguration,
+        _ node: NodeConfiguration, of configuration: ClusterConfiguration, _ share: MachineShare,
         _ arguments: ChatNodeArguments
     ) -> ShellSettings {
         let addresses: [(NodePort, SocketAddress)]
@@ -149,17 +157,19 @@ enum ChatNodeCommand {
         } catch {
             refuse("\(error)", arguments, as: .temporary)
         }
+        let threads = arguments.threads(for: share)
         return ShellSettings(
-            configurationFile: arguments.config, addresses: addresses,
+            node: node.id, configurationFile: arguments.config, addresses: addresses,
             dataDirectory: Folder(node.dataDirectory),
             passwordCost: configuration.settings.passwords.hashCost,
-            log: arguments.log, descriptors: descriptorBudget(configuration, arguments),
-            threads: arguments.threads)
+            log: arguments.log, descriptors: descriptorBudget(configuration, threads, arguments),
+            threads: threads, share: share)
     }
 
     /// Without enough descriptors the node rejects clients later: warn at once.
     private static func descriptorBudget(
-        _ configuration: ClusterConfiguration, _ arguments: ChatNodeArguments
+        _ configuration: ClusterConfiguration, _ threads: ConnectionThreads.Options,
+        _ arguments: ChatNodeArguments
     ) -> DescriptorBudget {
         let limit: Int
         do throws(SystemCallFailure) {
@@ -173,7 +183,7 @@ enum ChatNodeCommand {
             providersCount: configuration.settings.node.push.providers.count,
             issuersCount: configuration.settings.node.issuers.count,
             mailServersCount: configuration.settings.node.mail == nil ? 0 : 1,
-            mailboxesCount: arguments.threads.descriptorsCount)
+            mailboxesCount: threads.descriptorsCount)
         guard budget.clientsMaximum > 0 else {
             refuse(
                 "this process may open only \(limit) descriptors, which leaves none for clients:"

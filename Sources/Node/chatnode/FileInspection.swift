@@ -101,15 +101,16 @@ public struct FileInspection: Sendable {
     // MARK: The next start
 
     private mutating func findObstacles() -> [String] {
-        let next: ClusterConfiguration
+        let file: NodeFile
         do throws(ConfigurationFailure) {
-            next = try ClusterConfiguration.load(configurationFile)
+            file = try NodeFile(of: node.id, startingAt: configurationFile)
         } catch {
             return error.problems.map(\.description)
         }
+        let next = file.configuration
         let files = StartFiles(of: next)
-        paths = files.paths
-        var found = files.failures.map(\.text) + conflicts(with: next)
+        paths = [file.path] + files.paths
+        var found = files.failures.map(\.text) + conflicts(with: next).map { "\(file.path) \($0)" }
         if running.nodesCountMinimum > 1, !files.secrets.cluster.isEmpty,
             files.secrets.cluster != clusterSecret
         {
@@ -118,7 +119,7 @@ public struct FileInspection: Sendable {
                     + " nodes use: put that back, or stop all nodes before any starts")
         }
         guard let nextNode = next.node(node.id) else {
-            return found + ["\(configurationFile) has no node \(node.id.digits)"]
+            return found + ["\(file.path) has no node \(node.id.digits)"]
         }
         if let misfit = files.certificates?.misfit(
             for: nextNode, nodesCount: next.nodesCountMinimum)
@@ -141,7 +142,7 @@ public struct FileInspection: Sendable {
         if running.nodesCountMinimum > 1, running.requiresTLS(on: .peer), next.tls == nil {
             found.append("has no section tls, but the running nodes require TLS of their peers")
         }
-        return found.map { "\(configurationFile) \($0)" }
+        return found
     }
 
     /// The node listens on the old addresses, so only a change needs the resolver.

@@ -36,7 +36,8 @@ extension NodeShell {
 
     private func readMemoryLimit() {
         do throws(SystemCallFailure) {
-            vitals.memoryBytesMaximum = try ProcessUsage.memoryBytesMaximum()
+            vitals.memoryBytesMaximum = try settings.share.memoryBytesMaximum(
+                residentBytes: Int(vitals.residentBytes))
         } catch {
             printer.print(ShellObservation.usageUnreadable(error))
         }

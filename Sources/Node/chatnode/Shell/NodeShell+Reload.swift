@@ -19,13 +19,13 @@ extension NodeShell {
     /// other nodes are dialled, and the bucket's key. Everything else counts at the next start.
     func readConfigurationAgain() {
         bucketWorker?.tasks.post(.readKeyAgain)
-        let path = settings.configurationFile
-        let next: ClusterConfiguration
+        let file: NodeFile
         do throws(ConfigurationFailure) {
-            next = try ClusterConfiguration.load(path)
+            file = try NodeFile(of: settings.node, startingAt: settings.configurationFile)
         } catch {
             return printer.print(ShellObservation.reloadFailed(reason: "\(error)"))
         }
+        let (path, next) = (file.path, file.configuration)
         var current = configuration.settings
         current.node.gateway = next.settings.node.gateway
         let changed = SettingTable.changes(from: configuration.settings, to: current)

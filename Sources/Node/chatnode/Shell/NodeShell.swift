@@ -10,6 +10,8 @@ import SystemIO
 
 /// Where a node listens and stores its data.
 struct ShellSettings: Sendable {
+    var node: NodeID
+    /// As on the command line. The `NodeFile` may be another one.
     var configurationFile: String
     var addresses: [(NodePort, SocketAddress)]
     var dataDirectory: Folder
@@ -18,6 +20,7 @@ struct ShellSettings: Sendable {
     var log: ObservationPrinter.Format
     var descriptors: DescriptorBudget
     var threads: ConnectionThreads.Options
+    var share: MachineShare
     /// Nil unless a hook needs it.
     var tls: OpenSSL?
     /// Nil unless a hook checks messages.

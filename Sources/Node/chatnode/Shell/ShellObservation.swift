@@ -8,6 +8,8 @@ public enum ShellObservation: Loggable, Sendable {
     /// The process may open fewer descriptors than the configured number of connections needs.
     case descriptorsLimited(to: Int, needed: Int, connections: Int)
     case descriptorsFound(limit: Int, clients: Int)
+    /// `nodesCount` nodes share this host, and `processors` are this one's share.
+    case configurationRead(path: String, nodesCount: Int, processors: Int)
     /// The descriptors for connections of this kind are used up.
     case connectionRefused(NodePort, limit: Int)
     case acceptFailed(SystemCallFailure)
@@ -43,6 +45,11 @@ public enum ShellObservation: Loggable, Sendable {
                 "node.limited_descriptors",
                 "this process may open \(limit) descriptors, but connectionsMaximum \(connections)"
                     + " needs \(needed): raise the limit (ulimit -n, LimitNOFILE)", .count(limit))
+        case .configurationRead(let path, let nodesCount, let processors):
+            .info(
+                "node.read_configuration",
+                "read \(path); nodes on this host: \(nodesCount), processors for this one:"
+                    + " \(processors)", .count(nodesCount))
         case .descriptorsFound(let limit, let clients):
             .info(
                 "node.found_descriptor_limit",

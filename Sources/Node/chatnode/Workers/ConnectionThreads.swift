@@ -9,10 +9,14 @@ struct ConnectionThreads {
         static let counts = 1...64
 
         /// The number of threads that write, and also of those for handshakes.
-        var count = min(max(1, Processors.count / 4), counts.upperBound)
+        var count: Int
         /// The fewest writes that are worth a hand-over. It costs two wake-ups and a turn, which
         /// is about as much as five writes.
         var writesMinimum = 32
+
+        init(for share: MachineShare) {
+            count = min(max(1, share.processorsCount / 4), Self.counts.upperBound)
+        }
 
         /// Each thread has a mailbox.
         var descriptorsCount: Int { 2 * count }

@@ -11,7 +11,7 @@ struct HashingWorkers {
 
     /// Half of the processors, so that a flood of log-ins leaves the rest to messages. At most 8,
     /// since each hash takes 16 MiB at the default cost.
-    static var usualCount: Int { min(max(1, Processors.count / 2), 8) }
+    static func count(for share: MachineShare) -> Int { min(max(1, share.processorsCount / 2), 8) }
 
     init(
         count: Int, hasher: PasswordHasher, results: Mailbox<ShellMessage>

@@ -66,6 +66,11 @@ public enum Launcher: Hashable, Sendable {
             || seen.stateDirectory == NewCluster.installedStateDirectory
     }
 
+    /// The command that starts installed nodes, now and after each boot.
+    static func enabling(_ nodes: [NodeID]) -> String {
+        "systemctl enable --now " + nodes.map { "rookery@\($0.digits)" }.joined(separator: " ")
+    }
+
     /// A first step for a problem of `node`; nil if it does not depend on the launcher.
     public func command(for code: ProblemCode, on node: NodeID) -> String? {
         let installedFile = "\(NewCluster.installedFolder)/\(NewCluster.fileName)"

@@ -7,10 +7,11 @@ struct ClusterCreateCommand: Command {
         path: ["cluster", "create"], summary: "Writes the files of a new cluster.",
         operands: [
             .init("NAME", help: "the cluster's name, of a-z, 0-9 and \"-\""),
-            .init("HOSTS", help: "a name or address for each node: 10.0.0.1,10.0.0.2,10.0.0.3"),
+            .init("HOSTS", help: "a name or address for each machine: 10.0.0.1,10.0.0.2,10.0.0.3"),
         ],
         options: [
             .init("--directory", "DIR", help: "where (default: NAME)"),
+            .init(NodesPerMachine.flag, "N", help: "use one for every four cores (default: 1)"),
             .init("--shards", "N", help: "message groups (default: two for each node)"),
         ],
         details: """
@@ -26,17 +27,23 @@ struct ClusterCreateCommand: Command {
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         let name = arguments.operands[0]
         let hosts = arguments.operands[1].split(separator: ",", omittingEmptySubsequences: false)
-        guard hosts.count <= ClusterConfiguration.nodesMaximum else {
+        let nodesPerHost = try NodesPerMachine.count(in: arguments) ?? 1
+        guard nodesPerHost == 1 || Set(hosts).count == hosts.count else {
+            throw .usage("with \(NodesPerMachine.flag), name each machine once")
+        }
+        let nodesCount = hosts.count * nodesPerHost
+        guard nodesCount <= ClusterConfiguration.nodesMaximum else {
             throw .usage("a cluster has at most \(ClusterConfiguration.nodesMaximum) nodes")
         }
-        let shards = arguments.options["--shards"] ?? String(2 * hosts.count)
+        let shards = arguments.options["--shards"] ?? String(2 * nodesCount)
         guard let shardsCount = Int(shards) else {
             throw .usage("--shards \(shards): it must be a whole number")
         }
         folder = PathResolver.current.resolve(arguments.options["--directory"] ?? name)
         do throws(ConfigurationFailure) {
             cluster = try NewCluster(
-                name: name, hosts: hosts.map(String.init), shardsCount: shardsCount, folder: folder)
+                name: name, hosts: hosts.map(String.init), nodesPerHost: nodesPerHost,
+                shardsCount: shardsCount, folder: folder)
         } catch {
             throw .usage(error.problems[0].message)
         }
@@ -58,8 +65,10 @@ struct ClusterCreateCommand: Command {
     }
 
     private var text: String {
-        let starts = cluster.configuration.nodes.map {
-            ("  on \($0.host):", "systemctl enable --now rookery@\($0.id.digits)")
+        let nodes = cluster.configuration.nodes
+        var seen: Set<String> = []
+        let starts = nodes.map(\.host).filter { seen.insert($0).inserted }.map { host in
+            ("  on \(host):", Launcher.enabling(nodes.filter { $0.host == host }.map(\.id)))
         }
         return """
             Wrote \(NewCluster.fileName) and secrets to \(folder).

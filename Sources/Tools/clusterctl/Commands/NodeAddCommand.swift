@@ -13,6 +13,8 @@ struct NodeAddCommand: Command {
             .init(
                 "--ports", "PORTS",
                 help: "its peer, client and admin port (default: those of the first node)"),
+            .init(NodesPerMachine.flag, "N", help: "adds nodes until the machine has so many"),
+            .init("--directory", "DIR", help: "where their files go (default: here)"),
         ],
         details: """
             Save the output as the node's file, beside a copy of the secrets. It is the file of
@@ -21,13 +23,38 @@ struct NodeAddCommand: Command {
             If a node that is not gone has this host and peer port, nothing changes and the file is
             that node's. Any node can tell that, also without a quorum.
             JSON: {node, state, outcome, file}.
+            With --nodes-per-machine, the nodes get consecutive ports, and the command writes their
+            files, such as n7.json5. It replaces no file, and writes none for a node that its own
+            file names. JSON is then a list.
             """)
+
+    /// A node that the cluster has registered, with the text of its file.
+    private struct Newcomer {
+        let node: NodeConfiguration
+        let added: NodeAdded
+        let text: String
+
+        var json: JSONValue {
+            [
+                "node": .integer(Int64(added.node.rawValue)), "state": .text(added.state.rawValue),
+                "outcome": .text(added.outcome.rawValue), "file": .text(text),
+            ]
+        }
+
+        var summary: String {
+            added.outcome == .unchanged
+                ? "\(node.peerAddress) is \(node.id) already, which is \(added.state.rawValue)"
+                : "\(node.peerAddress) is \(node.id) now"
+        }
+    }
 
     private static let allAddresses = ["0.0.0.0", "::"]
 
     private let host: String
     private let zone: String?
     private let ports: [UInt16]?
+    private let nodesCount: Int?
+    private let folder: String
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
         (host, zone) = (arguments.operands[0], arguments.options["--zone"])
@@ -37,6 +64,11 @@ struct NodeAddCommand: Command {
         guard !Self.allAddresses.contains(host) else {
             throw .usage("\(host) is no address at which the other nodes can reach this one")
         }
+        nodesCount = try NodesPerMachine.count(in: arguments)
+        guard nodesCount != nil || arguments.options["--directory"] == nil else {
+            throw .usage("--directory needs \(NodesPerMachine.flag)")
+        }
+        folder = PathResolver.current.resolve(arguments.options["--directory"] ?? ".")
         ports = try arguments.options["--ports"].map { text throws(ControlFailure) in
             let parts = text.split(separator: ",", omittingEmptySubsequences: false)
             let ports = parts.compactMap { UInt16($0) }
@@ -50,15 +82,35 @@ struct NodeAddCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
+        guard nodesCount == nil || options.hasFile else {
+            throw .usage("\(NodesPerMachine.flag) needs a running node's file: give --config")
+        }
         let endpoints = try options.endpoints()
-        var node = newNode(beside: endpoints)
+        let nodes = try newNodes(beside: endpoints)
         let file: JoiningFile
         do throws(ConfigurationFailure) {
-            try JoiningFile.check(node)
+            for node in nodes { try JoiningFile.check(node) }
             file = try JoiningFile(like: options.hasFile ? options.config : nil)
         } catch {
             throw .usage(error.problems[0].message)
         }
+        var newcomers: [Newcomer] = []
+        for node in nodes {
+            let newcomer = try register(node, like: file, at: endpoints)
+            newcomers.append(newcomer)
+            console.writeError(try deliver(newcomer, endpoints))
+            for note in notes(on: newcomer.node, endpoints, hasFile: options.hasFile) {
+                console.writeError(note)
+            }
+        }
+        console.write(options.printsJSON ? json(of: newcomers) : text(of: newcomers))
+        return .good
+    }
+
+    private func register(
+        _ wanted: NodeConfiguration, like file: JoiningFile, at endpoints: AdminEndpoints
+    ) throws(ControlFailure) -> Newcomer {
+        var node = wanted
         let addition = NodeAddition(
             host: host, zone: node.zone, peerPort: node.peerPort, adminPort: node.adminPort)
         let added = try endpoints.order(AdminRoutes.addNode(addition))
@@ -69,16 +121,60 @@ struct NodeAddCommand: Command {
             if !known.roles.isEmpty { node.roles = known.roles }
         }
         let seeds = endpoints.allNodes.filter { $0.id != node.id }.map(\.peerAddress)
-        let text = file.text(for: node, seeds: seeds)
-        let json: JSONValue = [
-            "node": .integer(Int64(added.node.rawValue)), "state": .text(added.state.rawValue),
-            "outcome": .text(added.outcome.rawValue), "file": .text(text),
-        ]
-        console.write(options.printsJSON ? json.encoded().line : text)
-        for note in notes(on: node, added, endpoints, hasFile: options.hasFile) {
-            console.writeError(note)
+        return Newcomer(node: node, added: added, text: file.text(for: node, seeds: seeds))
+    }
+
+    /// Writes the node's file if the command does not print it. Returns a line about the node.
+    private func deliver(
+        _ newcomer: Newcomer, _ endpoints: AdminEndpoints
+    ) throws(ControlFailure) -> String {
+        let (id, summary) = (newcomer.node.id, newcomer.summary)
+        guard nodesCount != nil else {
+            let isNew = newcomer.added.outcome != .unchanged
+            return isNew ? "\(summary): start it with this file and --node \(id.digits)" : summary
         }
-        return .good
+        guard endpoints.configuration.node(id) == nil else { return summary }
+        do throws(ConfigurationFailure) {
+            let file = try NodeFile.create(newcomer.text, for: id, in: folder)
+            return "\(summary): \(file.isNew ? "wrote" : "kept") \(file.path)"
+        } catch {
+            throw .bad("\(summary), but \(error). Repeat the command with another --directory")
+        }
+    }
+
+    private func json(of newcomers: [Newcomer]) -> String {
+        (nodesCount == nil ? newcomers[0].json : .array(newcomers.map(\.json))).encoded().line
+    }
+
+    private func text(of newcomers: [Newcomer]) -> String {
+        guard nodesCount != nil else { return newcomers[0].text }
+        guard !newcomers.isEmpty else { return "\(host) has that many nodes already.\n" }
+        return """
+            Copy the new files to \(NewCluster.installedFolder) on \(host), beside \
+            \(NewCluster.fileName) and the secrets. Then:
+              \(Launcher.enabling(newcomers.map(\.node.id)))
+
+            """
+    }
+
+    /// All nodes that the command is about, also those that the machine has already.
+    private func newNodes(
+        beside endpoints: AdminEndpoints
+    ) throws(ControlFailure) -> [NodeConfiguration] {
+        var next = newNode(beside: endpoints)
+        guard let nodesCount else { return [next] }
+        let neighbours = endpoints.places.filter { $0.host == host }
+        if let known = neighbours.first?.zone {
+            guard zone ?? known == known else {
+                throw .usage("\(host) has nodes in another zone: leave out --zone")
+            }
+            next.zone = known
+        }
+        let present = endpoints.allNodes.filter { neighbours.map(\.id).contains($0.id) }
+        guard present.count <= nodesCount else {
+            throw .usage("\(host) has \(present.count) nodes already: see \"node remove\"")
+        }
+        return try next.repeated(until: nodesCount, beside: present)
     }
 
     /// The first node lends what all nodes usually share. The id is set later.
@@ -99,14 +195,9 @@ struct NodeAddCommand: Command {
     }
 
     private func notes(
-        on node: NodeConfiguration, _ added: NodeAdded, _ endpoints: AdminEndpoints, hasFile: Bool
+        on node: NodeConfiguration, _ endpoints: AdminEndpoints, hasFile: Bool
     ) -> [String] {
-        var notes = [
-            added.outcome == .unchanged
-                ? "\(node.peerAddress) is \(node.id) already, which is \(added.state.rawValue)"
-                : "\(node.peerAddress) is \(node.id) now: start it with this file and --node"
-                    + " \(node.id.digits)"
-        ]
+        var notes: [String] = []
         if !hasFile {
             notes.append(
                 "put these keys into a copy of a running node's file, in place of its nodes and shards"
@@ -122,6 +213,37 @@ struct NodeAddCommand: Command {
 }
 
 extension NodeConfiguration {
+    private var ports: [UInt16] { NodePort.allCases.compactMap { binding(of: $0)?.port } }
+
+    /// Copies of this node on the following ports, with which a machine has `count` nodes.
+    ///
+    /// A copy with the peer port of a present node stands for that node, so a repeated command
+    /// makes the same files. Other copies skip the ports that are taken.
+    fileprivate func repeated(
+        until count: Int, beside present: [NodeConfiguration]
+    ) throws(ControlFailure) -> [NodeConfiguration] {
+        var (copies, next) = ([NodeConfiguration](), self)
+        var (taken, missing) = (Set(present.flatMap(\.ports)), count - present.count)
+        while true {
+            if present.contains(where: { $0.peerPort == next.peerPort }) {
+                copies.append(next)
+            } else if missing == 0 {
+                return copies
+            } else if taken.isDisjoint(with: next.ports) {
+                copies.append(next)
+                taken.formUnion(next.ports)
+                missing -= 1
+            }
+            guard !next.ports.contains(.max) else {
+                throw .usage("the ports of \(count) nodes would reach 65535: give lower --ports")
+            }
+            next.peerPort += 1
+            next.clientPort += 1
+            next.adminPort += 1
+            next.coordinationPort? += 1
+        }
+    }
+
     /// Whether clients use another URL than its host and port would give.
     fileprivate var isBehindProxy: Bool {
         var direct = self

@@ -46,6 +46,8 @@ struct PlanCommand: Command {
         var facts = [
             ("users", "\(users), \(count(plan.connections)) of them connected"),
             ("messages", "\(daily) a day, \(count(plan.messagesPerSecond)) a second at the peak"),
+            ("connects", "\(count(plan.connectsPerSecond)) a second at the peak, each with a sync"),
+            ("notified", "\(count(plan.notificationsPerSecond)) times a second at the peak"),
             ("texts alone", "\(size(plan.textBytesPerDay)) a day, \(size(plan.textBytes)) in all"),
         ]
         if plan.filesPerDay > 0 {
@@ -58,12 +60,11 @@ struct PlanCommand: Command {
 
     private var needs: String {
         let reasons = CapacityPlan.Limit.allCases.map { "\($0) \(count(plan.nodes(for: $0)))" }
-        let (cores, memory) = (plan.load[.machineCores], plan.load[.machineGibibytes])
         let groups = plan.membershipGroups == 1 ? "group" : "groups"
         return Table.facts([
             ("nodes", "\(count(plan.nodes)) (for \(reasons.joined(separator: ", ")))"),
             ("limit", plan.limit.rawValue),
-            ("machines", "\(count(plan.machines)) with \(count(cores)) cores, \(count(memory))GiB"),
+            ("machines", machines),
             ("shards", count(plan.messageGroups)),
             ("accounts", "\(count(plan.membershipGroups)) membership \(groups)"),
             ("memory", shared(plan.memoryBytes)),
@@ -72,7 +73,25 @@ struct PlanCommand: Command {
             ("bandwidth", "\(size(plan.networkBytesPerSecond)) a second at the peak"),
             ("busy cores", "\(count(plan.busyCores)) at the peak"),
             ("overhead", overhead),
+            ("new disk", "up to \(Quantity.seconds(plan.replacementSeconds)) to refill one node"),
+            ("backups", "\(size(plan.backupBytesPerSecond)) a second, day and night"),
         ]).text
+    }
+
+    private var machines: String {
+        let (cores, memory) = (plan.load[.machineCores], plan.load[.machineGibibytes])
+        let nodes =
+            plan.nodesPerMachine > 1 ? ", up to \(count(plan.nodesPerMachine)) nodes each" : ""
+        return "\(count(plan.machines)) with \(count(cores)) cores, \(count(memory))GiB\(nodes)"
+    }
+
+    private var firstThreadTimes: JSONValue {
+        let times = plan.firstThreadTimes
+        let whole = { (time: Double) in JSONValue.integer(Int64(time.rounded())) }
+        return [
+            "connect": whole(times.connect), "sync": whole(times.sync),
+            "message": whole(times.message), "notification": whole(times.notification),
+        ]
     }
 
     private var overhead: String {
@@ -101,6 +120,11 @@ struct PlanCommand: Command {
             ("file_bytes", plan.fileBytes), ("overhead_percent", plan.overheadShare * 100),
             ("overhead_memory_bytes", plan.overhead.memoryBytes),
             ("bucket_bytes", plan.bucketBytes), ("bucket_objects", plan.bucketObjects),
+            ("peak_connects_per_second", plan.connectsPerSecond),
+            ("peak_notifications_per_second", plan.notificationsPerSecond),
+            ("nodes_per_machine", plan.nodesPerMachine), ("spare_disk_bytes", plan.spareDiskBytes),
+            ("replacement_seconds", plan.replacementSeconds),
+            ("backup_bytes_per_second", plan.backupBytesPerSecond),
         ]
         var json = JSONWriter()
         json.beginObject()
@@ -113,6 +137,8 @@ struct PlanCommand: Command {
         json.member("fits", plan.obstacles.isEmpty)
         json.key("obstacles")
         json.value(JSONValue.array(plan.obstacles.map(JSONValue.text)))
+        json.key("first_thread_us")
+        json.value(firstThreadTimes)
         json.key("costs")
         plan.costs.write(into: &json)
         json.endObject()

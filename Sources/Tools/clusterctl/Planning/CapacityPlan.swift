@@ -9,9 +9,8 @@ struct CapacityPlan {
 
     /// Half of memory and of processor time stays free, for snapshots and for the loss of a node.
     private static let reserveFactor = 2.0
-    /// A node cannot use more, because its logic runs on one thread.
-    private static let coresPerNode = 8.0
-    private static let coresPerConnectionThread = 4.0
+    /// One thread runs all of a node's logic, so further cores need further nodes.
+    private static let coresPerNode = 4.0
     private static let daysBetweenLogIns = 30.0
     /// An allowance for a socket in the kernel, which a node's resident memory does not show.
     private static let socketBytes = 4_096.0
@@ -27,12 +26,30 @@ struct CapacityPlan {
 
     let load: Workload
     let costs: PlanCosts
+    /// The time that this machine takes, as a multiple of the built-in costs.
+    private let slowness: Double
+    /// The size for which all other figures hold.
+    private(set) var nodes: Double
+
+    /// Finds the smallest cluster that is enough, unless the workload names a size.
+    ///
+    /// Each further node changes the overhead and the time of each operation, so every possible
+    /// size is tried. Beyond those, the search takes long steps. It ends because the overhead counts
+    /// only up to its maximum, and both the groups and a user's chats are bounded.
+    init(load: Workload, costs: PlanCosts) {
+        (self.load, self.costs, nodes) = (load, costs, max(1, load[.nodes]))
+        slowness = costs[.messageTime] / PlanCosts.measured[.messageTime]
+        while load[.nodes] == 0, case let needed = nodesNeeded, needed > nodes {
+            nodes = nodes < Double(ClusterConfiguration.nodesMaximum) ? nodes + 1 : needed
+        }
+    }
 
     // MARK: Load
 
     var messagesPerDay: Double { load[.users] * load[.messagesPerUserAndDay] }
     var messagesPerSecond: Double { messagesPerDay / 86_400 * load[.peakFactor] }
     var connections: Double { load[.users] * load[.onlinePercent] / 100 }
+    var notificationsPerSecond: Double { messagesPerSecond * load[.notifiedPercent] / 100 }
     var textBytesPerDay: Double { messagesPerDay * load[.textBytes] }
     var textBytes: Double { textBytesPerDay * 365 * load[.years] }
     var filesPerDay: Double { load[.users] * load[.filesPerUserAndDay] }
@@ -61,15 +78,28 @@ struct CapacityPlan {
 
     // MARK: Resources
 
-    /// With a bucket, files leave the disks as fast as new ones arrive.
-    var diskBytesPerYear: Double {
-        let uploads = load.hasBucket ? 0 : filesPerDay * fileDiskBytes
-        let day = messagesPerDay * withText(.messageDisk) + uploads
-        return day * 365 * load[.replicas]
-    }
+    var diskBytesPerYear: Double { (historyBytesPerYear + indexBytesPerYear) * load[.replicas] }
 
     var memoryBytes: Double { stateBytes * Self.reserveFactor + nodes * fixedBytesPerNode }
-    var diskBytes: Double { storedBytes + nodes * Self.diskBytesPerNode }
+    var diskBytes: Double { filledDiskBytes + spareDiskBytes }
+
+    /// The room in which the other machines rebuild the replicas of a lost one.
+    var spareDiskBytes: Double { rebuildsReplicas(among: nodes) ? storedBytes / (machines - 1) : 0 }
+
+    /// A node with an empty disk copies each group from its other voters. It is done sooner if its
+    /// groups have different voters. It builds its search indexes by itself.
+    var replacementSeconds: Double {
+        let rate = Double(ReplicaSettings().snapshotBytesPerSecondMaximum)
+        let bytes = (historyBytes + membershipBytes + fileListBytes) * load[.replicas] / nodes
+        return bytes / (max(1, load[.replicas] - 1) * rate)
+    }
+
+    /// Each full purge makes all runs new files, which backups must copy before the next one.
+    var backupBytesPerSecond: Double {
+        let purgeSeconds = HistorySettings().purgeDelay / .seconds(1)
+        return runBytesPerYear * load[.years] / purgeSeconds
+            + filesPerDay * load[.fileBytes] / 86_400
+    }
 
     var networkBytesPerSecond: Double {
         let (replicas, devices) = (load[.replicas], load[.deliveriesPerMessage])
@@ -80,7 +110,7 @@ struct CapacityPlan {
     }
 
     var busyCores: Double {
-        plainCores + tlsCores + logInCores + heartbeatCores(nodes: nodes)
+        plainCores + unmeasuredCores + tlsCores + logInCores + pushCores + heartbeatCores
             + nodes * min(overheadShare, NodeOverhead.shareMaximum)
     }
 
@@ -95,10 +125,18 @@ struct CapacityPlan {
             + bucketObjects * PlanCosts.coldPartMemoryBytes
     }
 
+    private var runBytesPerYear: Double { messagesPerDay * 365 * withText(.messageDisk) }
+    private var indexBytesPerYear: Double { runBytesPerYear * PlanCosts.searchIndexShare }
+
+    /// With a bucket, files leave the disks as fast as new ones arrive.
+    private var historyBytesPerYear: Double {
+        runBytesPerYear + (load.hasBucket ? 0 : filesPerDay * 365 * fileDiskBytes)
+    }
+
     /// The runs and files of one replica.
     private var historyBytes: Double {
         let recent = load.hasBucket ? (files - coldFiles) * fileDiskBytes : 0
-        return diskBytesPerYear * load[.years] / load[.replicas] + recent
+        return historyBytesPerYear * load[.years] + recent
     }
 
     private var stateBytes: Double {
@@ -109,27 +147,70 @@ struct CapacityPlan {
 
     /// A new snapshot is written beside the old one.
     private var storedBytes: Double {
-        (historyBytes + 2 * (membershipBytes + fileListBytes)) * load[.replicas]
+        let indexBytes = indexBytesPerYear * load[.years]
+        return (historyBytes + indexBytes + 2 * (membershipBytes + fileListBytes)) * load[.replicas]
+    }
+
+    private var filledDiskBytes: Double { storedBytes + nodes * Self.diskBytesPerNode }
+
+    /// That takes a majority of the group, and a node without a replica of it.
+    private func rebuildsReplicas(among nodes: Double) -> Bool {
+        load[.replicas] >= 3 && nodes > load[.replicas]
+    }
+
+    // MARK: Processors
+
+    var firstThreadTimes: OperationTimes {
+        var times = unmeasuredTimes
+        times.connect += costs[.connectTime] * firstThreadShare
+        times.message += messageMicroseconds * firstThreadShare
+        return times
+    }
+
+    private var firstThreadShare: Double { min(1, costs[.firstThreadPercent] / 100) }
+
+    private var unmeasuredTimes: OperationTimes {
+        // A direct chat has two members.
+        let size = ClusterSize(
+            nodes: nodes, messageGroups: messageGroups, memberships: 2 * load[.chatsPerUser])
+        let times = size.unmeasuredTimes
+        return OperationTimes(
+            connect: times.connect * slowness, sync: times.sync * slowness,
+            message: times.message * slowness, notification: times.notification * slowness)
+    }
+
+    /// An app syncs its chat list after each connect.
+    private var unmeasuredCores: Double {
+        let times = unmeasuredTimes
+        let messages =
+            messagesPerSecond * times.message + notificationsPerSecond * times.notification
+        return (connectsPerSecond * (times.connect + times.sync) + messages) / 1e6
+    }
+
+    private var pushCores: Double {
+        notificationsPerSecond * PlanCosts.pushMicroseconds * slowness / 1e6
     }
 
     private var tlsShare: Double { load[.tlsPercent] / 100 }
 
-    private var connectsPerSecond: Double {
+    var connectsPerSecond: Double {
         load[.users] * load[.connectsPerUserAndDay] / 86_400 * load[.peakFactor]
     }
 
-    /// Messages, files and connections, without TLS.
-    private var plainCores: Double {
+    private var messageMicroseconds: Double {
         // One delivery goes to the sender, who marks nothing.
         let readers = max(0, load[.deliveriesPerMessage] - 1) * load[.receiptsPercent] / 100
-        let message =
-            load[.replicas] * costs[.messageTime]
+        return load[.replicas] * costs[.messageTime]
             + load[.deliveriesPerMessage] * costs[.deliveryTime] + readers * costs[.receiptTime]
+    }
+
+    /// Messages, files and connections without TLS, at their costs among three nodes.
+    private var plainCores: Double {
         let sockets =
             connections * costs[.connectionTime] + connectsPerSecond * costs[.connectTime]
         // An upload has one entry in the log for its beginning, and one for each part.
         let file = (1 + partsPerFile) * load[.replicas] * costs[.messageTime]
-        return (messagesPerSecond * message + filesPerSecond * file + sockets) / 1e6
+        return (messagesPerSecond * messageMicroseconds + filesPerSecond * file + sockets) / 1e6
     }
 
     private var tlsCores: Double {
@@ -138,14 +219,12 @@ struct CapacityPlan {
     }
 
     /// The nodes whose first threads, or else whose other threads, would be fully used.
-    private func busyNodes(inClusterOf nodes: Double) -> Double {
-        let first = plainCores * min(1, costs[.firstThreadPercent] / 100)
-        let cores = min(load[.machineCores], Self.coresPerNode)
-        let others = max(1, (cores / Self.coresPerConnectionThread).rounded(.down))
-        let available = 1 - min(overheadShare(nodes: nodes), NodeOverhead.shareMaximum)
-        return max(
-            (first + heartbeatCores(nodes: nodes)) / available,
-            (plainCores + tlsCores + logInCores - first) / others)
+    private var busyNodes: Double {
+        let first = plainCores * firstThreadShare
+        let available = 1 - min(overheadShare, NodeOverhead.shareMaximum)
+        // With four cores, a node has only one connection thread of each kind.
+        let others = plainCores + tlsCores + logInCores - first
+        return max((first + unmeasuredCores + heartbeatCores) / available, others)
     }
 
     private var logInCores: Double {
@@ -161,14 +240,10 @@ struct CapacityPlan {
     }
 
     /// The share of each node's first thread that the overhead takes. It can exceed 1.
-    var overheadShare: Double { overheadShare(nodes: nodes) }
+    var overheadShare: Double { overhead.firstThreadShare(nodes: nodes, groups: allGroups) }
 
-    private func overheadShare(nodes: Double) -> Double {
-        overhead.firstThreadShare(nodes: nodes, groups: allGroups(nodes: nodes))
-    }
-
-    private func heartbeatCores(nodes: Double) -> Double {
-        allGroups(nodes: nodes) * load[.replicas] * PlanCosts.Overhead.replica / 1e6
+    private var heartbeatCores: Double {
+        allGroups * load[.replicas] * PlanCosts.Overhead.replica / 1e6
     }
 
     private var overheadBytesMaximum: Double {
@@ -186,43 +261,36 @@ struct CapacityPlan {
             switch limit {
             case .replicas: load[.replicas]
             case .memory: stateBytes / usableBytes
-            case .disks: storedBytes / usableDiskBytes
-            case .processors: nodesForProcessors
+            case .disks: nodesForDisks
+            case .processors: busyNodes * Self.reserveFactor
             case .connections: connections / Double(NewCluster.connectionsMaximum)
             }
         return count.rounded(.up)
     }
 
-    /// More nodes raise the overhead, which may call for more nodes again. The loop ends because
-    /// the overhead counts only up to its maximum, and the number of groups is bounded.
-    private var nodesForProcessors: Double {
-        var count = Limit.allCases.filter { $0 != .processors }.map { nodes(for: $0) }.max() ?? 1
-        while true {
-            let needed = (busyNodes(inClusterOf: count) * Self.reserveFactor).rounded(.up)
-            guard needed > count else { return needed }
-            count = needed
-        }
+    private var nodesForDisks: Double {
+        storedBytes / usableDiskBytes + (rebuildsReplicas(among: nodes) ? 1 : 0)
     }
 
     var limit: Limit { Limit.allCases.max { nodes(for: $0) < nodes(for: $1) } ?? .replicas }
-    var nodes: Double { nodes(for: limit) }
+    private var nodesNeeded: Double { Limit.allCases.map { nodes(for: $0) }.max() ?? 1 }
 
     var machines: Double {
-        let nodesPerMachine = max(1, (load[.machineCores] / Self.coresPerNode).rounded(.down))
-        let filled = max(memoryBytes / machineBytes, diskBytes / machineDiskBytes)
-        return max(load[.replicas], filled, nodes / nodesPerMachine).rounded(.up)
+        let byCores = nodes / max(1, (load[.machineCores] / Self.coresPerNode).rounded(.down))
+        let byDisks = filledDiskBytes / machineDiskBytes + (rebuildsReplicas(among: nodes) ? 1 : 0)
+        let needed = max(load[.replicas], memoryBytes / machineBytes, byDisks, byCores)
+        return min(nodes, needed.rounded(.up))
     }
+
+    var nodesPerMachine: Double { (nodes / machines).rounded(.up) }
 
     // MARK: Groups
 
-    var messageGroups: Double { messageGroups(nodes: nodes) }
-
-    private func allGroups(nodes: Double) -> Double {
-        messageGroups(nodes: nodes) + membershipGroups
-    }
+    private var allGroups: Double { messageGroups + membershipGroups }
 
     /// At least two for each node: all get the same share, and the cluster can grow.
-    private func messageGroups(nodes: Double) -> Double {
+    var messageGroups: Double {
+        guard load[.messageGroups] == 0 else { return load[.messageGroups] }
         let limits = ControllerSettings()
         let chats = load[.users] * load[.chatsPerUser] * PlanCosts.Snapshot.chatInMessageGroup
         let snapshots = chats + files * partsPerFile * PlanCosts.Snapshot.filePart
@@ -254,6 +322,9 @@ struct CapacityPlan {
         var found: [String] = []
         if nodes > Double(ClusterConfiguration.nodesMaximum) {
             found.append("A cluster has at most \(ClusterConfiguration.nodesMaximum) nodes.")
+        }
+        if nodesNeeded > nodes {
+            found.append("The \(limit) would need more nodes than --nodes gives.")
         }
         if overheadShare > NodeOverhead.shareMaximum {
             found.append("Tracking all nodes, groups and sessions takes most of each first thread.")

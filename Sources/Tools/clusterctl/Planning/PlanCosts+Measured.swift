@@ -21,8 +21,8 @@ extension PlanCosts {
 
     static var measured: PlanCosts {
         var costs = PlanCosts([
-            .accountMemory: 699, .chatMemory: 2_045, .deliveryNetwork: 308, .logInTime: 71_000,
-            .messageDisk: 17, .messageNetwork: 376,
+            .accountMemory: 699, .chatMemory: 1_350, .deliveryNetwork: 308, .logInTime: 71_000,
+            .messageDisk: 42, .messageNetwork: 376,
         ])
         let (idle, idleTLS) = (Messenger.idle, Messenger.idleTLS)
         let (direct, busy) = (Messenger.direct, Messenger.directBusy)
@@ -39,6 +39,27 @@ extension PlanCosts {
         return PlanCosts(
             costs.values.mapValues { $0 < 10 ? ($0 * 10).rounded() / 10 : $0.rounded() })
     }
+
+    /// What `scripts/costs` counts for phones at the plan's rates, ascending by nodes.
+    static let counted: [(size: ClusterSize, times: OperationTimes)] = [
+        (
+            ClusterSize(nodes: 3, messageGroups: 6, memberships: 20),
+            OperationTimes(connect: 126, sync: 250, message: 466, notification: 300)
+        ),
+        (
+            ClusterSize(nodes: 12, messageGroups: 24, memberships: 20),
+            OperationTimes(connect: 126, sync: 550, message: 466, notification: 500)
+        ),
+        (
+            ClusterSize(nodes: 48, messageGroups: 96, memberships: 20),
+            OperationTimes(connect: 126, sync: 770, message: 466, notification: 760)
+        ),
+    ]
+
+    /// Encrypting and sending a notification on its provider's thread, from `scripts/bench push`.
+    static let pushMicroseconds = 750.0
+    /// What search indexes add to the size of the runs.
+    static let searchIndexShare = 0.18
 
     /// Bytes in snapshots. They do not depend on the machine, so no file of costs has them.
     enum Snapshot {

@@ -12,12 +12,15 @@ struct Workload {
         case deliveriesPerMessage = "--deliveries"
         case receiptsPercent = "--receipts"
         case connectsPerUserAndDay = "--connects"
+        case notifiedPercent = "--notified"
         case tlsPercent = "--tls"
         case chatsPerUser = "--chats"
         case replicas = "--replicas"
         case machineGibibytes = "--memory"
         case machineDiskGibibytes = "--disk"
         case machineCores = "--cores"
+        case nodes = "--nodes"
+        case messageGroups = "--shards"
 
         var rule: (usual: Double, range: ClosedRange<Double>, help: String) {
             switch self {
@@ -32,16 +35,21 @@ struct Workload {
             case .deliveriesPerMessage: (2, 0...1e4, "connected devices that receive a message")
             case .receiptsPercent: (100, 0...100, "percent of messages with typing and receipts")
             case .connectsPerUserAndDay: (20, 0...1e4, "connections that each user opens in a day")
+            case .notifiedPercent: (33, 0...1e4, "push notifications for 100 messages")
             case .tlsPercent: (100, 0...100, "percent of connections whose TLS the nodes do")
             case .chatsPerUser: (10, 0...1e4, "all chats divided by all users")
             case .replicas: (3, 1...7, "replicas of each group")
             case .machineGibibytes: (64, 1...65_536, "GiB of memory of a machine")
             case .machineDiskGibibytes: (4_096, 32...1e6, "GiB of disk of a machine")
             case .machineCores: (8, 2...1_024, "cores of a machine")
+            case .nodes: (0, 0...256, "nodes of the cluster; 0 for as many as it needs")
+            case .messageGroups: (0, 0...1_024, "message groups; 0 for as many as it needs")
             }
         }
 
-        var isWhole: Bool { [.users, .replicas, .machineCores].contains(self) }
+        var isWhole: Bool {
+            [.users, .replicas, .machineCores, .nodes, .messageGroups].contains(self)
+        }
     }
 
     static let options = Input.allCases.map {

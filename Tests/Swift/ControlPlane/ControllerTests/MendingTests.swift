@@ -192,6 +192,24 @@ struct WayBackTests {
         #expect(world.held(4) == taken)
     }
 
+    @Test(
+        "the nodes of one host do not offer the same room twice", .needsOptimizer,
+        arguments: [("h4", 1), ("h7", 2)])
+    func sharedRoom(host: String, taken: Int) throws {
+        var world = World.still(movingMaximum: 9)
+        world.tree.register(
+            7, NodeRegistration(host: host, zone: "z1", incarnation: Incarnation(1)))
+        world.tell()
+        world.follow(seconds: 10)
+        for id: UInt32 in [100, 101] { world.report(GroupSize(historyBytes: 100 << 20), of: id) }
+        for node: UInt16 in [4, 7] {
+            world.report(NodeSpace(freeBytes: 1 << 30, roomBytes: 130 << 20), on: node)
+        }
+        try world.order(.leaving, for: 1)
+        world.run(for: .seconds(20))
+        #expect(world.held(4) + world.held(7) == taken)
+    }
+
     @Test("space is written after a change of a tenth, and other bytes are refused")
     func space() {
         func space(_ room: Int, isFull: Bool = false) -> NodeSpace {

@@ -162,6 +162,7 @@ struct LogEventTests {
 
     private static let shell: [ShellObservation] = [
         .startFailed(reason: "x"), .descriptorsLimited(to: 1, needed: 2, connections: 1),
+        .configurationRead(path: "n7.json5", nodesCount: 4, processors: 4),
         .descriptorsFound(limit: 200, clients: 100),
         .connectionRefused(.client, limit: 200),
         .acceptFailed(SystemCallFailure("accept4", code: 24)),
@@ -392,6 +393,7 @@ struct LogEventTests {
         node.ignored_limit warn setting value
         node.limited_descriptors warn count
         node.postponed_tls warn
+        node.read_configuration info count
         node.rejected_connection warn
         node.rejected_format error format
         node.reloaded_certificates info

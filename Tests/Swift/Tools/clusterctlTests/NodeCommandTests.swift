@@ -3,6 +3,7 @@ import Base
 import clusterctl
 import Configuration
 import HTTPWire
+import SystemIO
 import Testing
 
 struct NodeCommandTests {
@@ -30,6 +31,22 @@ struct NodeCommandTests {
         #expect(node.id == NodeID(3) && node.zone == "\"b\"" && node.adminAddress == "127.0.0.3:3")
     }
 
+    @Test("node add fills a machine with nodes on free ports, and replaces no file")
+    func addsSeveral() throws {
+        let cluster = try TestCluster([
+            [Self.addRequest: [Self.added(2, .done), Self.added(3, .done)]]
+        ])
+        try cluster.write("n2.json5", "the operator's")
+        let (status, output, errors) = cluster.run(
+            "node", "add", "127.0.0.3", "--nodes-per-machine", "2", "--ports", "1,2,3",
+            "--directory", cluster.folder.path)
+        #expect(status == .good && output.hasSuffix("enable --now rookery@2 rookery@3\n"))
+        #expect(errors.contains("n2 now: kept") && errors.contains("n3 now: wrote"))
+        #expect(try cluster.folder.read("n2.json5").text == "the operator's")
+        let node = try NodeFile(of: NodeID(3), startingAt: cluster.config).configuration.nodes[0]
+        #expect([node.peerPort, node.clientPort, node.adminPort] == [4, 5, 6])
+    }
+
     @Test("a node that the file names keeps its entry")
     func addsAgain() throws {
         let cluster = try TestCluster([[Self.addRequest: [Self.added(1, .unchanged)]], nil])
@@ -42,7 +59,11 @@ struct NodeCommandTests {
 
     @Test(
         "node add takes no id for a node that could not start",
-        arguments: ["a/b", "0.0.0.0", "a --ports 1,2", "a --ports 1,1,2", "a --ports 0,1,2"])
+        arguments: [
+            "a/b", "0.0.0.0", "a --ports 1,2", "a --ports 1,1,2", "a --ports 0,1,2",
+            "a --nodes-per-machine 0", "a --nodes-per-machine 65", "a --directory b",
+            "a --nodes-per-machine 2 --ports 1,2,65535", "127.0.0.1 --nodes-per-machine 2 --zone b",
+        ])
     func addsNothing(words: String) throws {
         let cluster = try TestCluster([[Self.addRequest: [Self.added(2, .done)]]])
         let line = ["node", "add"] + words.split(separator: " ").map(String.init)

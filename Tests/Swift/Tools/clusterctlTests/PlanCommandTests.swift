@@ -18,7 +18,7 @@ struct PlanCommandTests {
         try JSONValue.parse(Bytes(run(line + " --json")))
     }
 
-    /// With these costs, and 0 for all others.
+    /// With these costs, and 0 for all others. The counted times follow `messageTime`.
     private func plan(_ line: String, costs: [PlanCosts.Cost: Double]) throws -> JSONValue {
         let cluster = try TestCluster([nil])
         var all = PlanCosts()
@@ -40,14 +40,75 @@ struct PlanCommandTests {
         #expect(plan["obstacles"]?.array?.first?.string == "A cluster has at most 256 nodes.")
     }
 
-    @Test("the plan for 50 million users has one cluster for five years, with disks of 16 TiB")
+    @Test("processors limit 50 million users with large disks, and their files never fit")
     func fiftyMillion() throws {
         let line = "--users 50M --years 5"
-        let large = try plan(line + " --disk 16384")
-        #expect(large["fits"] == true)
-        #expect(large["limit"]?.string == "processors")
+        #expect(try plan(line + " --disk 16384")["limit"]?.string == "processors")
         #expect(try plan(line)["fits"] == false)
         #expect(try plan(line + " --disk 16384 --files 1")["fits"] == false)
+    }
+
+    private func figure(_ key: String, of line: String) throws -> Int64 {
+        try #require(try plan(line).object?[key]?.integer)
+    }
+
+    private func time(of operation: String, _ line: String) throws -> Int64 {
+        try #require(try plan(line)["first_thread_us"]?.object?[operation]?.integer)
+    }
+
+    @Test(
+        "lists and badges grow with what a user's chats reach", arguments: ["sync", "notification"])
+    func reach(operation: String) throws {
+        let lines = ["--chats 1 --shards 8", "--shards 8", "--shards 96", "--chats 50 --shards 96"]
+        let times = try lines.map { try time(of: operation, "--nodes 48 " + $0) }
+        #expect(zip(times, times.dropFirst()).allSatisfy { $0 < $1 })
+        #expect(try time(of: operation, "--nodes 256") > time(of: operation, "--nodes 48"))
+        #expect(try time(of: operation, "--nodes 1 --shards 1 --chats 0") > 0)
+    }
+
+    @Test("all four operations fit into half of what the overhead leaves of the first threads")
+    func firstThreads() throws {
+        let line = "--users 20M --online 0 --notified 50 --tls 0 --years 0"
+        let rates = [
+            "connect": "connects", "sync": "connects", "message": "messages",
+            "notification": "notifications",
+        ]
+        var microseconds: Int64 = 0
+        for (operation, rate) in rates {
+            microseconds +=
+                try time(of: operation, line) * figure("peak_\(rate)_per_second", of: line)
+        }
+        let left = try figure("nodes", of: line) * (100 - figure("overhead_percent", of: line))
+        #expect((48...50).contains(microseconds / 100 / left))
+        #expect(try figure("peak_notifications_per_second", of: line) == 23_149)
+    }
+
+    @Test("the plan has the fewest nodes that fit", arguments: ["10", "1M", "2M", "3M", "20M"])
+    func fewest(users: String) throws {
+        let nodes = try figure("nodes", of: "--users \(users)")
+        #expect(try plan("--users \(users) --nodes \(nodes)") == plan("--users \(users)"))
+        #expect(run("--users \(users) --nodes \(nodes - 1)").contains("more nodes than --nodes"))
+    }
+
+    @Test("two of three machines have room for all replicas, if each runs several nodes")
+    func spareRoom() throws {
+        let line = "--users 500k --cores 16 --nodes "
+        #expect(try figure("spare_disk_bytes", of: line + "3") == 0)
+        #expect(run(line + "12").contains("3 with 16 cores, 64GiB, up to 4 nodes each"))
+        let stored = try figure("disk_bytes", of: line + "3") - (39 << 30)
+        let shared = try figure("disk_bytes", of: line + "12") - (156 << 30)
+        #expect(abs(shared - stored * 3 / 2) <= 2)
+        // These disks hold the replicas, but not half as much again.
+        #expect(try figure("machines", of: line + "12 --disk \((stored * 2 / 5) >> 30)") == 4)
+    }
+
+    @Test("the history decides how long a new disk takes, and how fast backups must be")
+    func copies() throws {
+        // The runs grow by a million bytes a second, for 365 days.
+        let answer = try plan("--users 864k --messages 1k --disk 1M", costs: [:])
+        #expect(answer["backup_bytes_per_second"] == 12_166_667)
+        // Two sources send 64 MiB a second each.
+        #expect(answer["replacement_seconds"] == 234_962)
     }
 
     @Test(
@@ -132,7 +193,7 @@ struct PlanCommandTests {
         "groups double with their size, up to one for each partition",
         arguments: [
             ("--users 10", 6, 1),
-            // Snapshots of 1.3 GiB in groups of 256 MiB; 1.6 TiB of history in groups of 64 GiB.
+            // Snapshots of 1.5 GiB in groups of 256 MiB; 1.9 TiB of history in groups of 64 GiB.
             ("--users 1M", 32, 8),
             ("--users 10B --messages 0", 1_024, 1_024),
         ])
@@ -156,9 +217,10 @@ struct PlanCommandTests {
             ("--users 10", "replicas", 3),
             // 300 million stored accounts of 1,000 bytes, at 31.7 GiB a node.
             ("--users 100M --messages 0 --online 0", "memory", 9),
-            // 43.8 billion stored messages of 200 bytes, at 1,011 GiB a node.
-            ("--users 1M --online 0 --disk 1024", "disks", 9),
-            // 100,000 messages a second at 3 times 20 us, on half of each thread, fill 12 nodes
+            // 43.8 billion stored messages of 236 bytes with their indexes, at 1,011 GiB a node,
+            // and one node more for the replicas of a lost one.
+            ("--users 1M --online 0 --disk 1024", "disks", 11),
+            // 100,000 messages a second at 2 times 30 us, on half of each thread, fill 12 nodes
             // exactly. The overhead adds one.
             ("--users 1M --messages 8640 --peak 1 --years 0", "processors", 13),
             ("--users 1M --online 70 --years 0", "connections", 7),
@@ -167,7 +229,7 @@ struct PlanCommandTests {
         let plan = try plan(
             line,
             costs: [
-                .accountMemory: 1_000, .messageDisk: 100, .messageTime: 20,
+                .accountMemory: 1_000, .messageDisk: 100, .deliveryTime: 30,
                 .firstThreadPercent: 100,
             ])
         #expect(plan["limit"]?.string == limit)
@@ -179,19 +241,19 @@ struct PlanCommandTests {
         arguments: [
             // 100,000 messages a second take 6 cores, half of that on first threads. The overhead
             // adds to the cores, and adds a node where first threads decide.
-            ("--receipts 0 --tls 0", 7, 7, 7),
+            ("--receipts 0 --tls 0", 7, 7, 4),
             // Receipts add 10 cores for each reader.
-            ("--tls 0", 17, 17, 17), ("--tls 0 --deliveries 3 --receipts 50", 17, 17, 17),
-            // TLS adds 4 cores for deliveries and 10 for connects, on two threads of each node.
-            ("--receipts 0 --connects 864", 21, 17, 17),
+            ("--tls 0", 17, 17, 9), ("--tls 0 --deliveries 3 --receipts 35", 17, 17, 9),
+            // TLS adds 4 cores for deliveries and 10 for connects, on one thread of each node.
+            ("--receipts 0 --connects 864", 21, 34, 17),
             ("--receipts 0 --connects 864 --cores 2", 21, 34, 34),
-            ("--tls 0 --cores 32", 17, 17, 5),
+            ("--tls 0 --cores 16", 17, 17, 5),
         ])
     func processors(line: String, cores: Int64, nodes: Int64, machines: Int64) throws {
         let plan = try plan(
             "--users 1M --messages 8640 --peak 1 --years 0 " + line,
             costs: [
-                .messageTime: 20, .receiptTime: 100, .tlsDeliveryTime: 20, .tlsConnectTime: 1_000,
+                .deliveryTime: 30, .receiptTime: 100, .tlsDeliveryTime: 20, .tlsConnectTime: 1_000,
                 .firstThreadPercent: 50,
             ])
         #expect(plan["peak_cores"]?.integer == cores)
@@ -216,6 +278,7 @@ struct PlanCommandTests {
         arguments: [
             "--users 0", "--users 11B", "--users M", "--years nan", "--replicas 2.5",
             "--costs /dev/null", "--costs /nowhere", "--files 1001", "--file-bytes 0",
+            "--notified 11k", "--nodes 257", "--nodes 1.5", "--shards 1025",
         ])
     func wrongInput(line: String) {
         #expect(run(line, expecting: .usage).hasPrefix(line + ": "))
@@ -229,7 +292,7 @@ struct PlanCommandTests {
         try cluster.folder.replace("costs", by: costs.encoded())
         let line =
             "--users 10B --messages 10k --years 100 --peak 100 --text-bytes 100k --deliveries 10k"
-            + " --chats 10k --connects 10k --replicas 7 --memory 1 --disk 32"
+            + " --chats 10k --connects 10k --notified 10k --replicas 7 --memory 1 --disk 32"
             + " --files 1k --file-bytes 1B --costs \(cluster.folder.path(of: "costs"))"
         #expect(run(line + " --bucket").contains("cannot serve"))
         #expect(run(line).contains("cannot serve"))
@@ -255,32 +318,66 @@ struct PlanCommandTests {
             let value = Int(exactly: costs[cost])?.groupedDigits ?? "\(costs[cost])"
             try setRow(["`\(cost.rawValue)`", value])
         }
+        for operation in ["connect", "sync", "message", "notification"] {
+            let times = try [3, 12, 48, 256].map { try time(of: operation, "--nodes \($0)") }
+            try setRow(["`\(operation)`"] + times.map { Int($0).groupedDigits })
+        }
         let examples = [
-            "--users 50M --years 5 --disk 16384",
-            "--users 1B --messages 100 --years 5 --disk 16384",
+            "--users 50M " + Self.fiveYears, "--users 1B --messages 100 " + Self.fiveYears,
         ]
         for example in examples {
             let start = try #require(lines.firstIndex(of: "$ clusterctl plan \(example)")) + 1
             let end = try #require(lines[start...].firstIndex(of: "```"))
             lines[start..<end] = [String(run(example).dropLast())]
         }
-        let millions = try stride(from: 5, to: 200, by: 5).filter {
-            try plan("--users \($0)M")["fits"] == true
+        for more in ["--notified 0", "--connects 10", "--receipts 0", "--peak 3"] {
+            let line = "\(Self.fiveYears) \(more)"
+            let nodes = try figure("nodes", of: "--users 50M " + line)
+            try setRow(["`\(more)`", "\(nodes)", "\(try millionsThatFit(line)) million"])
         }
-        let opening = "With the default inputs, 256 nodes serve about"
-        let sentence = try #require(lines.firstIndex { $0.hasPrefix(opening) })
-        lines[sentence] = "\(opening) \(try #require(millions.last)) million users for one year."
-
-        let expected = lines.joined(separator: "\n")
-        if getenv("REWRITE") != nil { try folder.replace("sizing.md", by: Bytes(expected)) }
-        #expect(try folder.read("sizing.md").text == expected)
+        try expectPage("sizing.md", in: folder, toBe: withScale(lines.joined(separator: "\n")))
     }
 
-    /// Messages a day, machines, both kinds of groups, and the memory and disk of each machine.
+    @Test("the README says how many users fit; REWRITE=1 updates it")
+    func readme() throws {
+        let folder = Folder(Repository.path("."))
+        let page = try #require(try folder.read("README.md").text)
+        try expectPage("README.md", in: folder, toBe: withScale(page))
+    }
+
+    private static let fiveYears = "--years 5 --disk 16384"
+
+    private func expectPage(_ name: String, in folder: Folder, toBe expected: String) throws {
+        if getenv("REWRITE") != nil { try folder.replace(name, by: Bytes(expected)) }
+        #expect(try folder.read(name).text == expected)
+    }
+
+    private func millionsThatFit(_ line: String) throws -> Int {
+        try (1...200).prefix { try plan("--users \($0)M --nodes 256 \(line)")["fits"] == true }
+            .count
+    }
+
+    /// Replaces the numbers in the two sentences on scale.
+    private func withScale(_ page: String) throws -> String {
+        let figures = [
+            "cluster serves about ": try millionsThatFit(Self.fiveYears),
+            "50 million need ": Int(try figure("nodes", of: "--users 50M " + Self.fiveYears)),
+        ]
+        var text = page
+        for (words, number) in figures {
+            let start = try #require(text.firstRange(of: words)).upperBound
+            let end = text[start...].prefix(while: \.isNumber).endIndex
+            text.replaceSubrange(start..<end, with: "\(number)")
+        }
+        return text
+    }
+
+    /// Messages a day, nodes, machines, both kinds of groups, and the memory and disk of each machine.
     private func sizes(users: Int) -> [String] {
         let facts = run("--users \(users)").split(separator: "\n").map { $0.split(separator: " ") }
         let places = [
-            ("messages", 1), ("machines", 1), ("shards", 1), ("accounts", 1), ("memory", 2),
+            ("messages", 1), ("nodes", 1), ("machines", 1), ("shards", 1), ("accounts", 1),
+            ("memory", 2),
             ("disks", 2),
         ]
         return places.map { name, place in

@@ -1,0 +1,45 @@
+import AdminWire
+import Glibc
+
+/// The size of a cluster, as far as the time of an operation depends on it.
+struct ClusterSize {
+    let nodes: Double
+    let messageGroups: Double
+    /// The chats in which one user is a member.
+    let memberships: Double
+
+    /// What the costs that were measured on three nodes leave out: all of a sync and of a
+    /// notification, and what further nodes add to a connect and to a message.
+    var unmeasuredTimes: OperationTimes {
+        let smallest = PlanCosts.counted[0].times
+        return OperationTimes(
+            connect: max(0, interpolated { $1.connect } - smallest.connect),
+            sync: reach * interpolated { $1.sync / $0.reach },
+            message: max(0, interpolated { $1.message } - smallest.message),
+            notification: reach * interpolated { $1.notification / $0.reach })
+    }
+
+    /// The groups and the nodes that a list or a badge asks: the user's membership group, the
+    /// message groups of the user's chats, and their leaders on other nodes.
+    private var reach: Double {
+        let leaders = reached(among: min(nodes, messageGroups))
+        return 1 + reached(among: messageGroups) + leaders * (1 - 1 / nodes)
+    }
+
+    /// The expected number of places that have a chat of the user, if chats lie at random.
+    private func reached(among places: Double) -> Double {
+        places * (1 - pow(1 - 1 / places, memberships))
+    }
+
+    /// Linear between the counted clusters, and constant beyond them.
+    private func interpolated(_ figure: (ClusterSize, OperationTimes) -> Double) -> Double {
+        let points = PlanCosts.counted.map {
+            (nodes: $0.size.nodes, value: figure($0.size, $0.times))
+        }
+        let lower = points.last { $0.nodes <= nodes } ?? points[0]
+        guard let upper = points.first(where: { $0.nodes > nodes }), upper.nodes > lower.nodes
+        else { return lower.value }
+        let share = (nodes - lower.nodes) / (upper.nodes - lower.nodes)
+        return lower.value + share * (upper.value - lower.value)
+    }
+}
