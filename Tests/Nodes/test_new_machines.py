@@ -81,7 +81,11 @@ class NewMachines(unittest.TestCase):
             cluster.start_node(node)
         self.assertEqual(len(cluster.order("status", "--wait", 60)["nodes"]), 3)
         cluster.await_line("n3.json5; nodes on this host: 2,")
+        # The files of running nodes may have been edited, so the command offers no new ones.
+        line[4] = cluster.folder / "again"
         self.assertEqual([answer["node"] for answer in cluster.order(*line, 2)], [2, 3])
+        self.assertFalse(line[4].exists())
+        cluster.order("config", "check", cluster.folder / "cluster.json5", "--node", 3)
         self.assertIn("has 2 nodes already", cluster.run("clusterctl", *line, "1").stderr)
 
         file = cluster.folder / "n3.json5"

@@ -70,12 +70,13 @@ public struct NewCluster: Sendable {
     }
 
     /// The rate stands in the file, so that an operator whose nodes have a disk each can remove it.
+    /// It stays at a quarter or more, because it also paces purges.
     private static func mergeRate(sharedBy nodesCount: Int) -> String {
         guard nodesCount > 1 else { return "" }
-        let rate = HistorySettings().mergeBytesPerSecondMaximum / nodesCount
+        let rate = HistorySettings().mergeBytesPerSecondMaximum / min(nodesCount, 4)
         return """
 
-              // The \(nodesCount) nodes of a machine share its disk, so they divide the default rate.
+              // The \(nodesCount) nodes of a machine share its disk, so each merges more slowly.
               history: { mergeBytesPerSecondMaximum: \(rate) },
             """
     }

@@ -65,8 +65,11 @@ public struct NodeFile: Sendable {
         }
     }
 
+    /// Behind a symbolic link, where the relative paths of the common file start too.
     private static func folder(of path: String) -> String {
-        Path.folder(of: PathResolver.current.resolve(path))
+        let paths = PathResolver.current
+        return Path.folder(
+            of: FileAccess.target(of: paths.expandingHome(path)) ?? paths.resolve(path))
     }
 
     private static func ownPath(of node: NodeID, in folder: String) -> String {

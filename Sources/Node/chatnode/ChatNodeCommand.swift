@@ -89,7 +89,7 @@ enum ChatNodeCommand {
             let known = configuration.nodes.map(\.id.digits).joined(separator: ", ")
             let what =
                 "\(file.path) has no node \(arguments.node.digits): use --node with one of"
-                + " \(known)"
+                + " \(known), or put \(arguments.node).json5 beside it"
             refuse(what, arguments)
         }
         let share = MachineShare(

@@ -130,7 +130,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A node's round trips have taken over 200 ms for 10 s. Between zones they must also be 200 ms above the shortest one, and twice as long. It is critical if two round trips and a sync take over 2 s."
         case .nodeOverloaded:
             "A node has shed load in 10 of the last 30 seconds, because it or the leaders of groups cannot keep up. It ends after 5 s without shedding."
-        case .memoryFullSoon: "A node uses over 80% of the memory of its machine or control group."
+        case .memoryFullSoon:
+            "A node uses over 80% of its control group's memory, or of its share of the machine's."
         case .clockOff:
             "A node's clock has been more than 1 s from the median of all clocks for 5 s."
         case .versionsMixed: "Nodes have run different versions or commits for 24 hours."

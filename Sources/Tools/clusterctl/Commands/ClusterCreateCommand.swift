@@ -11,7 +11,9 @@ struct ClusterCreateCommand: Command {
         ],
         options: [
             .init("--directory", "DIR", help: "where (default: NAME)"),
-            .init(NodesPerMachine.flag, "N", help: "use one for every four cores (default: 1)"),
+            .init(
+                NodesPerMachine.flag, "N",
+                help: "one node for every four cores is best (default: 1)"),
             .init("--shards", "N", help: "message groups (default: two for each node)"),
         ],
         details: """

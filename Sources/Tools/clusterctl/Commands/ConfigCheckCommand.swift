@@ -10,7 +10,8 @@ struct ConfigCheckCommand: Command {
             Also reads the secrets and certificates as a start does; root reads them as the owner
             of the secrets. Files that do not exist are only a warning. The certificate must fit
             the node given with --node, or else any node. Exits with 1 if nodes would not start or
-            not be accepted. JSON: {file, good, problems, warnings}.
+            not be accepted. If FILE does not name that node, its own file beside FILE is checked.
+            JSON: {file, good, problems, warnings}.
             """)
 
     private struct Findings {
@@ -27,7 +28,11 @@ struct ConfigCheckCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let configuration: ClusterConfiguration
         do throws(ConfigurationFailure) {
-            configuration = try ClusterConfiguration.load(file)
+            if let node = options.node {
+                configuration = try NodeFile(of: node, startingAt: file).configuration
+            } else {
+                configuration = try ClusterConfiguration.load(file)
+            }
         } catch {
             let findings = Findings(problems: error.problems.map { ($0.line, $0.message) })
             if options.printsJSON { console.write(json(findings)) }

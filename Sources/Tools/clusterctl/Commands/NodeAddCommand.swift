@@ -24,8 +24,8 @@ struct NodeAddCommand: Command {
             that node's. Any node can tell that, also without a quorum.
             JSON: {node, state, outcome, file}.
             With --nodes-per-machine, the nodes get consecutive ports, and the command writes their
-            files, such as n7.json5. It replaces no file, and writes none for a node that its own
-            file names. JSON is then a list.
+            files, such as n7.json5. It replaces no file, and writes none for a node that has
+            run before. JSON is then a list.
             """)
 
     /// A node that the cluster has registered, with the text of its file.
@@ -133,7 +133,9 @@ struct NodeAddCommand: Command {
             let isNew = newcomer.added.outcome != .unchanged
             return isNew ? "\(summary): start it with this file and --node \(id.digits)" : summary
         }
-        guard endpoints.configuration.node(id) == nil else { return summary }
+        // A node gets its roles at its first start. Its file may have been edited since.
+        let hasStarted = endpoints.roster?[id]?.roles.isEmpty == false
+        guard !hasStarted, endpoints.configuration.node(id) == nil else { return summary }
         do throws(ConfigurationFailure) {
             let file = try NodeFile.create(newcomer.text, for: id, in: folder)
             return "\(summary): \(file.isNew ? "wrote" : "kept") \(file.path)"
@@ -151,7 +153,7 @@ struct NodeAddCommand: Command {
         guard !newcomers.isEmpty else { return "\(host) has that many nodes already.\n" }
         return """
             Copy the new files to \(NewCluster.installedFolder) on \(host), beside \
-            \(NewCluster.fileName) and the secrets. Then:
+            \(NewCluster.fileName) and owned by the user rookery. Then:
               \(Launcher.enabling(newcomers.map(\.node.id)))
 
             """

@@ -73,7 +73,10 @@ struct PlanCommand: Command {
             ("bandwidth", "\(size(plan.networkBytesPerSecond)) a second at the peak"),
             ("busy cores", "\(count(plan.busyCores)) at the peak"),
             ("overhead", overhead),
-            ("new disk", "up to \(Quantity.seconds(plan.replacementSeconds)) to refill one node"),
+            (
+                "new disk",
+                "up to \(Quantity.seconds(plan.replacementSeconds)) to copy one node's data"
+            ),
             ("backups", "\(size(plan.backupBytesPerSecond)) a second, day and night"),
         ]).text
     }

@@ -42,6 +42,18 @@ struct CapacityPlan {
         while load[.nodes] == 0, case let needed = nodesNeeded, needed > nodes {
             nodes = nodes < Double(ClusterConfiguration.nodesMaximum) ? nodes + 1 : needed
         }
+        if load[.nodes] == 0 { evenOutMachines() }
+    }
+
+    /// Adds nodes until all machines have equally many, if a cluster can have so many. A machine
+    /// with more nodes than the others would get more than its share of the replicas.
+    private mutating func evenOutMachines() {
+        let fewest = nodes
+        while nodes <= Double(ClusterConfiguration.nodesMaximum) {
+            if nodes == machines * nodesPerMachine, nodesNeeded <= nodes { return }
+            nodes += 1
+        }
+        nodes = fewest
     }
 
     // MARK: Load
@@ -110,7 +122,7 @@ struct CapacityPlan {
     }
 
     var busyCores: Double {
-        plainCores + unmeasuredCores + tlsCores + logInCores + pushCores + heartbeatCores
+        plainCores + countedCores + tlsCores + logInCores + pushCores + heartbeatCores
             + nodes * min(overheadShare, NodeOverhead.shareMaximum)
     }
 
@@ -160,28 +172,29 @@ struct CapacityPlan {
 
     // MARK: Processors
 
+    /// A connect includes its part of the overhead.
     var firstThreadTimes: OperationTimes {
-        var times = unmeasuredTimes
-        times.connect += costs[.connectTime] * firstThreadShare
+        var times = countedTimes
+        times.connect += costs[.connectTime] * firstThreadShare + nodes * PlanCosts.Overhead.session
         times.message += messageMicroseconds * firstThreadShare
         return times
     }
 
     private var firstThreadShare: Double { min(1, costs[.firstThreadPercent] / 100) }
 
-    private var unmeasuredTimes: OperationTimes {
+    private var countedTimes: OperationTimes {
         // A direct chat has two members.
         let size = ClusterSize(
             nodes: nodes, messageGroups: messageGroups, memberships: 2 * load[.chatsPerUser])
-        let times = size.unmeasuredTimes
+        let times = size.countedTimes
         return OperationTimes(
             connect: times.connect * slowness, sync: times.sync * slowness,
             message: times.message * slowness, notification: times.notification * slowness)
     }
 
     /// An app syncs its chat list after each connect.
-    private var unmeasuredCores: Double {
-        let times = unmeasuredTimes
+    private var countedCores: Double {
+        let times = countedTimes
         let messages =
             messagesPerSecond * times.message + notificationsPerSecond * times.notification
         return (connectsPerSecond * (times.connect + times.sync) + messages) / 1e6
@@ -224,7 +237,7 @@ struct CapacityPlan {
         let available = 1 - min(overheadShare, NodeOverhead.shareMaximum)
         // With four cores, a node has only one connection thread of each kind.
         let others = plainCores + tlsCores + logInCores - first
-        return max((first + unmeasuredCores + heartbeatCores) / available, others)
+        return max((first + countedCores + heartbeatCores) / available, others)
     }
 
     private var logInCores: Double {
@@ -288,16 +301,16 @@ struct CapacityPlan {
 
     private var allGroups: Double { messageGroups + membershipGroups }
 
-    /// At least two for each node: all get the same share, and the cluster can grow.
+    /// By default at least two for each node: all get the same share, and the cluster can grow.
     var messageGroups: Double {
-        guard load[.messageGroups] == 0 else { return load[.messageGroups] }
         let limits = ControllerSettings()
         let chats = load[.users] * load[.chatsPerUser] * PlanCosts.Snapshot.chatInMessageGroup
         let snapshots = chats + files * partsPerFile * PlanCosts.Snapshot.filePart
         let bySize = max(
             snapshots / Double(limits.splitStateBytes),
             historyBytes / Double(limits.splitHistoryBytes))
-        return min(max(2 * nodes, Self.groups(atLeast: bySize)), Self.partitions)
+        let first = load[.messageGroups] > 0 ? load[.messageGroups] : 2 * nodes
+        return min(max(first, Self.groups(atLeast: bySize)), Self.partitions)
     }
 
     var membershipGroups: Double {
@@ -325,6 +338,9 @@ struct CapacityPlan {
         }
         if nodesNeeded > nodes {
             found.append("The \(limit) would need more nodes than --nodes gives.")
+        }
+        if load[.messageGroups] > 0, messageGroups < nodes(for: .processors) {
+            found.append("With so few --shards, too few nodes would lead a message group.")
         }
         if overheadShare > NodeOverhead.shareMaximum {
             found.append("Tracking all nodes, groups and sessions takes most of each first thread.")

@@ -10,12 +10,16 @@ struct ClusterSize {
 
     /// What the costs that were measured on three nodes leave out: all of a sync and of a
     /// notification, and what further nodes add to a connect and to a message.
-    var unmeasuredTimes: OperationTimes {
-        let smallest = PlanCosts.counted[0].times
+    var countedTimes: OperationTimes {
+        let smallest = PlanCosts.counted[0]
+        // The overhead already has the time in which each node notes a session.
+        let connect = { (size: ClusterSize, times: OperationTimes) in
+            times.connect - size.nodes * PlanCosts.Overhead.session
+        }
         return OperationTimes(
-            connect: max(0, interpolated { $1.connect } - smallest.connect),
+            connect: max(0, interpolated(connect) - connect(smallest.size, smallest.times)),
             sync: reach * interpolated { $1.sync / $0.reach },
-            message: max(0, interpolated { $1.message } - smallest.message),
+            message: max(0, interpolated { $1.message } - smallest.times.message),
             notification: reach * interpolated { $1.notification / $0.reach })
     }
 

@@ -40,7 +40,7 @@ extension PlanCosts {
             costs.values.mapValues { $0 < 10 ? ($0 * 10).rounded() / 10 : $0.rounded() })
     }
 
-    /// What `scripts/costs` counts for phones at the plan's rates, ascending by nodes.
+    /// What `scripts/costs --phone` counts at the plan's rates, ascending by nodes.
     static let counted: [(size: ClusterSize, times: OperationTimes)] = [
         (
             ClusterSize(nodes: 3, messageGroups: 6, memberships: 20),

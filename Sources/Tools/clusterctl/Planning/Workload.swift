@@ -43,7 +43,7 @@ struct Workload {
             case .machineDiskGibibytes: (4_096, 32...1e6, "GiB of disk of a machine")
             case .machineCores: (8, 2...1_024, "cores of a machine")
             case .nodes: (0, 0...256, "nodes of the cluster; 0 for as many as it needs")
-            case .messageGroups: (0, 0...1_024, "message groups; 0 for as many as it needs")
+            case .messageGroups: (0, 0...1_024, "message groups at first; 0 for two on each node")
             }
         }
 

@@ -34,7 +34,7 @@ final class MachineShareTests {
         for id in [1, 2] { try write("n\(id)", [id: "a"]) }
         try write("n3", [3: "a"], cluster: "coffee")
         #expect(try file(of: 1).path == common)
-        #expect(try file(of: 2).path == folder.path(of: "n2.json5"))
+        #expect(try file(of: 2).path.hasSuffix("/n2.json5"))
         #expect(throws: ConfigurationFailure.self) { try self.file(of: 3) }
         #expect(try file(of: 4).path == common)
     }

@@ -73,21 +73,30 @@ struct PlanCommandTests {
             "connect": "connects", "sync": "connects", "message": "messages",
             "notification": "notifications",
         ]
-        var microseconds: Int64 = 0
+        // The overhead has 1.1 us of each connect on each node.
+        let noted = try figure("peak_connects_per_second", of: line) * figure("nodes", of: line)
+        var microseconds = -noted * 11 / 10
         for (operation, rate) in rates {
             microseconds +=
                 try time(of: operation, line) * figure("peak_\(rate)_per_second", of: line)
         }
         let left = try figure("nodes", of: line) * (100 - figure("overhead_percent", of: line))
-        #expect((48...50).contains(microseconds / 100 / left))
+        #expect((47...50).contains(microseconds / 100 / left))
         #expect(try figure("peak_notifications_per_second", of: line) == 23_149)
     }
 
-    @Test("the plan has the fewest nodes that fit", arguments: ["10", "1M", "2M", "3M", "20M"])
-    func fewest(users: String) throws {
-        let nodes = try figure("nodes", of: "--users \(users)")
-        #expect(try plan("--users \(users) --nodes \(nodes)") == plan("--users \(users)"))
-        #expect(run("--users \(users) --nodes \(nodes - 1)").contains("more nodes than --nodes"))
+    @Test("all machines get equally many nodes", arguments: ["10", "600k", "1M", "3M", "20M"])
+    func evenMachines(users: String) throws {
+        let line = "--users \(users) --cores 16"
+        let nodes = try figure("nodes", of: line)
+        #expect(try figure("machines", of: line) * figure("nodes_per_machine", of: line) == nodes)
+        #expect(try plan(line + " --nodes \(nodes)") == plan(line))
+    }
+
+    @Test("a given cluster can have too few nodes or groups")
+    func givenCluster() {
+        #expect(run("--users 5M --nodes 3").contains("more nodes than --nodes"))
+        #expect(run("--messages 10k --years 0 --shards 1").contains("so few --shards"))
     }
 
     @Test("two of three machines have room for all replicas, if each runs several nodes")
@@ -124,7 +133,7 @@ struct PlanCommandTests {
 
     @Test("further nodes do not help if the overhead takes most of each one")
     func tooMuchOverhead() throws {
-        let busy = try plan("--users 10M --connects 10k", costs: [:])
+        let busy = try plan("--users 10M --connects 10k --years 0", costs: [:])
         #expect(busy["nodes"] == 10)
         #expect(
             busy["obstacles"]?.array?.map(\.string) == [
@@ -221,9 +230,9 @@ struct PlanCommandTests {
             // and one node more for the replicas of a lost one.
             ("--users 1M --online 0 --disk 1024", "disks", 11),
             // 100,000 messages a second at 2 times 30 us, on half of each thread, fill 12 nodes
-            // exactly. The overhead adds one.
-            ("--users 1M --messages 8640 --peak 1 --years 0", "processors", 13),
-            ("--users 1M --online 70 --years 0", "connections", 7),
+            // exactly. The overhead adds a machine with two.
+            ("--users 1M --messages 8640 --peak 1 --years 0", "processors", 14),
+            ("--users 1M --online 80 --years 0", "connections", 8),
         ])
     func limits(line: String, limit: String, nodes: Int64) throws {
         let plan = try plan(
@@ -240,14 +249,14 @@ struct PlanCommandTests {
         "receipts, TLS and cores count",
         arguments: [
             // 100,000 messages a second take 6 cores, half of that on first threads. The overhead
-            // adds to the cores, and adds a node where first threads decide.
-            ("--receipts 0 --tls 0", 7, 7, 4),
+            // adds to the cores, and adds a machine where first threads decide.
+            ("--receipts 0 --tls 0", 7, 8, 4),
             // Receipts add 10 cores for each reader.
-            ("--tls 0", 17, 17, 9), ("--tls 0 --deliveries 3 --receipts 35", 17, 17, 9),
+            ("--tls 0", 17, 18, 9), ("--tls 0 --deliveries 3 --receipts 35", 17, 18, 9),
             // TLS adds 4 cores for deliveries and 10 for connects, on one thread of each node.
             ("--receipts 0 --connects 864", 21, 34, 17),
             ("--receipts 0 --connects 864 --cores 2", 21, 34, 34),
-            ("--tls 0 --cores 16", 17, 17, 5),
+            ("--tls 0 --cores 16", 17, 20, 5),
         ])
     func processors(line: String, cores: Int64, nodes: Int64, machines: Int64) throws {
         let plan = try plan(
@@ -319,7 +328,9 @@ struct PlanCommandTests {
             try setRow(["`\(cost.rawValue)`", value])
         }
         for operation in ["connect", "sync", "message", "notification"] {
-            let times = try [3, 12, 48, 256].map { try time(of: operation, "--nodes \($0)") }
+            let times = try [3, 12, 48, 256].map {
+                try time(of: operation, "--nodes \($0) --shards \(4 * $0)")
+            }
             try setRow(["`\(operation)`"] + times.map { Int($0).groupedDigits })
         }
         let examples = [
@@ -332,8 +343,7 @@ struct PlanCommandTests {
         }
         for more in ["--notified 0", "--connects 10", "--receipts 0", "--peak 3"] {
             let line = "\(Self.fiveYears) \(more)"
-            let nodes = try figure("nodes", of: "--users 50M " + line)
-            try setRow(["`\(more)`", "\(nodes)", "\(try millionsThatFit(line)) million"])
+            try setRow(["`\(more)`", "\(try millionsThatFit(line)) million"])
         }
         try expectPage("sizing.md", in: folder, toBe: withScale(lines.joined(separator: "\n")))
     }
