@@ -4,7 +4,7 @@ import random
 from collections.abc import Callable, Iterator
 
 from cluster import MILLISECOND, SECOND, expect
-from scene import PAIRS, RARE_WORDS, READER_MESSAGES, Scene
+from scene import APNS, PAIRS, RARE_WORDS, READER_MESSAGES, Scene
 
 Steps = Iterator[int]
 Load = Callable[[Scene], Steps]
@@ -148,11 +148,9 @@ def search(scene: Scene) -> Steps:
 
 def notification(scene: Scene) -> Steps:
     """a message to an absent user, until its notification leaves for the push service"""
-    scene.restart(push={"apns": {"keyID": "K" * 10, "team": "T" * 10, "topic": "org.example"}})
+    scene.restart(push=APNS)
     pairs = scene.make_pairs("absent", 100)
-    for _, _, user in pairs:
-        body = {"provider": "apns", "token": user.id.zfill(64)}
-        scene.calls([(f"PUT /v1/devices/{user.device}/push", user.token, body)])
+    scene.add_push_tokens([pair.receiver for pair in pairs])
     sockets = scene.connect(pair.sender for pair in pairs)
 
     def act() -> int:

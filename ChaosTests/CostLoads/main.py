@@ -11,6 +11,7 @@ import subprocess
 import sys
 
 import ageing
+import phone_day
 from cluster import Failure, expect
 from counting import Counts, Meter, prepare
 from growth import DIMENSIONS, GROWTH_MAXIMUM, factor, may_grow
@@ -50,6 +51,7 @@ def parse_arguments() -> argparse.Namespace:
         modes.add_argument(f"--{name}", action="store_true", help=meaning)
     for name, meaning in {
         "ageing": "count what erased visitors leave, and check old clusters' splits and limits",
+        "phone": "count a phone's day among 3, 12 and 48 nodes; --check compares with the plan",
         "profile": "write each load's profile to .build/costs",
         "plant": "waste 3 %% more instructions, which --check must find",
         "together": "let --growth grow all sizes but the nodes in one cluster, which is quicker",
@@ -75,7 +77,9 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("sizes go from 0 to 10,000,000")
     if sizes.nodes < 3 or not 2 <= sizes.chats <= 200 or sizes.members < 2:
         parser.error("the loads need at least 3 nodes and 2 members, and 2 to 200 chats")
-    if given and (options.check or options.write):
+    if options.phone:
+        check_phone_options(parser, options, set(given))
+    elif given and (options.check or options.write):
         parser.error("the committed table has only the default sizes")
     if options.overhead and (given or options.loads):
         parser.error("--overhead has its own sizes and loads")
@@ -95,6 +99,18 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("install valgrind, or add --no-valgrind")
     options.loads = options.loads or (["idle", "connect"] if options.per_node else list(LOADS))
     return options
+
+
+def check_phone_options(
+    parser: argparse.ArgumentParser, options: argparse.Namespace, sizes: set[str]
+) -> None:
+    others = "loads", "write", "growth", "per_node", "overhead", "ageing", "plant"
+    if sizes - {"nodes"} or any(vars(options)[name] for name in others):
+        parser.error("--phone has its own loads, no size but --nodes, and no mode but --check")
+    if options.sizes.nodes > 64:
+        parser.error("--phone takes at most 64 nodes")
+    if options.check and options.no_valgrind:
+        parser.error("--phone --check needs Valgrind")
 
 
 def toolchain() -> str:
@@ -198,6 +214,18 @@ def print_ageing(options: argparse.Namespace) -> None:
     expect(not found, "\n".join(["the ageing check has failed", *found]))
 
 
+def print_phone_day(options: argparse.Namespace) -> None:
+    columns, missed = ["instructions", "frames", "peer_bytes", "us"], list[str]()
+    sizes = [options.nodes] if options.nodes else list(phone_day.NODES)
+    reports = ROOT / ".build/costs" if options.profile else None
+    for nodes, table in phone_day.count_phone_day(PROGRAM, sizes, not options.no_valgrind, reports):
+        rows = [row(name, counts, columns) for name, counts in table.items()]
+        print(line(f"{nodes} nodes", columns), *rows, sep="\n", flush=True)
+        if options.check:
+            missed += phone_day.missed_targets(table, nodes, PROGRAM.with_name("clusterctl"))
+    expect(not missed, "\n".join(["a phone's day has missed its targets", *missed]))
+
+
 def measure_at(sizes: Sizes, options: argparse.Namespace) -> tuple[Table, str]:
     with prepare(PROGRAM, sizes, not options.no_valgrind) as meter:
         return {load: measure(meter, load, options) for load in options.loads}, memory(meter)
@@ -257,11 +285,15 @@ def main() -> None:
     try:
         if not options.built and "ROOKERY_PROGRAMS" not in os.environ:
             subprocess.run([ROOT / "scripts/build", "costs"], check=True)
+            if options.phone and options.check:
+                subprocess.run([ROOT / "scripts/build", "clusterctl"], check=True)
         expect(PROGRAM.exists(), f"there is no {PROGRAM}; scripts/build costs makes it")
         if options.profile:
             (ROOT / ".build/costs").mkdir(parents=True, exist_ok=True)
         if options.growth:
             print_growth(options)
+        elif options.phone:
+            print_phone_day(options)
         elif options.ageing:
             print_ageing(options)
         elif options.overhead:

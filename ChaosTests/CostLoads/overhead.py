@@ -54,9 +54,9 @@ class Counter:
             cluster.tell("configure", payload=file)
             yield cluster
 
-    def instructions(self, cluster: Cluster, name: str, without: tuple[str, ...] = ()) -> int:
+    def instructions(self, process_id: int, name: str, without: tuple[str, ...] = ()) -> int:
         """The instructions of the first thread up to the last `end`."""
-        dump = last_dump(self.dumps, cluster.program.process.pid)
+        dump = last_dump(self.dumps, process_id)
         if self.reports:
             write_reports(dump, self.reports / name, 1)
         profile = Profile(dump)
@@ -72,7 +72,7 @@ class Counter:
         with self.configured(encode(configuration(sizes, {}))) as cluster:
             memory = cluster.ask("sessions", 1)
             cluster.ask("end")
-            instructions = self.instructions(cluster, f"sessions-{sizes.nodes}")
+            instructions = self.instructions(cluster.program.process.pid, f"sessions-{sizes.nodes}")
         return {"instructions": instructions, "frames": 0, "memory": memory}
 
     def replay(self, scene: PlannedScene, node: int) -> Counts:
@@ -91,7 +91,7 @@ class Counter:
                 expect(counts == period.counts[node - 1], f"node {node} has acted differently")
                 name = f"{period.name}-{scene.sizes.nodes}-{scene.sizes.groups}-n{node}"
                 periods[period.name] = {
-                    "instructions": self.instructions(cluster, name, UNCOUNTED),
+                    "instructions": self.instructions(cluster.program.process.pid, name, UNCOUNTED),
                     "frames": counts["peer_frames"],
                 }
             memory = {"memory": cluster.ask("kill", node)}

@@ -9,7 +9,6 @@ from cluster import (
     SECOND,
     Cluster,
     Connection,
-    Failure,
     Program,
     Socket,
     encode,
@@ -75,19 +74,6 @@ class PlannedScene(Scene):
         self.joining: list[Socket] = []
         self.talkers: list[tuple[str, Socket, Socket]] = []
         self.connects_count = self.messages_count = 0
-
-    def leaders(self) -> dict[int, int]:
-        nodes = zip(self.nodes, self.cluster.ask("status"), strict=True)
-        return {group: number for number, node in nodes for group in node["leads"]}
-
-    def settled_leaders(self) -> dict[int, int]:
-        """Leaderships move to their preferred nodes in the first seconds."""
-        for _ in range(20):
-            before = self.leaders()
-            self.cluster.run(SECOND)
-            if self.leaders() == before:
-                return before
-        raise Failure("the leaders keep changing")
 
     def average_learner(self) -> int:
         """Some nodes have a replica more or less than others, which their writes show."""

@@ -8,11 +8,12 @@ import itertools
 import random
 import uuid
 from collections.abc import Iterable, Iterator
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
-from cluster import JSON, SECOND, Cluster, Connection, Program, Socket, encode, expect
+from cluster import JSON, SECOND, Cluster, Connection, Failure, Program, Socket, encode, expect
 
 PASSWORD = "correct horse battery"
+APNS = {"apns": {"keyID": "K" * 10, "team": "T" * 10, "topic": "org.example"}}
 PAIRS, READER_MESSAGES, RARE_WORDS = 16, 120, 48
 
 
@@ -101,19 +102,19 @@ class Scene:
         self.connect(self.bystanders)
         self.cluster.run(SECOND)
 
-    def copy(self) -> "Scene":
+    def copy(self) -> Self:
         """The present state of the clients."""
         self.cluster.run(0)
         return copy.deepcopy(self)
 
     @contextlib.contextmanager
-    def undoing(self) -> Iterator["Scene"]:
+    def undoing(self) -> Iterator[Self]:
         """The nodes forget what happens in the block. Go on with a copy from before it."""
         self.process_id = self.cluster.ask("fork")
         yield self
         self.cluster.ask("exit")
 
-    def fork(self) -> contextlib.AbstractContextManager["Scene"]:
+    def fork(self) -> contextlib.AbstractContextManager[Self]:
         """A copy of the nodes and their clients. Nothing that happens to it reaches this scene."""
         return self.copy().undoing()
 
@@ -136,6 +137,19 @@ class Scene:
             return all(node["ready"] for node in nodes) and leaders == self.sizes.groups + 2
 
         self.cluster.wait("ready cluster", is_ready, seconds=60)
+
+    def leaders(self) -> dict[int, int]:
+        nodes = zip(self.nodes, self.cluster.ask("status"), strict=True)
+        return {group: number for number, node in nodes for group in node["leads"]}
+
+    def settled_leaders(self) -> dict[int, int]:
+        """Leaderships move to their preferred nodes in the first seconds."""
+        for _ in range(20):
+            before = self.leaders()
+            self.cluster.run(SECOND)
+            if self.leaders() == before:
+                return before
+        raise Failure("the leaders keep changing")
 
     def disconnect(self, node: int) -> None:
         for connection in [each for each in self.cluster.connections.values() if each.node == node]:
@@ -216,6 +230,11 @@ class Scene:
 
     def accept(self, requests: Iterable[tuple[str, User]]) -> None:
         self.calls((f"POST /v1/chats/{chat}/accept", user.token, b"") for chat, user in requests)
+
+    def add_push_tokens(self, users: list[User]) -> None:
+        for user in users:
+            body = {"provider": "apns", "token": user.id.zfill(64)}
+            self.calls([(f"PUT /v1/devices/{user.device}/push", user.token, body)])
 
     def draft(self, chat: str, op: str = "send", **fields: object) -> JSON:
         """A frame with a new client id, and about 100 bytes of text unless it is a deletion."""

@@ -158,6 +158,7 @@ def simulator_parts() -> Iterator[Part]:
         for plan in sorted(Path("ChaosTests/LargePlans").glob("*.json"))
     }
     large["overhead"] = "need valgrind; scripts/costs --built --overhead"
+    large["phone"] = "need valgrind; scripts/costs --built --phone --check"
     yield long("large-plans", "20 to 200 simulated nodes, and their overhead", large, (RELEASE,))
     yield long("costs", "no operation costs more than the table says", "test_costs", (RELEASE,))
     yield Part(

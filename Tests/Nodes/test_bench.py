@@ -4,7 +4,7 @@ import json
 import shutil
 import unittest
 
-from harness.nodes import Cluster
+from harness.nodes import Cluster, free_ports
 
 
 @unittest.skipUnless(shutil.which("openssl"), "needs openssl")
@@ -21,4 +21,19 @@ class Messenger(unittest.TestCase):
             # An acknowledgement and two entries, and then typing and receipts.
             self.assertGreater(figures["message_frames"], 4)
             for name in ["message_cpu_us", "first_thread_pct", "p50_us", "receipt_p50_us"]:
+                self.assertGreater(figures[name], 0)
+
+
+class Phones(unittest.TestCase):
+    def test_phones_sync_and_are_notified(self) -> None:
+        port = next(free_ports())
+        hook = {"name": "bench", "url": f"http://127.0.0.1:{port}", "events": ["notify"]}
+        gateway = {"messagesPerSecond": 0, "goawayPerSecondMaximum": 0}
+        with Cluster(3, gateway=gateway, hooks=[hook]) as cluster:
+            cluster.start()
+            load = "messenger phone --connections 20 --rate 40 --seconds 1 --warm-up 0"
+            result = cluster.run("chatbench", "--json", *load.split(), "--hook-port", str(port))
+            self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+            figures = json.loads(result.stdout)
+            for name in ["message_cpu_us", "sync_cpu_us", "sync_p50_us", "notified_cpu_us"]:
                 self.assertGreater(figures[name], 0)

@@ -15,6 +15,9 @@ class Costs(unittest.TestCase):
     def test_no_operation_takes_more_syncs_frames_or_bytes(self) -> None:
         self.check("--check")
 
+    def test_phones_connect_sync_write_and_are_notified(self) -> None:
+        self.check("--phone --nodes 6")
+
     def test_a_cluster_ages_without_harm(self) -> None:
         self.check("--ageing --check")
 

@@ -7,6 +7,7 @@ struct PendingReads: Sendable {
     private var confirmed: [(index: LogIndex, queries: [QueuedRequest])] = []
     private var lastBatch: UInt64 = 0
 
+    var hasUnconfirmed: Bool { !batches.isEmpty }
     var hasConfirmed: Bool { !confirmed.isEmpty }
 
     mutating func add(_ queries: [QueuedRequest]) -> RequestID {

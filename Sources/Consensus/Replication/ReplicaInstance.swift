@@ -6,7 +6,7 @@ public import Settings
 ///
 /// It does not know which state machine or node it belongs to. Commands and queries of one turn are
 /// collected and go into the log, or to a round of confirmations, together when the turn ends.
-/// Only deferrable commands may wait for a later turn.
+/// Only deferrable requests may wait for a later turn.
 public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public let group: ReplicaGroupID
     public internal(set) var raft: RaftInstance
@@ -51,6 +51,10 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     private var deferralEnd = Instant(nanoseconds: .min)
     /// Whether `queuedCommands` wait in this way.
     private var isDeferring = false
+    /// Until then deferrable queries wait for another one, whose round of confirmations they share.
+    private var readDeferralEnd = Instant(nanoseconds: .min)
+    /// Whether that time is still to come, and `queuedQueries` has only deferrable ones.
+    private var isDeferringReads = false
     /// Empty between turns.
     private var payloads: [Bytes] = []
     /// For replies and small messages, which leave in the same turn.
@@ -95,15 +99,18 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
 
     public var nextDeadline: Instant? {
         guard !isStopped else { return nil }
-        return Instant.earliest(
-            raft.nextDeadline, snapshots.nextDeadline, isDeferring ? deferralEnd : nil)
+        return Instant.earliest(raft.nextDeadline, snapshots.nextDeadline, deferralDeadline)
+    }
+    @inline(__always) private var deferralDeadline: Instant? {
+        let hasWaitingReads = isDeferringReads && !queuedQueries.isEmpty
+        return .earliest(isDeferring ? deferralEnd : nil, hasWaitingReads ? readDeferralEnd : nil)
     }
     /// Whether something was asked or proposed that waits for the end of the turn.
     public var hasQueued: Bool {
         // Mutating, so that the replica is not copied for each turn.
         mutating get {
             !queuedCommands.isEmpty && !(isDeferring && raft.role == .leader)
-                || !queuedQueries.isEmpty || held.hasNews
+                || !queuedQueries.isEmpty && !(isDeferringReads && raft.role == .leader) || held.hasNews
         }
     }
     public var isLeader: Bool { raft.role == .leader && !isStopped }
@@ -123,7 +130,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public var pulse: ReplicaPulse {
         mutating get {
             let deadline = Instant.earliest(
-                raft.nextDeadlineInPlace(), snapshots.nextDeadline, isDeferring ? deferralEnd : nil)
+                raft.nextDeadlineInPlace(), snapshots.nextDeadline, deferralDeadline)
             return ReplicaPulse(
                 isLeader: isLeader, leader: leader, isBackedUp: isBackedUp, hasQueued: hasQueued,
                 endIndex: loggedRules?.end?.index, nextDeadline: isStopped ? nil : deadline)
@@ -145,7 +152,10 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     }
 
     /// Takes a question; its answer sees everything acknowledged before now.
-    public mutating func ask(_ query: Bytes, for requester: Requester) {
+    ///
+    /// - Parameter mayWait: whether it may wait to share a later round of confirmations.
+    public mutating func ask(_ query: Bytes, for requester: Requester, mayWait: Bool = false) {
+        if !mayWait { isDeferringReads = false }
         queuedQueries.append(QueuedRequest(requester: requester, payload: query))
     }
 
@@ -169,7 +179,14 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
                 && queuedCommands.allSatisfy(\.requester.isDeferrable)
             if !isDeferring { proposeQueued(clock: clock, at: now, into: &directives) }
         }
-        if !queuedQueries.isEmpty { askQueued(at: now, into: &directives) }
+        guard !queuedQueries.isEmpty else { return }
+        if isDeferringReads, now < readDeferralEnd, raft.role == .leader { return }
+        askQueued(at: now, into: &directives)
+        // Heartbeats leave at multiples of their interval too, so many rounds share their frames.
+        let interval = RoutedRequest.deferralMaximum.nanoseconds
+        readDeferralEnd = now + .nanoseconds(interval - abs(now.nanoseconds % interval))
+        // A sole voter needs no round, and so has answered already.
+        isDeferringReads = reads.hasUnconfirmed
     }
 
     /// Commands that cannot be proposed yet have the same bounds as uncommitted ones.
@@ -256,6 +273,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         to now: Instant, into directives: inout [ReplicaDirective]
     ) {
         if deferralEnd <= now { isDeferring = false }
+        if readDeferralEnd <= now { isDeferringReads = false }
         giveUpLateTransfers(at: now)
         if let index = snapshots.stalled?.arrival.position.index, index <= raft.commitIndex {
             dropStalledArrival(into: &directives)

@@ -51,7 +51,7 @@ public struct HookDispatcher: Sendable {
     }
 
     private enum Purpose: Sendable {
-        case reader(HookReaderID, HookQuestion)
+        case reader(HookReaderID, HookQuestion, isDeferrable: Bool)
         case presence
         case externalIDs(destination: Int)
     }
@@ -75,6 +75,8 @@ public struct HookDispatcher: Sendable {
     public var observations: [Observation] = []
     /// The one in force. Groups of earlier formats cannot be asked for the app's ids.
     public var format = ClusterFormat.first
+    /// The longest time for which the nodes put off a deferrable query; zero if they defer none.
+    public var queryDeferral: Duration = .zero
     /// The message groups in which this node has seen a position for each of the `entryReaders`.
     public var preparedGroups = SortedMap<ReplicaGroupID, Bool>()
 
@@ -88,6 +90,12 @@ public struct HookDispatcher: Sendable {
     public var isEmpty: Bool { destinations.isEmpty }
     public var hasDirectives: Bool { !directives.isEmpty || !observations.isEmpty }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
+
+    /// Whether the query of an `ask` may wait to share frames with others.
+    public func isDeferrable(_ request: RequestID) -> Bool {
+        guard case .reader(_, _, true)? = questions[request] else { return false }
+        return queryDeferral > .zero
+    }
 
     /// The names under which a message group keeps the positions of the hooks that take entries.
     public func entryReaders(of group: ReplicaGroupID) -> [Bytes] {
@@ -158,9 +166,9 @@ public struct HookDispatcher: Sendable {
 
     public mutating func handle(_ answer: ClusterResponse, for request: RequestID, at now: Moment) {
         switch questions.removeValue(forKey: request) {
-        case .reader(let id, let question):
+        case .reader(let id, let question, _):
             guard let index = index(of: id) else { return }
-            var output = HookOutput(format: format)
+            var output = HookOutput(format: format, queryDeferral: queryDeferral)
             running[index].reader.take(answer, to: question, at: now, into: &output)
             running[index].isActive = true
             carryOut(output, of: index, at: now.monotonic)
@@ -291,7 +299,7 @@ public struct HookDispatcher: Sendable {
             var hasRoom = destinations[destination].hasRoom(at: now.monotonic)
             for index in running.indices where running[index].destination == destination {
                 guard running[index].isDue(at: now.monotonic, hasRoom: hasRoom) else { continue }
-                var output = HookOutput(format: format)
+                var output = HookOutput(format: format, queryDeferral: queryDeferral)
                 running[index].deadline = running[index].reader.advance(
                     to: now, hasRoom: hasRoom, present: presence, into: &output)
                 running[index].isActive = !output.events.isEmpty || !output.requests.isEmpty
@@ -314,7 +322,9 @@ public struct HookDispatcher: Sendable {
     private mutating func carryOut(_ output: HookOutput, of index: Int, at now: Instant) {
         let (id, group) = (running[index].id, running[index].group)
         let destination = running[index].destination
-        for (question, request) in output.requests { ask(request, for: .reader(id, question)) }
+        for (question, request, isDeferrable) in output.requests {
+            ask(request, for: .reader(id, question, isDeferrable: isDeferrable))
+        }
         if !output.probed.isEmpty { directives.append(.findConnected(output.probed)) }
         observe(output.observations, at: destination, in: group)
         guard !output.events.isEmpty else { return }

@@ -59,13 +59,15 @@ struct HookOutput: Sendable {
 
     /// The one in force, which the requests must fit.
     let format: ClusterFormat
-    var requests: [(question: HookQuestion, request: ClusterRequest)] = []
+    /// See `HookDispatcher.queryDeferral`.
+    let queryDeferral: Duration
+    var requests: [(question: HookQuestion, request: ClusterRequest, isDeferrable: Bool)] = []
     var events: [HookEvent] = []
     /// The reader soon wants to know whether these users are present.
     var probed: [UserID] = []
     var observations: [HookObservation] = []
 
-    mutating func ask(_ request: ClusterRequest, for question: HookQuestion) {
-        requests.append((question, request))
+    mutating func ask(_ request: ClusterRequest, for question: HookQuestion, isDeferrable: Bool = false) {
+        requests.append((question, request, isDeferrable))
     }
 }

@@ -179,7 +179,7 @@ struct NotificationReader: HookReader {
         switch step {
         case .ask(let request): ask(request, for: Asking(batch: batch), into: &output)
         case .askForTotals(let request) where lacksTotalsUntil <= now:
-            let deadline = timeout.begin(lastQuestion + 1, at: now)
+            let deadline = timeout.begin(lastQuestion + 1, at: now) + output.queryDeferral
             ask(request, for: Asking(batch: batch, deadline: deadline), into: &output)
         case .askForTotals:
             var rest = batch
@@ -209,7 +209,9 @@ struct NotificationReader: HookReader {
     ) {
         lastQuestion += 1
         batches[lastQuestion] = asking
-        output.ask(request, for: .batch(lastQuestion))
+        // Behind a full batch more members wait, and a reader has only a few batches at a time.
+        let hasRoom = asking.batch.members.count < PushRecipient.usersMaximum
+        output.ask(request, for: .batch(lastQuestion), isDeferrable: hasRoom)
     }
 
     private mutating func close(

@@ -3,6 +3,7 @@ import Controller
 import CrossGroup
 import EntryDelivery
 import Gateway
+import Hooks
 import NodeReplicas
 internal import NodeRoster
 import Peering
@@ -100,6 +101,8 @@ extension NodeInstance {
                 of: group, voters: router.voters(of: group), settings)
             replicas.setDelays(delays, in: group)
         }
+        let deferral = peers.queryDeferral
+        (chatRequests.queryDeferral, hooks.queryDeferral) = (deferral, deferral)
         router.followDelays(table.quorumDelay)
         reconciler.call { $0.leaders.delays = table }
         // A read takes a round trip to the leader, and one from there to its quorum.

@@ -59,7 +59,7 @@ extension NodeInstance {
         case .merged(let query, let partitions):
             let (whole, subrequests) = mergedQueries.begin(
                 query, in: partitions, tables.partitions, for: purpose)
-            let handling = RequestHandling(.harmless, from: origin(of: purpose))
+            let handling = self.handling(.harmless, for: purpose)
             for (group, payload) in subrequests {
                 let part = RequestPurpose.subrequest(of: whole, group)
                 router.submit(payload, to: (group, nil), as: .query, handling, for: part, at: now)
@@ -93,8 +93,9 @@ extension NodeInstance {
     /// Mutating, like `origin`, so that the node is not copied.
     mutating func handling(_ repetition: Repetition, for purpose: RequestPurpose) -> RequestHandling
     {
+        let isDeferrable = purpose.isDeferrable(queryDeferral: chatRequests.queryDeferral)
         var handling = RequestHandling(
-            repetition, from: origin(of: purpose), isDeferrable: purpose.isDeferrable)
+            repetition, from: origin(of: purpose), isDeferrable: isDeferrable)
         if case .heads = purpose { handling.callerTimeout = chatRequests.groupTimeout }
         return handling
     }
@@ -182,7 +183,9 @@ extension NodeInstance {
         }
         if let refusal { return refuse(requester, with: refusal, in: request.group, at: moment) }
         switch request.kind {
-        case .query: replicas.ask(request.payload, for: requester, in: request.group)
+        case .query: 
+            let mayWait = request.isDeferrable && chatRequests.queryDeferral > .zero
+            replicas.ask(request.payload, for: requester, in: request.group, mayWait: mayWait)
         case .decision:
             outboxes.proposed(by: requester, in: request.group)
             replicas.propose(request.payload, for: requester, in: request.group)
@@ -264,7 +267,7 @@ extension NodeInstance {
                 return answer(request, with: response, at: moment)
             }
             answer(request, of: sender, with: &posted, at: moment)
-        case .hook(let request): hooks.handle(response, for: request, at: agreed(moment))
+        case .hook(let request, _): hooks.handle(response, for: request, at: agreed(moment))
         case .subrequest(let whole, let group):
             switch mergedQueries.received(response, from: group, tables.partitions, for: whole) {
             case .answer(let merged, let caller): finish(caller, with: merged, at: moment)

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import ClusterRequests
 internal import NodeRoster
 import Peering
 import Replication
@@ -38,6 +39,13 @@ package struct PeerLinks: Sendable {
     /// limit is half of the default silence after which a subscriber looks for another leader.
     private static func deferral(among nodes: [NodeID]) -> Duration {
         max(RoutedRequest.deferralMaximum, .microseconds(750 * min(nodes.count, 200)))
+    }
+
+    /// How long a deferred query can wait for its frame, its round and the frame of its answer.
+    /// Zero in a cluster that is too small to gain by that.
+    var queryDeferral: Duration {
+        guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
+        return outgoing.deferralMaximum * 2 + RoutedRequest.deferralMaximum
     }
 
     package var hasDirectives: Bool { !directives.isEmpty }

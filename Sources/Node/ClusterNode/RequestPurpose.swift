@@ -11,7 +11,7 @@ enum RequestPurpose: Sendable {
     case deferrable(RequestID)
     /// A message that a client sends. Its answer must not name those who have blocked the sender.
     case post(RequestID, sender: UserID)
-    case hook(RequestID)
+    case hook(RequestID, isDeferrable: Bool)
     /// A subrequest of one of the `MergedQueries`.
     case subrequest(of: RequestID, ReplicaGroupID)
     /// A step of one of the `AccountRequests`.
@@ -55,10 +55,14 @@ enum RequestPurpose: Sendable {
     case unawaited
 
     /// See `RoutedRequest.isDeferrable`.
-    var isDeferrable: Bool {
+    ///
+    /// - Parameter queryDeferral: see `ChatRequests.queryDeferral`.
+    func isDeferrable(queryDeferral: Duration) -> Bool {
         switch self {
         case .deferrable, .marks: true
-        case .gateway, .post, .hook, .subrequest, .step, .notes, .blocks, .list, .heads,
+        case .hook(_, let isDeferrable): isDeferrable
+        case .list, .heads: queryDeferral > .zero
+        case .gateway, .post, .subrequest, .step, .notes, .blocks,
             .applyChange, .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead,
             .backup, .barrier, .renewal, .sweep, .upkeep, .reconciliation, .unawaited:
             false

@@ -110,6 +110,8 @@ extension HelpTopic {
           --rate N             messages a second, of all users together
           --overload N         raises the rate until it finds the cluster's capacity, and then
                                offers N times as much; for direct chats with typing
+          --hook-port N        with phone: also measures notifications. The configuration needs a
+                               hook at http://127.0.0.1:N for the event notify
           --receipts WHICH     off: no marks; each: sessions get each member's receipt; summary:
                                they ask for summaries, as in the cases with receipts
           --tls                sockets use TLS. The configuration needs a section tls that
@@ -125,6 +127,7 @@ extension HelpTopic {
             "\(load.connections) sockets", load.members > 2 ? "groups of \(load.members)" : nil,
             load.rate > 0 ? "\(rate)/s" : nil, load.hasTyping ? "typing" : nil,
             load.receipts == .off ? nil : "receipts", load.usesTLS ? "TLS" : nil,
+            load.hasPhones ? "19 more chats each, syncs" : nil,
         ]
         return "  " + load.name + String(repeating: " ", count: 21 - load.name.count)
             + parts.compactMap { $0 }.joined(separator: ", ")

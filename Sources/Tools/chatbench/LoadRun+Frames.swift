@@ -19,7 +19,10 @@ extension LoadRun {
 
     /// Sends a new message to the connection's next chat.
     mutating func sendNext(on connection: LoadConnection, at now: Instant) {
-        let conversation = connection.takeConversation(burst: settings.burst)
+        sendNew(to: connection.takeConversation(burst: settings.burst), on: connection, at: now)
+    }
+
+    mutating func sendNew(to conversation: Int, on connection: LoadConnection, at now: Instant) {
         let number = ledger.add(
             conversation: conversation, connection: connection.index, at: now)
         outstandingCount += 1

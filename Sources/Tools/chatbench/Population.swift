@@ -6,6 +6,7 @@ struct Population {
     /// A user account with an access token.
     struct Person {
         let user: UserID
+        let device: DeviceID
         let token: Bytes
         /// The user's home node.
         let home: NodeID

@@ -47,9 +47,13 @@ struct RouteLane<Purpose: Sendable>: Sendable {
         to group: ReplicaGroupID, in stream: UInt64, among routesCount: Int, at now: Instant
     ) -> RoutedRequest? {
         guard waiting.hasQueued, window?.hasRoom(among: routesCount) != false,
-            let sent = waiting.sendNextQueued(to: group, in: stream)
+            var sent = waiting.sendNextQueued(to: group, in: stream)
         else { return nil }
         window?.take(for: sent.request, bytes: sent.payload.count, at: now)
+        // Later requests would wait for the deferred ones, which this one takes along instead.
+        if sent.isDeferrable, window?.hasRoom(among: routesCount) == false {
+            sent.isDeferrable = false
+        }
         return sent
     }
 

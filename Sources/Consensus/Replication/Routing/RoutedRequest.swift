@@ -24,8 +24,9 @@ public struct RoutedRequest: Hashable, Sendable {
     public var stream: UInt64
     public var kind: Kind
     public var payload: Bytes
-    /// No client waits for the result. On a busy node the request and its result therefore travel
-    /// with the next frame, and a command joins the next append. Since format 4.
+    /// The result may be a little late. On a busy node the request and its result therefore travel
+    /// with the next frame, a command joins the next append, and a query may join the next round
+    /// of confirmations. Since format 4.
     public var isDeferrable: Bool
 
     public init(

@@ -160,7 +160,9 @@ extension GatewayInstance {
     }
 
     private mutating func announce(_ change: SessionChange) {
-        if connected.isLarge, format >= .fifth {
+        let hasManyPeers = connected.linkedNodes.count + 1 >= Limits.batchingNodesMinimum
+        // After the loss of a link, a change must not overtake those that were collected.
+        if connected.isLarge || hasManyPeers || !unannounced.changes.isEmpty, format >= .fifth {
             unannounced.add(change, peersCount: connected.linkedNodes.count, at: now.monotonic)
             if unannounced.isFull { announceBatch() }
         } else {

@@ -76,8 +76,10 @@ public struct ChatRequests: Sendable {
     private var deadlines: [ListDeadline] = []
     /// How much longer a list waits because the links to most nodes are slow.
     public var linkAllowance: Duration = .zero
+    /// The longest time for which the nodes put off a list's query; zero if they do not defer it.
+    public var queryDeferral: Duration = .zero
     /// How long a list waits for the answer of a message group.
-    public var groupTimeout: Duration { Self.answerTimeout + linkAllowance }
+    public var groupTimeout: Duration { Self.answerTimeout + linkAllowance + queryDeferral }
     private var directives = DirectiveQueue<Directive>()
 
     public init(markInterval: Duration, accountsGroup: ReplicaGroupID?) {
@@ -242,10 +244,9 @@ public struct ChatRequests: Sendable {
     }
 
     private mutating func finishIfComplete(_ request: RequestID) {
-        guard let list = pending[request],
-            list.unanswered.keys.allSatisfy(list.failed.contains)
-        else { return }
-        if let query = list.furtherQuery { ask([query], for: request) } else { finish(request) }
+        // The subscript would copy the whole list for each group's answer.
+        guard pending.update(request, { $0.isComplete }) == true else { return }
+        if let query = pending.update(request, { $0.furtherQuery }) ?? nil { ask([query], for: request) } else { finish(request) }
     }
 
     private mutating func finish(_ request: RequestID) {
@@ -376,6 +377,7 @@ extension ChatRequests.PendingList {
         let first = positions[position.group] ?? position
         positions[position.group] =
             first.timeline == position.timeline ? min(first, position) : first
+        guard !some.isEmpty else { return }
         heads.reserveCapacity(2 * wanted.limit)
         heads += some
     }
@@ -391,6 +393,11 @@ extension ChatRequests.PendingList {
             let known = wanted.since.first { $0.group == position.group }
             return known.map { $0.timeline != position.timeline } ?? isBeforeRecovery
         }
+    }
+
+    /// Whether no further answer can come.
+    @inline(__always) fileprivate var isComplete: Bool {
+        unanswered.count <= failed.count && unanswered.keys.allSatisfy(failed.contains)
     }
 
     /// The last place that all answers reach. Below it, chats may be missing.

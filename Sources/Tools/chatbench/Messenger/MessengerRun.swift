@@ -29,6 +29,11 @@ struct MessengerRun: ~Copyable {
         } else {
             try run.measureMessages()
         }
+        if settings.hasPhones {
+            var day = try PhoneDay(settings, run.servers)
+            let measured = try day.measure(with: &run.users.load)
+            for (name, value) in measured { run.figures[name] = value }
+        }
         run.figures["sockets"] = Double(settings.connections)
         run.figures["retries"] = Double(run.users.load.tally.retriesCount)
         run.figures["reconnects"] = Double(run.users.load.tally.reconnectsCount)
@@ -54,6 +59,9 @@ struct MessengerRun: ~Copyable {
         }
         var population = try builder.populateUsers(settings.connections)
         if settings.rate > 0 { try builder.makeChats(of: settings.members, in: &population) }
+        if settings.hasPhones {
+            try builder.addAbsentUsers(chatsEach: PhoneDay.absentChatsPerUser, to: &population)
+        }
         var load = try LoadRun.prepare(cluster, shape, population, seed: seed)
         load.arrivals = []
         load.asksForSummaries = settings.receipts == .summary

@@ -25,6 +25,10 @@ public struct MessengerSettings: Hashable, Sendable {
     public var warmUpSeconds = 2
     /// The multiple of the cluster's capacity that is offered; nil for the fixed `rate`.
     public var overloadFactor: Int?
+    /// Whether a `PhoneDay` follows the messages.
+    var hasPhones = false
+    /// Where the `NotificationHook` listens; nil if no notifications are measured.
+    var hookPort: UInt16?
 
     static let idle = sockets("idle", 18_000)
     static let directPlain = sockets("direct_plain", 6_000, rate: 300)
@@ -41,6 +45,7 @@ public struct MessengerSettings: Hashable, Sendable {
         sockets("group1000_read", 1_000, members: 1_000, rate: 0.1).marking(),
         sockets("group10000", 10_000, members: 10_000, rate: 2),
         sockets("group10000_read", 10_000, members: 10_000, rate: 0.4).marking(),
+        sockets("phone", 1_000, rate: 600).typing().marking().with(\.hasPhones, true),
     ]
 
     private static func sockets(
@@ -81,6 +86,7 @@ public struct MessengerSettings: Hashable, Sendable {
         case "--seconds": seconds = try number(in: 1...3_600)
         case "--warm-up": warmUpSeconds = try number(in: 0...3_600)
         case "--overload": overloadFactor = try number(in: 2...10)
+        case "--hook-port": hookPort = UInt16(try number(in: 1...65_535))
         case "--tls": usesTLS = true
         case "--rate":
             let text = try Invocation.value(of: word, &rest)
@@ -107,6 +113,10 @@ public struct MessengerSettings: Hashable, Sendable {
         }
         guard overloadFactor == nil || hasTyping && members == 2 && rate >= 100 else {
             throw .usage("--overload needs direct chats with typing, and a rate of at least 100")
+        }
+        guard hasPhones || hookPort == nil else { throw .usage("--hook-port needs the case phone") }
+        guard !hasPhones || connections > PhoneDay.absentChatsPerUser && overloadFactor == nil else {
+            throw .usage("phone needs at least 20 connections, and takes no --overload")
         }
         let most = min(Self.messagesMaximum, Self.deliveriesMaximum / members)
         guard messagesCount(inSeconds: seconds + warmUpSeconds) <= most else {

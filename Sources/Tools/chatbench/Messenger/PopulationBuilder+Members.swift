@@ -39,4 +39,50 @@ extension PopulationBuilder {
             }
         }
     }
+
+    /// Appends `count` direct chats for each sender, with as many new users as there are senders.
+    /// These stay offline, and have push tokens.
+    mutating func addAbsentUsers(
+        chatsEach count: Int, to population: inout Population
+    ) throws(BenchFailure) {
+        let people = population.senders
+        let absent = try populateUsers(people.count).senders
+        for shift in 0..<count {
+            let others = Array(absent[shift...] + absent[..<shift])
+            let made = try call(as: others, for: "chat") {
+                .createChat(.direct(with: people[$0].user), token: others[$0].token)
+            }
+            let chats = try made.map { (response) throws(BenchFailure) in
+                (try Self.decode(response, of: "chat") as ConversationAnswer).chat
+            }
+            try call(as: people, for: "acceptance") {
+                HTTPCall(.accept(chats[$0]), token: people[$0].token)
+            }
+            population.conversations += chats.enumerated().map {
+                Population.Conversation(chat: $1, sender: $0, receiver: nil)
+            }
+        }
+        try call(as: absent, for: "push token") { index in
+            let person = absent[index]
+            let body = PushRequest(provider: NotificationHook.provider, token: person.user.digits)
+            return HTTPCall(.setPush(of: person.device), body: body.encoded(), token: person.token)
+        }
+    }
+
+    /// Makes one call at the home node of each person. All must succeed.
+    @discardableResult
+    private mutating func call(
+        as people: [Population.Person], for what: String, _ make: (_ index: Int) -> HTTPCall
+    ) throws(BenchFailure) -> [HTTPResponse?] {
+        var responses: [HTTPResponse?] = []
+        while responses.count < people.count {
+            var calls: [PooledCall] = []
+            for index in people.indices.dropFirst(responses.count).prefix(Self.batchCount) {
+                calls.append(try cluster.call(make(index), to: people[index].home))
+            }
+            responses += try pool.perform(calls, timeout: Self.timeout)
+        }
+        for response in responses { _ = try BenchCluster.body(of: response, what) }
+        return responses
+    }
 }

@@ -19,6 +19,44 @@ struct ReadTests {
         #expect(cluster.takeReplies(0) == [requester: [.done("1 lines")]])
     }
 
+    @Test(arguments: [true, false])
+    func sharesTheNextRoundIfItIsDeferrable(isTakenAlong: Bool) throws {
+        var cluster = try ReplicaCluster(3)
+        #expect(answersToTwoDeferrableQuestions(in: &cluster) == [1, 0])
+        let waiting = cluster.members[0].replica.pulse
+        let end = try #require(waiting.nextDeadline)
+        #expect(!waiting.hasQueued && end <= cluster.now + RoutedRequest.deferralMaximum)
+        if isTakenAlong {
+            _ = cluster.ask(0)
+        } else {
+            cluster.now = end
+            cluster.tell(0, .timeAdvanced)
+        }
+        let due = cluster.members[0].replica.pulse
+        #expect(due.hasQueued)
+        cluster.endTurn(0)
+        #expect(cluster.takeReplies(0).isEmpty, "answered without a confirmation")
+        cluster.settle()
+        #expect(cluster.takeReplies(0).count == (isTakenAlong ? 2 : 1))
+    }
+
+    @Test func isNotDeferredByASoleVoter() throws {
+        var cluster = try ReplicaCluster(1)
+        #expect(answersToTwoDeferrableQuestions(in: &cluster) == [1, 1])
+    }
+
+    private func answersToTwoDeferrableQuestions(in cluster: inout ReplicaCluster) -> [Int] {
+        cluster.elect(0)
+        cluster.carryOut(["a"], at: 0)
+        _ = cluster.takeSaid(0)
+        return (0..<2).map { _ in
+            _ = cluster.ask(0, isDeferrable: true)
+            cluster.endTurn(0)
+            cluster.settle()
+            return cluster.takeReplies(0).count
+        }
+    }
+
     @Test func isAnsweredInItsTurnByASoleVoter() throws {
         var cluster = try ReplicaCluster(1)
         cluster.elect(0)

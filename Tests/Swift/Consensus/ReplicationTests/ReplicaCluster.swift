@@ -119,10 +119,10 @@ struct ReplicaCluster {
         return requester
     }
 
-    mutating func ask(_ index: Int) -> Requester {
+    mutating func ask(_ index: Int, isDeferrable: Bool = false) -> Requester {
         lastRequest += 1
         let requester = Requester(node: NodeID(9), request: RequestID(lastRequest))
-        members[index].replica.ask("count", for: requester)
+        members[index].replica.ask("count", for: requester, mayWait: isDeferrable)
         return requester
     }
 

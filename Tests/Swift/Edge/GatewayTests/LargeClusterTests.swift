@@ -10,10 +10,10 @@ struct LargeClusterTests {
     private let ada = Rig.user(0)
     private let ben = Rig.user(1)
 
-    private func linkedRig(in format: ClusterFormat) -> Rig {
+    private func linkedRig(in format: ClusterFormat, nodesCount: UInt16 = 17) -> Rig {
         var rig = Rig()
         rig.gateway.format = format
-        for node: UInt16 in 2...17 { rig.link(node, isAttentive: false) }
+        for node: UInt16 in 2...nodesCount { rig.link(node, isAttentive: false) }
         rig.told = []
         return rig
     }
@@ -30,6 +30,23 @@ struct LargeClusterTests {
         #expect(try rig.frames(on: client).isEmpty)
         rig.acknowledge(2, by: 17)
         #expect(try rig.frames(on: client).count == 1)
+    }
+
+    @Test(arguments: [5, 6] as [UInt16])
+    func `changes are collected from six nodes on`(nodesCount: UInt16) throws {
+        var rig = linkedRig(in: .fifth, nodesCount: nodesCount)
+        _ = try rig.session(ada)
+        #expect(rig.told.isEmpty == (nodesCount == 6))
+    }
+
+    @Test func `no change overtakes a batch when the sixth node is lost`() throws {
+        var rig = linkedRig(in: .fifth, nodesCount: 6)
+        _ = try rig.session(ada)
+        rig.act { $0.peerLost(NodeID(6), at: $1, into: &$2) }
+        _ = try rig.session(ben)
+        rig.pass(.milliseconds(25))
+        let changes = [ada, ben].map { SessionChange(.began, of: $0) }
+        #expect(rig.told.map(\.message) == Array(repeating: .batch(change: 2, changes), count: 4))
     }
 
     @Test func `no batch is sent before format 5`() throws {

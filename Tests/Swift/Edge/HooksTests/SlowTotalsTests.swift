@@ -71,14 +71,37 @@ struct SlowTotalsTests {
 
     @Test mutating func `follow the first silent event, and are part of later ones`() throws {
         for (read, expected): (UInt64, [Int64?]) in [(2, [nil, 7]), (3, [7])] {
-            var left = UnreadCounts()
-            left.messages = 1
-            let mark = Mark(chat: chat, user: user, read: SequenceNumber(read))
-            let change = AppliedChange.marked(mark, left: left, hasReceipt: true)
-            dispatcher.note(
-                [AppliedEffect(index: LogIndex(read), effect: change)], in: group, at: now.monotonic
-            )
+            noteRead(through: read, by: user)
             #expect(try badges() == expected)
         }
+    }
+
+    @Test mutating func `are in time if the nodes may defer them so long`() throws {
+        dispatcher.queryDeferral = .seconds(2)
+        noteRead(through: 2, by: user)
+        #expect(try badges() == [7])
+    }
+
+    @Test(arguments: [0, 75])
+    mutating func `are deferred only for a batch with room`(deferralMilliseconds: Int) {
+        dispatcher.queryDeferral = .milliseconds(deferralMilliseconds)
+        for number in 0...PushRecipient.usersMaximum {
+            noteRead(through: 2, by: UserID(UInt64(number + 1)))
+        }
+        for _ in 0..<12 { tick() }
+        var flags: [Bool] = []
+        for case .ask(let id, _) in dispatcher.takeDirectives() {
+            flags.append(dispatcher.isDeferrable(id))
+        }
+        #expect(flags == [false, deferralMilliseconds > 0])
+    }
+
+    private mutating func noteRead(through read: UInt64, by user: UserID) {
+        var left = UnreadCounts()
+        left.messages = 1
+        let mark = Mark(chat: chat, user: user, read: SequenceNumber(read))
+        let change = AppliedChange.marked(mark, left: left, hasReceipt: true)
+        dispatcher.note(
+            [AppliedEffect(index: LogIndex(read), effect: change)], in: group, at: now.monotonic)
     }
 }

@@ -70,6 +70,15 @@ struct ChatRequestsTests {
         #expect(answered == numbers && requests.nextDeadline == nil)
     }
 
+    @Test func `a list waits longer by the time for which its queries may be deferred`() {
+        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
+        requests.queryDeferral = .milliseconds(325)
+        let wanted = ListRequest(user: UserID(1), since: [], before: nil, limit: 3)
+        requests.askList(wanted, in: .newest, for: Self.request)
+        requests.found(Self.account(4, 9, [3]), Self.partitions, for: Self.request, at: Self.start)
+        #expect(requests.nextDeadline == Self.start + .milliseconds(1_125))
+    }
+
     private static func answer(_ requests: inout ChatRequests) -> ListedChats? {
         guard case .answer(_, .list(let found))? = requests.takeDirectives().first else {
             return nil

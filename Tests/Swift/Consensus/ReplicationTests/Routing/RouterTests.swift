@@ -54,6 +54,18 @@ struct RouterTests {
             router.lines() == ["r1 stream 4 to n3", "r2 stream 4 to n3", "r3 stream 4 to n3"])
     }
 
+    @Test("the request that fills a window is not deferred")
+    func fullWindow() {
+        var router = Self.routerWithLeader()
+        let handling = RequestHandling(.harmless, from: .user, isDeferrable: true)
+        for number: UInt64 in 1...1_000 {
+            router.submit("q", to: (Self.group, nil), as: .query, handling, for: number, at: Self.start)
+        }
+        var flags: [Bool] = []
+        for case .send(let request, _) in router.takeDirectives() { flags.append(request.isDeferrable) }
+        #expect(flags.count > 1 && flags.firstIndex(of: false) == flags.count - 1)
+    }
+
     @Test("an overloaded leader is asked again after a delay")
     func overloaded() {
         var router = Self.routerWithLeader()
