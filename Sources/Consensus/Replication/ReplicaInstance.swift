@@ -110,7 +110,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         // Mutating, so that the replica is not copied for each turn.
         mutating get {
             !queuedCommands.isEmpty && !(isDeferring && raft.role == .leader)
-                || !queuedQueries.isEmpty && !(isDeferringReads && raft.role == .leader) || held.hasNews
+                || !queuedQueries.isEmpty && !(isDeferringReads && raft.role == .leader)
+                || held.hasNews
         }
     }
     public var isLeader: Bool { raft.role == .leader && !isStopped }

@@ -67,7 +67,9 @@ struct HookOutput: Sendable {
     var probed: [UserID] = []
     var observations: [HookObservation] = []
 
-    mutating func ask(_ request: ClusterRequest, for question: HookQuestion, isDeferrable: Bool = false) {
+    mutating func ask(
+        _ request: ClusterRequest, for question: HookQuestion, isDeferrable: Bool = false
+    ) {
         requests.append((question, request, isDeferrable))
     }
 }

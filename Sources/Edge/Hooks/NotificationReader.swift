@@ -179,7 +179,7 @@ struct NotificationReader: HookReader {
         switch step {
         case .ask(let request): ask(request, for: Asking(batch: batch), into: &output)
         case .askForTotals(let request) where lacksTotalsUntil <= now:
-            let deadline = timeout.begin(lastQuestion + 1, at: now) + output.queryDeferral
+            let deadline = timeout.begin(lastQuestion + 1, deferral: output.queryDeferral, at: now)
             ask(request, for: Asking(batch: batch, deadline: deadline), into: &output)
         case .askForTotals:
             var rest = batch
@@ -210,8 +210,10 @@ struct NotificationReader: HookReader {
         lastQuestion += 1
         batches[lastQuestion] = asking
         // Behind a full batch more members wait, and a reader has only a few batches at a time.
-        let hasRoom = asking.batch.members.count < PushRecipient.usersMaximum
-        output.ask(request, for: .batch(lastQuestion), isDeferrable: hasRoom)
+        let isFull = asking.batch.members.count >= PushRecipient.usersMaximum
+        // With waits for the accounts too, a later silent update could overtake the batch.
+        let isLookUp = if case .lookUp = request { true } else { false }
+        output.ask(request, for: .batch(lastQuestion), isDeferrable: !isFull && !isLookUp)
     }
 
     private mutating func close(

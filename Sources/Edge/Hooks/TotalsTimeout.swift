@@ -15,9 +15,12 @@ struct TotalsTimeout: Sendable {
     private var askedAt: [UInt64: Instant] = [:]
 
     /// Returns the question's deadline.
-    mutating func begin(_ question: UInt64, at now: Instant) -> Instant {
+    ///
+    /// - Parameter deferral: how long the nodes may put the question off.
+    mutating func begin(_ question: UInt64, deferral: Duration = .zero, at now: Instant) -> Instant
+    {
         askedAt[question] = now
-        return now + limit
+        return now + max(limit, Self.minimum + deferral)
     }
 
     /// Call it also for an answer that has missed its deadline.

@@ -42,8 +42,7 @@ extension NodeInstance {
         hooks.observations = []
         for directive in hooks.takeDirectives() {
             switch directive {
-            case .ask(let id, let request): 
-submit(request, for: .hook(id, isDeferrable: hooks.isDeferrable(id)), at: moment)
+            case .ask(let id, let request): submit(request, for: .hook(id), at: moment)
             case .work(let id, .post(let post)):
                 startWork(.post(post), for: .hook(id), into: &directives)
             case .work(let id, .push(let notice)):

@@ -93,11 +93,25 @@ extension NodeInstance {
     /// Mutating, like `origin`, so that the node is not copied.
     mutating func handling(_ repetition: Repetition, for purpose: RequestPurpose) -> RequestHandling
     {
-        let isDeferrable = purpose.isDeferrable(queryDeferral: chatRequests.queryDeferral)
+        let isDeferrable = mayDefer(purpose)
         var handling = RequestHandling(
             repetition, from: origin(of: purpose), isDeferrable: isDeferrable)
         if case .heads = purpose { handling.callerTimeout = chatRequests.groupTimeout }
         return handling
+    }
+
+    /// See `RoutedRequest.isDeferrable`.
+    private mutating func mayDefer(_ purpose: RequestPurpose) -> Bool {
+        switch purpose {
+        case .deferrable, .marks: true
+        case .hook(let request): hooks.isDeferrable(request)
+        case .list(let list): chatRequests.mayDeferLookUp(for: list)
+        case .heads(let list, _): chatRequests.mayDeferQuery(for: list)
+        case .gateway, .post, .subrequest, .step, .notes, .blocks, .applyChange, .removeRecord,
+            .revocations, .audit, .registrations, .admin, .treeRead, .backup, .barrier, .renewal,
+            .sweep, .upkeep, .reconciliation, .unawaited:
+            false
+        }
     }
 
     /// Only what clients ask for directly is unbounded. Marks are merged into a few commands, and
@@ -183,8 +197,8 @@ extension NodeInstance {
         }
         if let refusal { return refuse(requester, with: refusal, in: request.group, at: moment) }
         switch request.kind {
-        case .query: 
-            let mayWait = request.isDeferrable && chatRequests.queryDeferral > .zero
+        case .query:
+            let mayWait = request.isDeferrable && peers.isBatching
             replicas.ask(request.payload, for: requester, in: request.group, mayWait: mayWait)
         case .decision:
             outboxes.proposed(by: requester, in: request.group)
@@ -267,7 +281,7 @@ extension NodeInstance {
                 return answer(request, with: response, at: moment)
             }
             answer(request, of: sender, with: &posted, at: moment)
-        case .hook(let request, _): hooks.handle(response, for: request, at: agreed(moment))
+        case .hook(let request): hooks.handle(response, for: request, at: agreed(moment))
         case .subrequest(let whole, let group):
             switch mergedQueries.received(response, from: group, tables.partitions, for: whole) {
             case .answer(let merged, let caller): finish(caller, with: merged, at: moment)

@@ -11,7 +11,7 @@ enum RequestPurpose: Sendable {
     case deferrable(RequestID)
     /// A message that a client sends. Its answer must not name those who have blocked the sender.
     case post(RequestID, sender: UserID)
-    case hook(RequestID, isDeferrable: Bool)
+    case hook(RequestID)
     /// A subrequest of one of the `MergedQueries`.
     case subrequest(of: RequestID, ReplicaGroupID)
     /// A step of one of the `AccountRequests`.
@@ -53,19 +53,4 @@ enum RequestPurpose: Sendable {
     case reconciliation(ReplicaGroupID)
     /// Nobody waits. If the command fails, a later one makes up for it.
     case unawaited
-
-    /// See `RoutedRequest.isDeferrable`.
-    ///
-    /// - Parameter queryDeferral: see `ChatRequests.queryDeferral`.
-    func isDeferrable(queryDeferral: Duration) -> Bool {
-        switch self {
-        case .deferrable, .marks: true
-        case .hook(_, let isDeferrable): isDeferrable
-        case .list, .heads: queryDeferral > .zero
-        case .gateway, .post, .subrequest, .step, .notes, .blocks,
-            .applyChange, .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead,
-            .backup, .barrier, .renewal, .sweep, .upkeep, .reconciliation, .unawaited:
-            false
-        }
-    }
 }

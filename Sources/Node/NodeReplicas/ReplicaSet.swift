@@ -312,7 +312,9 @@ public struct ReplicaSet: Sendable {
         pulses.noteRequest(to: group)
     }
 
-    public mutating func ask(_ query: Bytes, for requester: Requester, in group: ReplicaGroupID, mayWait: Bool = false) {
+    public mutating func ask(
+        _ query: Bytes, for requester: Requester, in group: ReplicaGroupID, mayWait: Bool = false
+    ) {
         isAsked = true
         switch slots[group] {
         case .coordination: coordination[0].ask(query, for: requester, mayWait: mayWait)

@@ -132,7 +132,8 @@ struct PopulationBuilder: ~Copyable {
             let gateway: HomeNodeAnswer = try Self.decode(answer, of: "gateway")
             people.append(
                 Population.Person(
-                    user: token.user, device: token.device, token: Bytes(token.token), home: gateway.node))
+                    user: token.user, device: token.device, token: Bytes(token.token),
+                    home: gateway.node))
         }
         return people
     }

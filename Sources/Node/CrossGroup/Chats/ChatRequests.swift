@@ -41,8 +41,9 @@ public struct ChatRequests: Sendable {
         /// For each group that was asked: whether the user is a member again of a chat that the
         /// updates report as left.
         var hasRejoined: SortedMap<ReplicaGroupID, Bool> = SortedMap()
-        /// The newest query to each group.
-        var queries: SortedMap<ReplicaGroupID, MessageQuery> = SortedMap()
+        /// In the order in which they were sent.
+        var queries: [(MessageQuery, ReplicaGroupID)] = []
+        var hasAnswer = false
         var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
         var heads: [ChatHead] = []
         /// The last place of each group that has more, and whether only its share has ended it.
@@ -143,6 +144,17 @@ public struct ChatRequests: Sendable {
         directives.append(.lookUp(query, for: request))
     }
 
+    /// Whether the list's `lookUp` may wait to share frames. A `hello` asks for one row, and its
+    /// time-out leaves room only for the wait of the message groups.
+    public mutating func mayDeferLookUp(for request: RequestID) -> Bool {
+        queryDeferral > .zero && pending.update(request, { $0.wanted.limit > 1 }) == true
+    }
+
+    /// The same for a `query`. The list's deadline allows for one wait, so follow-ups are urgent.
+    public mutating func mayDeferQuery(for request: RequestID) -> Bool {
+        queryDeferral > .zero && pending.update(request, { $0.hasAnswer }) == false
+    }
+
     /// The membership group has said where the chats are: asks their groups.
     public mutating func found(
         _ answer: ClusterResponse, _ partitions: PartitionMap, for request: RequestID,
@@ -175,10 +187,8 @@ public struct ChatRequests: Sendable {
 
     private mutating func ask(_ queries: [(MessageQuery, ReplicaGroupID)], for request: RequestID) {
         pending.update(request) {
-            for (query, group) in queries {
-                $0.unanswered[group, default: 0] += 1
-                $0.queries[group] = query
-            }
+            for index in queries.indices { $0.unanswered[queries[index].1, default: 0] += 1 }
+            $0.queries = $0.queries.isEmpty ? queries : $0.queries + queries
         }
         for (query, group) in queries { directives.append(.query(query, group, for: request)) }
         finishIfComplete(request)
@@ -204,15 +214,16 @@ public struct ChatRequests: Sendable {
         _ answer: ClusterResponse, from group: ReplicaGroupID, _ partitions: PartitionMap,
         for request: RequestID
     ) {
+        pending.update(request) { $0.hasAnswer = true }
         if case .failed(.groupEnded) = answer,
             let queries = pending.update(request, { $0.replace(group, in: partitions) }) ?? nil
         {
             return ask(queries, for: request)
         }
         if case .page(.refused(.undecodable)) = answer,
-            let earlier = pending[request]?.queries[group]?.earlierForm
+            let earlier = pending[request]?.lastQuery(to: group)?.earlierForm
         {
-            pending.update(request) { $0.queries[group] = earlier }
+            pending.update(request) { $0.queries.append((earlier, group)) }
             return directives.append(.query(earlier, group, for: request))
         }
         // Only format 1, which has no `account`, gets its rows as `heads`.
@@ -246,7 +257,11 @@ public struct ChatRequests: Sendable {
     private mutating func finishIfComplete(_ request: RequestID) {
         // The subscript would copy the whole list for each group's answer.
         guard pending.update(request, { $0.isComplete }) == true else { return }
-        if let query = pending.update(request, { $0.furtherQuery }) ?? nil { ask([query], for: request) } else { finish(request) }
+        if let query = pending.update(request, { $0.furtherQuery }) ?? nil {
+            ask([query], for: request)
+        } else {
+            finish(request)
+        }
     }
 
     private mutating func finish(_ request: RequestID) {
@@ -357,7 +372,7 @@ extension ChatRequests.PendingList {
         return wanted.since.map(\.group).filter { group in
             guard group != accountsGroup, positions[group] == nil else { return false }
             return !serving.contains(group)
-                || (queries[group] == nil && !leftChats(in: group).isEmpty)
+                || (lastQuery(to: group) == nil && !leftChats(in: group).isEmpty)
         }
     }
 
@@ -393,6 +408,10 @@ extension ChatRequests.PendingList {
             let known = wanted.since.first { $0.group == position.group }
             return known.map { $0.timeline != position.timeline } ?? isBeforeRecovery
         }
+    }
+
+    fileprivate func lastQuery(to group: ReplicaGroupID) -> MessageQuery? {
+        queries.last { $0.1 == group }?.0
     }
 
     /// Whether no further answer can come.

@@ -115,7 +115,8 @@ public struct MessengerSettings: Hashable, Sendable {
             throw .usage("--overload needs direct chats with typing, and a rate of at least 100")
         }
         guard hasPhones || hookPort == nil else { throw .usage("--hook-port needs the case phone") }
-        guard !hasPhones || connections > PhoneDay.absentChatsPerUser && overloadFactor == nil else {
+        guard !hasPhones || connections > PhoneDay.absentChatsPerUser && overloadFactor == nil
+        else {
             throw .usage("phone needs at least 20 connections, and takes no --overload")
         }
         let most = min(Self.messagesMaximum, Self.deliveriesMaximum / members)

@@ -38,7 +38,9 @@ struct PhoneDay {
         let count = settings.messagesCount(inSeconds: settings.seconds)
         let before = servers.threadTimes()
         try sync(count: count, &load)
-        guard rowsCount == 0 else { throw .answer("syncs have listed \(rowsCount) unchanged chats") }
+        guard rowsCount == 0 else {
+            throw .answer("syncs have listed \(rowsCount) unchanged chats")
+        }
         if let used = servers.threadTimes(since: before) {
             figures["sync_cpu_us"] = used.microseconds / Double(count)
         }

@@ -82,18 +82,17 @@ struct SlowTotalsTests {
         #expect(try badges() == [7])
     }
 
-    @Test(arguments: [0, 75])
-    mutating func `are deferred only for a batch with room`(deferralMilliseconds: Int) {
+    @Test(arguments: [0, 75], [1, PushRecipient.usersMaximum])
+    mutating func `are deferred only for a batch with room`(deferralMilliseconds: Int, count: Int) {
         dispatcher.queryDeferral = .milliseconds(deferralMilliseconds)
-        for number in 0...PushRecipient.usersMaximum {
-            noteRead(through: 2, by: UserID(UInt64(number + 1)))
-        }
+        for number in 1...count { noteRead(through: 2, by: UserID(UInt64(number))) }
         for _ in 0..<12 { tick() }
         var flags: [Bool] = []
-        for case .ask(let id, _) in dispatcher.takeDirectives() {
+        while case .ask(let id, let request)? = dispatcher.takeDirectives().first {
             flags.append(dispatcher.isDeferrable(id))
+            dispatcher.handle(answer(to: request).0, for: id, at: now)
         }
-        #expect(flags == [false, deferralMilliseconds > 0])
+        #expect(flags == [false, deferralMilliseconds > 0 && count == 1])
     }
 
     private mutating func noteRead(through read: UInt64, by user: UserID) {

@@ -70,12 +70,20 @@ struct ChatRequestsTests {
         #expect(answered == numbers && requests.nextDeadline == nil)
     }
 
-    @Test func `a list waits longer by the time for which its queries may be deferred`() {
+    @Test(arguments: [1, 3])
+    func `a list defers only the queries for which its deadline allows`(limit: Int) {
         var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
         requests.queryDeferral = .milliseconds(325)
-        let wanted = ListRequest(user: UserID(1), since: [], before: nil, limit: 3)
+        let wanted = ListRequest(user: UserID(1), since: [], before: nil, limit: limit)
         requests.askList(wanted, in: .newest, for: Self.request)
-        requests.found(Self.account(4, 9, [3]), Self.partitions, for: Self.request, at: Self.start)
+        var flags = [requests.mayDeferLookUp(for: Self.request)]
+        requests.found(
+            Self.account(4, 9, [3, 900]), Self.partitions, for: Self.request, at: Self.start)
+        flags.append(requests.mayDeferQuery(for: Self.request))
+        requests.received(
+            Self.list([], through: 1), from: Self.groups[0], Self.partitions, for: Self.request)
+        flags.append(requests.mayDeferQuery(for: Self.request))
+        #expect(flags == [limit > 1, true, false])
         #expect(requests.nextDeadline == Self.start + .milliseconds(1_125))
     }
 

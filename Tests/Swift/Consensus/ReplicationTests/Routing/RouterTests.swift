@@ -59,10 +59,13 @@ struct RouterTests {
         var router = Self.routerWithLeader()
         let handling = RequestHandling(.harmless, from: .user, isDeferrable: true)
         for number: UInt64 in 1...1_000 {
-            router.submit("q", to: (Self.group, nil), as: .query, handling, for: number, at: Self.start)
+            router.submit(
+                "q", to: (Self.group, nil), as: .query, handling, for: number, at: Self.start)
         }
         var flags: [Bool] = []
-        for case .send(let request, _) in router.takeDirectives() { flags.append(request.isDeferrable) }
+        for case .send(let request, _) in router.takeDirectives() {
+            flags.append(request.isDeferrable)
+        }
         #expect(flags.count > 1 && flags.firstIndex(of: false) == flags.count - 1)
     }
 
