@@ -59,7 +59,7 @@ extension NodeInstance {
         case .merged(let query, let partitions):
             let (whole, subrequests) = mergedQueries.begin(
                 query, in: partitions, tables.partitions, for: purpose)
-            let handling = RequestHandling(.harmless, from: origin(of: purpose))
+            let handling = self.handling(.harmless, for: purpose)
             for (group, payload) in subrequests {
                 let part = RequestPurpose.subrequest(of: whole, group)
                 router.submit(payload, to: (group, nil), as: .query, handling, for: part, at: now)
@@ -93,10 +93,25 @@ extension NodeInstance {
     /// Mutating, like `origin`, so that the node is not copied.
     mutating func handling(_ repetition: Repetition, for purpose: RequestPurpose) -> RequestHandling
     {
+        let isDeferrable = mayDefer(purpose)
         var handling = RequestHandling(
-            repetition, from: origin(of: purpose), isDeferrable: purpose.isDeferrable)
+            repetition, from: origin(of: purpose), isDeferrable: isDeferrable)
         if case .heads = purpose { handling.callerTimeout = chatRequests.groupTimeout }
         return handling
+    }
+
+    /// See `RoutedRequest.isDeferrable`.
+    private mutating func mayDefer(_ purpose: RequestPurpose) -> Bool {
+        switch purpose {
+        case .deferrable, .marks: true
+        case .hook(let request): hooks.isDeferrable(request)
+        case .list(let list): chatRequests.mayDeferLookUp(for: list)
+        case .heads(let list, _): chatRequests.mayDeferQuery(for: list)
+        case .gateway, .post, .subrequest, .step, .notes, .blocks, .applyChange, .removeRecord,
+            .revocations, .audit, .registrations, .admin, .treeRead, .backup, .barrier, .renewal,
+            .sweep, .upkeep, .reconciliation, .unawaited:
+            false
+        }
     }
 
     /// Only what clients ask for directly is unbounded. Marks are merged into a few commands, and
@@ -184,7 +199,9 @@ extension NodeInstance {
         }
         if let refusal { return refuse(requester, with: refusal, in: request.group, at: moment) }
         switch request.kind {
-        case .query: replicas.ask(request.payload, for: requester, in: request.group)
+        case .query:
+            let mayWait = request.isDeferrable && peers.isBatching
+            replicas.ask(request.payload, for: requester, in: request.group, mayWait: mayWait)
         case .decision:
             outboxes.proposed(by: requester, in: request.group)
             replicas.propose(request.payload, for: requester, in: request.group)

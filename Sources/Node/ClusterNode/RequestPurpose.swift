@@ -53,15 +53,4 @@ enum RequestPurpose: Sendable {
     case reconciliation(ReplicaGroupID)
     /// Nobody waits. If the command fails, a later one makes up for it.
     case unawaited
-
-    /// See `RoutedRequest.isDeferrable`.
-    var isDeferrable: Bool {
-        switch self {
-        case .deferrable, .marks: true
-        case .gateway, .post, .hook, .subrequest, .step, .notes, .blocks, .list, .heads,
-            .applyChange, .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead,
-            .backup, .barrier, .renewal, .sweep, .upkeep, .reconciliation, .unawaited:
-            false
-        }
-    }
 }
