@@ -1,5 +1,4 @@
 internal import Base
-internal import MessageWire
 
 // Rules that hold between two commands:
 //

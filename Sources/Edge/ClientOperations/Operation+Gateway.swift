@@ -1,4 +1,3 @@
-import Base
 import ChatSchema
 public import ChatWire
 public import MessageWire

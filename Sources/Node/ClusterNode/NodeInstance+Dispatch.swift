@@ -8,7 +8,6 @@ import HistoryStorage
 import Hooks
 import MembershipWire
 import NodeReplicas
-import Raft
 import Replication
 import Settings
 

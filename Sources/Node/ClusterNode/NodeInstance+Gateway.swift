@@ -7,7 +7,6 @@ import MembershipWire
 import MessageWire
 import NodeReplicas
 import Peering
-import Placement
 import Settings
 
 /// What client connections report, and what the gateway wants from the rest of the node.

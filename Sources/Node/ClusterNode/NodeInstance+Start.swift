@@ -1,12 +1,10 @@
 public import Base
 import CrossGroup
 public import Gateway
-import HistoryStorage
 import Hooks
 public import LogStorage
 import NodeReplicas
 internal import NodeRoster
-import Placement
 import Settings
 
 extension NodeInstance {

@@ -1,6 +1,5 @@
 import Base
 import Gateway
-import LogStorage
 import NodeReplicas
 import Replication
 import Settings

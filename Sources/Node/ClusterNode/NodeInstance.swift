@@ -1,6 +1,5 @@
 public import Base
 import Controller
-import CoordinationService
 import CrossGroup
 import EntryDelivery
 import Gateway

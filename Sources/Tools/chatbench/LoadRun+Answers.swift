@@ -1,7 +1,6 @@
 import Base
 import ChatWire
 import HTTPWire
-import SystemIO
 
 /// Responses to `POST` of messages.
 extension LoadRun {

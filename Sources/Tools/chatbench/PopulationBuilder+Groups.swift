@@ -1,7 +1,5 @@
-import Base
 import ChatWire
 import ClientCore
-import HTTPWire
 
 /// Group chats.
 extension PopulationBuilder {

@@ -1,7 +1,6 @@
 import Base
 import ChatWire
 import ClientCore
-import SystemIO
 
 /// Reads all chats of a run and compares them with the acknowledgements.
 struct ReadBack: ~Copyable {

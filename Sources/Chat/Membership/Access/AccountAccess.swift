@@ -1,5 +1,4 @@
 internal import Base
-internal import ChatTypes
 internal import MembershipWire
 
 /// What guards an account, besides its password and its log-ins. An account gets it with its first

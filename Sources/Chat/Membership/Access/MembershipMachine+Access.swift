@@ -1,5 +1,4 @@
 internal import Base
-internal import ChatTypes
 internal import MembershipWire
 
 // Finds the account of an `AccessCommand`, and carries out what its `AccountGuard` decides.

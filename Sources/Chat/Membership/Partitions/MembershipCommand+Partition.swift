@@ -1,5 +1,4 @@
 public import Base
-internal import ChatTypes
 public import MembershipWire
 
 // Where a command begins, and which users it must know of.

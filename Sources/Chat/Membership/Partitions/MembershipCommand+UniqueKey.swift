@@ -1,4 +1,3 @@
-internal import Base
 internal import ChatTypes
 internal import MembershipWire
 

@@ -1,5 +1,4 @@
 public import Base
-internal import ChatTypes
 internal import MembershipWire
 
 // A recovered group has forgotten notes that it had applied, and their senders have removed them.

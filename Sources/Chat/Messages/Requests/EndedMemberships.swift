@@ -1,6 +1,5 @@
 internal import Base
 internal import ChatTypes
-internal import MessageWire
 
 /// When users were members of a chat, so that they can still report what they got then. Since
 /// format 4.

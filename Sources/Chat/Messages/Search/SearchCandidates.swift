@@ -1,6 +1,5 @@
 internal import Base
 internal import ChatTypes
-internal import MessageWire
 
 /// The entries of one chat that a search must look at. It passes over all others.
 struct SearchCandidates {

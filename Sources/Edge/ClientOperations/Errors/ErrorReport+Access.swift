@@ -1,4 +1,3 @@
-import Base
 import ChatTypes
 public import ChatWire
 import Credentials

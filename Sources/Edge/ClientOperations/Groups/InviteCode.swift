@@ -1,6 +1,5 @@
 import Base
 import ChatWire
-import Credentials
 import MembershipWire
 
 /// An invite as clients name it: its secret in 22 characters of base64url, then the id of its chat.

@@ -1,5 +1,4 @@
 public import Base
-import ChatTypes
 public import ChatWire
 import ClusterRequests
 public import MessageWire

@@ -1,4 +1,3 @@
-import Base
 import ChatSchema
 import ChatWire
 import Credentials

@@ -5,7 +5,6 @@ import ChatWire
 import ClusterRequests
 import Credentials
 import MembershipWire
-import Settings
 
 extension OperationTable {
     static let appOperations: [any Operation.Type] = [

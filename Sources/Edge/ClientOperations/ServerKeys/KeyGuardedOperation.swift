@@ -1,6 +1,5 @@
 public import Base
 import ChatTypes
-import ChatWire
 import ClusterRequests
 import Credentials
 import MembershipWire

@@ -1,6 +1,4 @@
 import Base
-import ChatTypes
-import ChatWire
 import ClientOperations
 import ClusterRequests
 import MessageWire

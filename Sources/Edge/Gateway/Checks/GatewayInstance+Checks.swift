@@ -1,5 +1,4 @@
 import Base
-import ChatWire
 import ClientOperations
 import MessageWire
 public import Settings

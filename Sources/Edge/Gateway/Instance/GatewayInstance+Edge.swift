@@ -1,7 +1,6 @@
 import Base
 import ChatWire
 import ClientOperations
-import ClusterRequests
 import HTTPWire
 import Settings
 

@@ -3,7 +3,6 @@ import ChatWire
 import ClientOperations
 import ClusterRequests
 import MembershipWire
-import MessageWire
 import Settings
 
 // Runs operations. Their types are only known to `OperationTable`.

@@ -2,7 +2,6 @@ public import Base
 public import ClientOperations
 public import ClusterRequests
 public import Credentials
-import HTTPWire
 public import Placement
 public import Settings
 

@@ -3,7 +3,6 @@ import ChatTypes
 import ChatWire
 import ClientOperations
 import ClusterRequests
-import HTTPWire
 import Settings
 
 /// A limit that the gateway checks itself. `RateLimit` has those of rates.

@@ -1,7 +1,5 @@
 import Base
-import ChatWire
 import ClientOperations
-import ClusterRequests
 import MembershipWire
 import MessageWire
 

@@ -1,6 +1,5 @@
 public import Base
 import Placement
-import Settings
 
 /// The groups whose changes stream to every node, and what has become of those that have ended.
 public struct StreamingGroups: Sendable {

@@ -2,7 +2,6 @@ import AdminWire
 import Base
 import ClusterRequests
 import MembershipWire
-import Placement
 
 // Shows the ways into an account. `ChangeUser` ends them.
 

@@ -1,4 +1,3 @@
-import AdminWire
 import Base
 import ClusterRequests
 import MembershipWire

@@ -2,7 +2,6 @@ import AdminWire
 import Base
 import CrossGroup
 import MessageWire
-import Placement
 
 /// Makes this cluster the owner of a prefix, and then gives the address to all groups.
 struct ClaimPrefix: ResumedSteps {

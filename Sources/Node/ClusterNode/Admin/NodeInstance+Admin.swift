@@ -3,7 +3,6 @@ import Base
 import ClusterRequests
 import Gateway
 import HistoryStorage
-import Placement
 
 /// What the operations of the admin port want from the rest of the node.
 extension NodeInstance {

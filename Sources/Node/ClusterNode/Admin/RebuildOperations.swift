@@ -5,8 +5,6 @@ import HistoryStorage
 import LogStorage
 import NodeReplicas
 import Placement
-import Raft
-import Settings
 
 extension AdminOperations {
     /// The way on for a group that has lost every replica.

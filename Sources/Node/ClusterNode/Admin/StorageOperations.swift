@@ -1,7 +1,6 @@
 import AdminWire
 import Base
 import ClusterRequests
-import CrossGroup
 import Membership
 import MessageWire
 import NodeReplicas

@@ -1,5 +1,3 @@
-import Base
-import Coordination
 import CoordinationService
 import HistoryStorage
 import LogStorage

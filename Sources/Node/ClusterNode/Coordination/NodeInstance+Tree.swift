@@ -3,7 +3,6 @@ import ClusterRequests
 import CrossGroup
 import NodeReplicas
 import Placement
-import Raft
 import Replication
 import ZooKeeperWire
 

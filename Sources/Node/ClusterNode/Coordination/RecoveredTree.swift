@@ -3,7 +3,6 @@ import Controller
 import Coordination
 import NodeReplicas
 import Placement
-import Raft
 import Replication
 import ZooKeeperWire
 

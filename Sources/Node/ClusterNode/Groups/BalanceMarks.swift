@@ -1,7 +1,6 @@
 import Base
 import Controller
 import Coordination
-import CoordinationService
 import HistoryStorage
 import NodeReplicas
 import Placement

@@ -2,7 +2,6 @@ import AdminWire
 import Base
 import HistoryStorage
 import LogStorage
-import Placement
 import Replication
 
 /// Gives a group that has lost every replica a first one on this node, one group at a time.

@@ -1,4 +1,3 @@
-import AdminWire
 import Base
 import Raft
 

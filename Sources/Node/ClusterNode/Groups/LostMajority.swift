@@ -4,7 +4,6 @@ import Controller
 import Placement
 import Raft
 import Replication
-import ZooKeeperWire
 
 /// Lets a group that lost its majority for good go on from one replica. Entries that only the
 /// missing replicas had are lost, so only an operator may order it.

@@ -1,7 +1,6 @@
 import AdminWire
 import Base
 import HistoryStorage
-import LogStorage
 import Membership
 import Messages
 import Placement

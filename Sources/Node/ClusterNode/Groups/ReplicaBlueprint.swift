@@ -1,6 +1,5 @@
 import Base
 import LogStorage
-import Placement
 import Raft
 import Replication
 import Settings

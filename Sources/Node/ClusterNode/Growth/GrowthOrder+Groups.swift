@@ -3,7 +3,6 @@ import Base
 import Controller
 import Placement
 import Settings
-import ZooKeeperWire
 
 /// The orders that move a replica, take a move back, or split a group.
 extension GrowthOrder {

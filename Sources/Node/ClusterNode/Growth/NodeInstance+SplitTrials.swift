@@ -1,8 +1,6 @@
 import Base
 import Controller
 import HistoryStorage
-import Membership
-import Messages
 import NodeReplicas
 import Settings
 

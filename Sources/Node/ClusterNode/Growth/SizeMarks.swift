@@ -2,13 +2,11 @@ import AdminWire
 import Base
 import Controller
 import Coordination
-import CoordinationService
 import HistoryStorage
 import NodeReplicas
 import Placement
 import Raft
 import Settings
-import ZooKeeperWire
 
 /// Tells the controller how large the groups are that this node leads, and which should split.
 struct SizeMarks {

@@ -2,8 +2,6 @@ import Base
 import HistoryStorage
 import NodeReplicas
 import Raft
-import Replication
-import Settings
 
 /// Which nodes exchange the files of a group. A node without a replica has the id `.none`.
 extension HistoryStore {

@@ -3,7 +3,6 @@ import ClusterRequests
 import CrossGroup
 import HistoryStorage
 import MessageWire
-import Placement
 import Settings
 
 /// What `BucketUpkeep` wants from the rest of the node.

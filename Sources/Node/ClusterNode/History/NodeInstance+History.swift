@@ -7,7 +7,6 @@ import MessageWire
 import Messages
 import NodeReplicas
 import Peering
-import Placement
 import Raft
 import Replication
 import Settings

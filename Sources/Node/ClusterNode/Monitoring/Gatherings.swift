@@ -3,7 +3,6 @@ import Base
 import ChatTypes
 import Peering
 import Replication
-import Settings
 
 /// The operators' requests that wait for the partial answers of all nodes.
 ///

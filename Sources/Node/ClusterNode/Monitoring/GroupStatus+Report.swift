@@ -1,6 +1,5 @@
 import AdminWire
 import Base
-import CrossGroup
 import Membership
 import MembershipWire
 import NodeReplicas

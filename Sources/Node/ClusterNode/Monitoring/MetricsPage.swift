@@ -1,6 +1,5 @@
 import AdminWire
 import Base
-import CrossGroup
 import Gateway
 import HTTPWire
 import Hooks

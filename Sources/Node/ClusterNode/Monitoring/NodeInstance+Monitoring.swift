@@ -4,7 +4,6 @@ public import Gateway
 import NodeReplicas
 import Peering
 import Replication
-import Settings
 
 /// What the monitor reads of the other components, and what it wants from peers and operators.
 extension NodeInstance {

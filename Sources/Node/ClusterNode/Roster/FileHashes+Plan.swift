@@ -1,5 +1,4 @@
 import Base
-import Credentials
 import Placement
 import Settings
 

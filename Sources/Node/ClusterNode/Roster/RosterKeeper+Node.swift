@@ -1,7 +1,6 @@
 package import Base
 import NodeReplicas
 package import NodeRoster
-import Peering
 import Placement
 import Settings
 

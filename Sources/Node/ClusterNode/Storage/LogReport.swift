@@ -1,6 +1,5 @@
 import Base
 import LogStorage
-import Peering
 import Settings
 
 /// What a node tells a peer about logs, when they connect and from then on.

@@ -1,5 +1,4 @@
 import Base
-import Controller
 import Coordination
 import Placement
 import Settings

@@ -1,6 +1,5 @@
 import AdminWire
 import Base
-import Controller
 import NodeReplicas
 import Placement
 import Raft

@@ -3,7 +3,6 @@ public import ClusterRequests
 import MembershipWire
 public import Placement
 public import Replication
-import Settings
 
 /// A step of the present round of one of the `AccountRequests`.
 public struct AccountStepID: Hashable, Sendable {

@@ -2,8 +2,6 @@ public import Base
 import MessageWire
 import Messages
 public import NodeReplicas
-import Placement
-import Settings
 
 /// Decides when the leader of a message group orders a purge, and what else expiry needs of it.
 ///

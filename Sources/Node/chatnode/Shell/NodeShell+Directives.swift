@@ -1,11 +1,8 @@
 import Base
 import ClientOperations
 import ClusterNode
-import Configuration
-import Gateway
 import Glibc
 import Hooks
-import Peering
 import PushWire
 import Settings
 import SystemIO

@@ -1,4 +1,3 @@
-import Base
 import ClientOperations
 import ClusterNode
 import Configuration

@@ -1,4 +1,3 @@
-import Base
 import ClusterNode
 import Gateway
 import SystemIO

@@ -1,4 +1,3 @@
-import Base
 import ClusterNode
 import PushSender
 import PushWire

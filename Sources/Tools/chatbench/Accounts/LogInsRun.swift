@@ -2,7 +2,6 @@ import Base
 import ChatWire
 import ClientCore
 import Configuration
-import HTTPWire
 import SystemIO
 
 /// Users log in with their passwords again and again, as fast as the cluster answers.

@@ -1,5 +1,3 @@
-import Base
-
 /// Measures the machine itself, which limits everything that runs on it.
 public struct CeilingSettings: Hashable, Sendable {
     public enum Kind: String, CaseIterable, Hashable, Sendable {

@@ -2,7 +2,6 @@ import AdminWire
 import Base
 import Configuration
 import HTTPWire
-import Placement
 import SystemIO
 
 /// The nodes of a cluster that this process starts, kills and wipes.

@@ -1,7 +1,5 @@
-import Base
 import ChatWire
 import ClientCore
-import HTTPWire
 
 /// Very many chats among few accounts.
 extension PopulationBuilder {

@@ -1,7 +1,6 @@
 import Backup
 import Base
 import HistoryStorage
-import LogStorage
 import SystemIO
 
 /// Where a backup goes: a folder or a bucket.

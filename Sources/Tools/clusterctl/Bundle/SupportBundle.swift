@@ -2,7 +2,6 @@ import AdminWire
 import Base
 import BuildInfo
 import Configuration
-import Settings
 import SystemIO
 
 /// The state of a cluster for a bug report. All that nodes say passes `BundleFields`.

@@ -3,7 +3,6 @@ import Backup
 import Base
 import Configuration
 import Placement
-import Settings
 
 /// `clusterctl group recover` with `--backup` or `--empty`.
 struct LostGroupRecovery {

@@ -1,6 +1,5 @@
 import AdminWire
 import Base
-import Configuration
 
 /// `clusterctl placement`
 struct PlacementCommand: Command {

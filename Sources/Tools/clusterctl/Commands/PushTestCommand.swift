@@ -1,5 +1,4 @@
 import AdminWire
-import Base
 import ChatTypes
 
 /// `clusterctl push test`

@@ -1,5 +1,4 @@
 import AdminWire
-import Base
 
 /// `clusterctl top`
 struct TopCommand: Command {

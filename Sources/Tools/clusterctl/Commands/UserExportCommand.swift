@@ -1,5 +1,4 @@
 import AdminWire
-import Base
 import SystemIO
 
 /// `clusterctl user export`

@@ -2,7 +2,6 @@ import AdminWire
 import Backup
 import Base
 import Configuration
-import HTTPWire
 import LogStorage
 import Placement
 import SystemIO

@@ -2,7 +2,6 @@ import AdminWire
 import Base
 import ChatExports
 import Configuration
-import Settings
 import SystemIO
 
 /// Creates the accounts of both imports, and links for those without a password.
