@@ -6,7 +6,7 @@ import HTTPWire
 
 /// Three users and a server key, who fill chats and delete them while the faults last. One of them
 /// acts at a time, so each call after the answer to a deletion must find the chat gone.
-/// <doc:PlantedFaultsCluster> lists the rules.
+/// <doc:ClusterRules> lists the rules.
 struct Deletions: Caller {
     /// Who makes a call.
     enum Party { case person(Int), key }
