@@ -18,6 +18,7 @@ LIST = ROOT / "Sources/Node/CodeLayout/hot-functions.txt"
 CASES = {
     "direct": "--seconds 20 --connections 1000",
     "16x16_any": "--seconds 5",
+    "phone": "--seconds 5",
     "direct_tls": "--seconds 5 --connections 1000",
     "group100_read": "--seconds 5",
     "page50 list50 sync100": "--seconds 2 --messages 100000",
