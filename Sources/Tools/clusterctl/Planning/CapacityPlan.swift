@@ -34,8 +34,8 @@ struct CapacityPlan {
     /// Finds the smallest cluster that is enough, unless the workload names a size.
     ///
     /// Each further node changes the overhead and the time of each operation, so every possible
-    /// size is tried. Beyond those, the search takes long steps. It ends because the overhead counts
-    /// only up to its maximum, and both the groups and a user's chats are bounded.
+    /// size is tried. Beyond those, the search takes long steps. It ends because the overhead
+    /// counts only up to its maximum, and both the groups and a user's chats are bounded.
     init(load: Workload, costs: PlanCosts) {
         (self.load, self.costs, nodes) = (load, costs, max(1, load[.nodes]))
         slowness = costs[.messageTime] / PlanCosts.measured[.messageTime]

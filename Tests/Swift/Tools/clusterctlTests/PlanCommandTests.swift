@@ -382,7 +382,7 @@ struct PlanCommandTests {
         return text
     }
 
-    /// Messages a day, nodes, machines, both kinds of groups, and the memory and disk of each machine.
+    /// Messages a day, nodes, machines, both kinds of groups, and a machine's memory and disk.
     private func sizes(users: Int) -> [String] {
         let facts = run("--users \(users)").split(separator: "\n").map { $0.split(separator: " ") }
         let places = [
