@@ -79,10 +79,8 @@ class PhoneScene(Scene):
         leaders = self.settled_leaders()
         self.accounts_leader = leaders[ACCOUNTS_GROUP]
         led = collections.Counter(leaders.values())
-        self.average_node = min(
-            (node for node in reversed(self.nodes) if node not in (leaders[0], self.accounts_leader)),
-            key=lambda node: abs(led[node] - GROUPS_PER_NODE),
-        )
+        others = [node for node in self.nodes if node not in (leaders[0], self.accounts_leader)]
+        self.average_node = min(others[::-1], key=lambda node: abs(led[node] - GROUPS_PER_NODE))
 
     def online(self, prefix: str, per_node: int) -> list[User]:
         users = self.register(prefix, max(per_node * self.sizes.nodes, CHATS_PER_USER + 4))
@@ -143,7 +141,8 @@ class PhoneScene(Scene):
     def add_connect(self, number: int) -> None:
         """A node keeps a closed socket's session, so each visit goes to another node."""
         lap, index = divmod(number, len(self.visitors))
-        self.joining.append(Socket(self.cluster, self.node(index + lap), self.visitors[index].token))
+        token = self.visitors[index].token
+        self.joining.append(Socket(self.cluster, self.node(index + lap), token))
 
     def close_welcomed(self) -> None:
         for socket in self.joining:
