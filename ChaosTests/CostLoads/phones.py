@@ -19,6 +19,8 @@ WARM_UP_MILLISECONDS, WINDOW_MILLISECONDS = 300, 200
 # A message is notified after its reading time. Its steps then need a longer warm-up.
 READING_MILLISECONDS, HEAD_START_MILLISECONDS = 2_000, 200
 ACCOUNTS_GROUP = 1
+# A socket serves one sync at a time, and a deferred one takes over 100 ms.
+SOCKETS_PER_READER = 16
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,7 +59,8 @@ class PhoneScene(Scene):
         self.add_push_tokens(absent)
         lists = self.calls(("GET /v1/chats", user.token, b"") for user in readers)
         expect(all(len(each["chats"]) == CHATS_PER_USER for each in lists), "a list is short")
-        self.cursors = [(user, each["cursor"]) for user, each in zip(readers, lists, strict=True)]
+        self.cursors = [each["cursor"] for each in lists]
+        self.syncing = self.connect(readers * SOCKETS_PER_READER)
         # Nodes do their periodic work early in each second, which no window should meet.
         self.cluster.run((SECOND // 10 - self.cluster.now) % SECOND)
 
@@ -151,11 +154,12 @@ class PhoneScene(Scene):
         self.joining = [socket for socket in self.joining if not socket.answers]
 
     def add_sync(self, number: int) -> None:
-        user, cursor = self.cursors[number % len(self.cursors)]
-        self.sockets[user].say({"op": "sync", "id": number, "cursor": cursor})
+        place = number % len(self.syncing)
+        cursor = self.cursors[place % len(self.cursors)]
+        self.syncing[place].say({"op": "sync", "id": number, "cursor": cursor})
 
     def syncs(self) -> list[JSON]:
-        return [answer for user, _ in self.cursors for answer in self.sockets[user].answers]
+        return [answer for socket in self.syncing for answer in socket.answers]
 
     def add_notification(self, number: int) -> None:
         """Groups get their first message at different times, or their hooks would run in step."""
@@ -193,7 +197,10 @@ class PhoneScene(Scene):
         seen = self.cluster.seen
         self.load(WARM_UP_MILLISECONDS, operations)
         warm_up, before = self.end_period(), self.begun[counted] + seen[counted]
+        begun, answered = self.begun["sync"], len(self.syncs())
         self.load(WINDOW_MILLISECONDS, operations)
+        begun, answered = self.begun["sync"] - begun, len(self.syncs()) - answered
+        expect(answered >= 0.9 * begun, f"the window has only {answered} of {begun} syncs")
         run = Run(warm_up, self.end_period(), self.begun[counted] + seen[counted] - before)
         self.cluster.wait("welcome", lambda: all(socket.answers for socket in self.joining))
         self.cluster.wait("list", lambda: len(self.syncs()) == self.begun["sync"])
