@@ -14,7 +14,7 @@ from probing import ProbingCaller
 from scene import EVENTS, AppCluster
 from tour import Tour
 
-needs_validator = unittest.skipUnless(CAN_VALIDATE, "needs jsonschema: run scripts/test-packages")
+needs_validator = unittest.skipUnless(CAN_VALIDATE, "needs jsonschema: run scripts/test packages")
 # Where a codec writes or reads a member.
 MEMBER = re.compile(r'\b(?:members?|key|fields\.\w+)\(\s*"(\w+)"')
 # Members that a codec reads only to refuse them.
@@ -23,7 +23,7 @@ REFUSED = {"ConversationRequest": {"expire_s"}, "GroupEditRequest": {"sealed"}}
 REFUSED["AssertionRequest"] = {"issuer", "name"}
 # Nested types whose last name is that of another schema.
 RENAMED = {"SessionsAnswer.LogIn": "ListedLogIn"}
-# What the generators of scripts/test-openapi read rightly or safely ignore. Try new ones there.
+# What the generators of `scripts/test openapi` read rightly or safely ignore. Try new ones there.
 KEYWORDS = set(
     """$ref type format const enum pattern minLength maxLength minimum maximum items maxItems
     properties required additionalProperties description""".split()
@@ -133,7 +133,8 @@ class OpenAPI(unittest.TestCase):
         for name in coded.keys() & schemas.keys():
             described = self.description.members(schemas[name], depth=1)
             self.assertEqual(coded[name] - described, REFUSED.get(name, set()), name)
-        reports = [one for one in declarations("Edge/Gateway/Apps") if one[0] == "ReportedEntry"]
+        operations = declarations("Edge/ClientOperations")
+        reports = [one for one in operations if one[0] == "ReportedEntry"]
         senders = [*declarations("Edge/Hooks"), *declarations("Edge/Gateway/Notices"), *reports]
         hooks = "".join(source for _, source in senders)
         self.assertEqual(
@@ -143,7 +144,7 @@ class OpenAPI(unittest.TestCase):
 
     def test_contracts_have_what_their_operations_read_and_answer(self) -> None:
         found = set()
-        for name, source in declarations("Edge/Gateway"):
+        for name, source in declarations("Edge/ClientOperations"):
             if not re.match(r": Operation\b", source):
                 continue
             with self.subTest(name):

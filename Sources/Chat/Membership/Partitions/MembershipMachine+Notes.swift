@@ -149,7 +149,9 @@ extension MembershipMachine {
         trails.forget(at: accountsAge)
         for sent in batch.notes {
             let isNew = sent.number > notes.applied[sent.sender] ?? 0
-            guard isNew || isPlanted(.noteAppliedTwice) else { continue }
+            var applies = isNew
+            if isPlanted(.noteAppliedTwice) { applies = true }
+            guard applies else { continue }
             let note: Note
             do throws(DecodeFailure) {
                 note = try Note(decoding: sent.body)
@@ -203,7 +205,6 @@ extension MembershipMachine {
         case .take(let key, let pointer): handOver(key, to: pointer)
         case .release(let key, let id): release(key, by: id)
         case .move(let key, let old, let new): move(key, from: old, to: new)
-        case .dropClaim where isPlanted(.claimNeverDropped): break
         case .dropClaim(let key): if pointers[key] == .claim { pointers[key] = nil }
         case .identityEnded(let key, _):
             apps.isUsed = true

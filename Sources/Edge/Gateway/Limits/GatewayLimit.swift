@@ -1,8 +1,8 @@
 import Base
 import ChatTypes
 import ChatWire
+import ClientOperations
 import ClusterRequests
-import HTTPWire
 import Settings
 
 /// A limit that the gateway checks itself. `RateLimit` has those of rates.
@@ -30,13 +30,6 @@ enum GatewayLimit: Sendable {
             report.message = message
             return report
         }
-    }
-
-    static func attachmentSize(_ settings: AttachmentSettings) -> ErrorReport {
-        let limit = ReachedLimit(
-            of: .attachment, settings.bytesMaximum, "bytes",
-            setting: "gateway.attachmentBytesMaximum")
-        return ErrorReport(.tooLarge, "size: \(limit)")
     }
 
     private func reached(_ settings: GatewaySettings) -> ReachedLimit {

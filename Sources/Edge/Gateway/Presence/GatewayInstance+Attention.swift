@@ -1,8 +1,8 @@
 public import Base
 import ChatWire
+import ClientOperations
 import HTTPWire
 import MessageWire
-import Settings
 
 // Whether a person is at a device, so that she needs no notification.
 extension GatewayInstance {
@@ -27,12 +27,12 @@ extension GatewayInstance {
     mutating func noteSign(
         in type: any Operation.Type, _ request: OperationRequest
     ) throws(ErrorReport) {
-        if type == PostMessage.self {
+        if type.postsMessage {
             return noteMessage(by: request.user, request.identity.device)
         }
-        guard type == PutMarks.self else { return }
-        let mark = try PutMarks(request).mark
-        guard let read = mark.read ?? mark.threadRead else { return }
+        guard let mark = try type.mark(in: request), let read = mark.read ?? mark.threadRead else {
+            return
+        }
         for connection in sessions.connections(of: request.user)
         where isSession(connection, of: request.identity.device) {
             noteMark(mark.chat, read: read, on: connection)
@@ -72,7 +72,7 @@ extension GatewayInstance {
         where isSession(other, of: identity.device) && sockets[other]?.attention.isInFront == false
         {
             sockets[other]?.attention = Attention()
-            connections[other]?.lastSignAt = nil
+            connections.update(other) { $0.lastSignAt = nil }
         }
     }
 
@@ -82,7 +82,6 @@ extension GatewayInstance {
     }
 
     private func hasRecentSign(_ connection: ConnectionID) -> Bool {
-        if isPlanted(.idleSocketCountsAsPresent) { return true }
         guard let last = connections[connection]?.lastSignAt else { return false }
         return now.monotonic < last + Attention.signLifetime
     }

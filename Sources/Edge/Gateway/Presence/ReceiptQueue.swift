@@ -1,6 +1,5 @@
 import Base
-import ChatWire
-import ClusterRequests
+import ClientOperations
 import MembershipWire
 import MessageWire
 

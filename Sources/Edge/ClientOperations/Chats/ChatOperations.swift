@@ -1,0 +1,208 @@
+import Base
+import ChatSchema
+import ChatTypes
+import ChatWire
+import ClusterRequests
+import MembershipWire
+import MessageWire
+
+extension OperationTable {
+    static let chatOperations: [any Operation.Type] = [
+        CreateChat.self, ListMembers.self, PutMember.self, RemoveMember.self, PutMarks.self,
+        ListReceipts.self, DeleteChat.self,
+    ]
+}
+
+struct ListMembers: Operation {
+    static let endpoint = Endpoint("GET /v1/chats/{id}/members", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listMembers",
+        answers: [
+            200: .object("MembersAnswer", ["members": .list(.member), "members_version": .number])
+        ])
+    private let reader: ChatReader
+    private let chat: ChatID
+    private let now: WallTime
+    private let showsExternal: Bool
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        showsExternal = request.showsExternalIDs
+        now = request.time
+        reader = request.chatReader
+        chat = try request.id()
+    }
+
+    func start() -> Step { reader.ask(.members(chat: chat, user: reader.user), about: chat) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        var list: MembersAnswer
+        switch answer {
+        case .page(.members(let version, let members)):
+            list = MembersAnswer(members: members, membersVersion: version)
+        case .page(.silencedMembers(let found)):
+            list = MembersAnswer(members: found.members, membersVersion: found.version)
+            list.silences = found.silences
+            list.silences.removeAll { _, end in end <= now }
+        default: return nil
+        }
+        return .show(list, withExternalIDs: showsExternal)
+    }
+}
+
+struct PutMember: Operation {
+    static let endpoint = Endpoint(
+        "PUT /v1/chats/{id}/members/{id}", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "putMember", query: ["time?": .importTime],
+        body: .object("MemberRequest", ["role?": .role, "silenced_until?": .time]),
+        answers: [200: .memberAnswer], errors: [.notMember])
+    private let command: MembershipCommand
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let (chat, user): (ChatID, UserID) = (try request.id(0), try request.id(1))
+        let body = try request.body(MemberRequest.self)
+        let time = try request.importTime()
+        if let end = body.silencedUntil {
+            let change = GroupCommand.Change.silence(user, until: end, role: body.role)
+            command = .group(request.groupCommand(change, in: chat, at: time))
+        } else if request.managesChats(with: .members) || time != nil {
+            let change = GroupCommand.Change.setMember(user, role: body.role)
+            command = .group(request.groupCommand(change, in: chat, at: time))
+        } else if request.asksForConsent || request.isConfined {
+            command = .privacy(
+                .setMember(
+                    actor: request.user, chat: chat, user: user, role: body.role,
+                    mayAdd: !request.isConfined))
+        } else {
+            command = .setMember(actor: request.user, chat: chat, user: user, role: body.role)
+        }
+    }
+
+    func start() -> Step { .ask(.decide(command)) }
+    func next(_ answer: ClusterResponse) -> Step? { answer.changedMembers }
+}
+
+struct RemoveMember: Operation {
+    static let endpoint = Endpoint(
+        "DELETE /v1/chats/{id}/members/{id}", .user, onBehalf: .needs(.members))
+    static let contract = Contract(
+        "removeMember", query: ["ban?": .flag, "time?": .importTime],
+        answers: [200: .memberAnswer], errors: [.notMember])
+    private let command: MembershipCommand
+    /// An owner who leaves, or whom a key removes, has an heir. The heir must be the owner when the
+    /// call returns.
+    private var settlement: Settlement?
+    private var end: Step?
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let (chat, user): (ChatID, UserID) = (try request.id(0), try request.id(1))
+        let isByKey = request.managesChats(with: .members)
+        let time = try request.importTime()
+        if try request.query.flag("ban") {
+            command = .group(request.groupCommand(.ban(user), in: chat, at: time))
+        } else if isByKey || time != nil {
+            command = .group(request.groupCommand(.removeMember(user), in: chat, at: time))
+        } else {
+            command = .removeMember(actor: request.user, chat: chat, user: user)
+        }
+        if user == request.user || isByKey, request.format >= .third {
+            settlement = Settlement(of: request.user, in: chat)
+        }
+    }
+
+    func start() -> Step { .ask(.decide(command)) }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if let end { return settlement?.next(answer) ?? end }
+        end = answer.changedMembers
+        return end.map { settlement?.start() ?? $0 }
+    }
+}
+
+extension ClusterResponse {
+    /// None after a failure: a page is useful without them, and clients can ask for profiles.
+    var people: [UserProfile] {
+        if case .found(.profiles(let profiles)) = self {
+            profiles.map(UserProfile.init)
+        } else {
+            []
+        }
+    }
+
+    fileprivate var changedMembers: Step? {
+        guard case .membership(.settled(_, let version, let seq, _)) = self else { return nil }
+        return .end(
+            .body(status: 200, MemberAnswer(seq: seq, membersVersion: version).encoded()))
+    }
+}
+
+/// Moves the user's own positions, like a `mark` frame. The answer follows when this is committed.
+struct PutMarks: Operation {
+    static let endpoint = Endpoint("PUT /v1/chats/{id}/marks", .user, onBehalf: .needs(.write))
+    static let contract = Contract("putMarks", body: .marksRequest, answers: [204: .nothing])
+    let mark: Mark
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let positions = try request.body(MarksRequest.self)
+        if case .replies = positions.threads { try request.requireFourthFormat(field: "thread") }
+        mark = Mark(
+            chat: try request.id(), user: request.user, delivered: positions.delivered,
+            read: positions.read, in: positions.threads
+        ).fitting(request.format)
+    }
+
+    func start() -> Step { .ask(.command(.mark([mark]), chat: mark.chat)) }
+
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .message(.marked) = answer else { return nil }
+        return .end(.noContent)
+    }
+}
+
+/// How far the other members have received and read the chat.
+struct ListReceipts: Operation {
+    static let endpoint = Endpoint("GET /v1/chats/{id}/receipts", .user, onBehalf: .needs(.read))
+    static let contract = Contract(
+        "listReceipts", query: ["thread?": .thread],
+        answers: [200: .object("ReceiptsAnswer", ["receipts": .list(.positions)])])
+    private let reader: ChatReader
+    private var user: UserID { reader.user }
+    private let chat: ChatID
+    private let format: ClusterFormat
+    private let thread: SequenceNumber?
+    private var positions: [MemberPositions] = []
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        reader = request.chatReader
+        chat = try request.id()
+        format = request.format
+        // Earlier formats have one position for all columns.
+        thread = format >= .fourth ? try request.query.sequence("thread") : nil
+    }
+
+    func start() -> Step {
+        let query = thread.map { MessageQuery.threadPositions(chat: chat, user: user, thread: $0) }
+        return reader.ask(query ?? .positions(chat: chat, user: user), about: chat)
+    }
+
+    mutating func next(_ answer: ClusterResponse) -> Step? {
+        if case .page(.positions(let found)) = answer {
+            positions = found
+            let signs = found.map { SignOfLife(.receipt, of: $0.user, in: chat, to: [user]) }
+            return .ask(.lookUp(.privacy(.withheld(signs))))
+        }
+        guard case .found = answer, let rights = ReceiptRights(answer, in: format) else {
+            return nil
+        }
+        var receipts: [ReceiptsAnswer.Member] = []
+        for (number, member) in positions.enumerated()
+        where !rights.recipients(of: number, among: [user]).isEmpty {
+            let isShared = rights.sharesReads(user) && rights.sharesReads(member.user)
+            receipts.append(
+                ReceiptsAnswer.Member(
+                    user: member.user, delivered: member.delivered,
+                    read: isShared ? member.read : nil))
+        }
+        return .end(.body(status: 200, ReceiptsAnswer(receipts: receipts).encoded()))
+    }
+}

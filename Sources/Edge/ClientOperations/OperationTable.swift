@@ -1,0 +1,62 @@
+public import Base
+public import ChatSchema
+import ChatTypes
+public import ChatWire
+
+/// All operations of the HTTP API. `call` frames use the same table.
+public enum OperationTable {
+    /// The place of an operation in `endpoints`.
+    public typealias Route = UInt8
+
+    static let all: [any Operation.Type] =
+        appOperations + accountOperations + profileOperations + chatOperations + readOperations
+        + postOperations + accessOperations
+        + groupOperations + deviceOperations + pushOperations
+        + friendOperations + consentOperations + keyPackageOperations
+        + ownDataOperations + pollOperations + attachmentOperations
+
+    private static let accessOperations: [any Operation.Type] =
+        sessionOperations + passwordOperations + addressOperations + factorOperations
+        + identityOperations
+
+    /// Such as `PUT /v1/chats/{id}/members/{id}`. The first one that matches a request counts.
+    public static var endpoints: [String] { all.map { $0.endpoint.description } }
+
+    public static var calls: [DescribedCall] {
+        zip(rows, all).map { row, type in
+            let right: KeyRight? = if case .needs(let right) = row.onBehalf { right } else { nil }
+            var call = DescribedCall(
+                row.description, needsToken: row.access == .user, right: right, type.contract)
+            call.namesIgnoredFields = type.namesIgnoredFields
+            return call
+        }
+    }
+
+    /// Of `all`. To ask a type for its endpoint costs a copy.
+    private static let rows: [Endpoint] = all.map { $0.endpoint }
+
+    /// Longer targets match no operation.
+    private static let targetBytesMaximum = 8 << 10
+
+    public struct Match: Sendable {
+        public let type: any Operation.Type
+        public let route: Route
+        public let ids: [Bytes]
+        public let query: Query
+    }
+
+    public static func find(method: Bytes, target: Bytes) -> Match? {
+        guard target.count <= targetBytesMaximum else { return nil }
+        let parts = target.cut(at: UInt8(ascii: "?"))
+        guard parts.before.count >= 4, parts.before.slice(0..<4).equals("/v1/") else { return nil }
+        let path = parts.before.suffix(from: 4).split(at: UInt8(ascii: "/"), maximum: 6)
+        let (query, rows) = (Query(parts.after ?? Bytes()), rows)
+        for route in rows.indices where rows[route].segments.count == path.count {
+            guard rows[route].method == method, let ids = rows[route].match(path) else { continue }
+            if let name = rows[route].requiredParameter, !query.has(name) { continue }
+            return Match(
+                type: all[route], route: Route(route), ids: ids, query: query)
+        }
+        return nil
+    }
+}

@@ -1,0 +1,93 @@
+import ChatSchema
+import ChatWire
+import Credentials
+
+extension OperationTable {
+    static let pollOperations: [any Operation.Type] = [
+        BeginPolling.self, ReceiveFrames.self, PostFrames.self, EndPolling.self,
+    ]
+}
+
+extension PollRequest {
+    fileprivate init(_ request: OperationRequest, _ action: Action) throws(ErrorReport) {
+        let token = try request.pollingToken()
+        self.init(
+            action, session: try request.id(), user: token.user, device: token.device,
+            generation: token.generation, epoch: token.epoch)
+    }
+}
+
+struct BeginPolling: Operation {
+    // A polled session belongs to the caller's own device, and a key has none of the user's.
+    static let endpoint = Endpoint("POST /v1/poll", .user, onBehalf: .never)
+    static let contract = Contract("beginPolling", body: .pollHello, answers: [201: .welcome])
+    private let step: Step
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let hello = try request.body(PollHello.self).hello
+        guard hello.resume != .malformed else {
+            throw .invalidField("resume", "needs session and push")
+        }
+        guard hello.device == nil || hello.device == request.identity.device else {
+            throw .invalidField("device", "must be that of the token")
+        }
+        step = .beginPolling(hello, try request.pollingToken())
+    }
+
+    func start() -> Step { step }
+}
+
+struct ReceiveFrames: Operation {
+    static let endpoint = Endpoint("GET /v1/poll/{id}", .user, onBehalf: .never)
+    static let contract = Contract(
+        "receiveFrames", query: ["ack?": .number, "wait_ms?": .number],
+        answers: [200: .object("PolledFrames", ["ack": .number, "frames": .list(.serverFrame)])],
+        errors: [.wrongNode])
+    private let request: PollRequest
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        let wanted = try request.query.number("wait_ms") ?? .max
+        let wait = min(UInt16(clamping: wanted), PollRequest.waitMillisecondsMaximum)
+        self.request = try PollRequest(
+            request, .receive(ack: try request.query.number("ack") ?? 0, waitMilliseconds: wait))
+    }
+
+    func start() -> Step { .poll(request) }
+}
+
+struct PostFrames: Operation {
+    static let endpoint = Endpoint("POST /v1/poll/{id}", .user, onBehalf: .never)
+    static let contract = Contract(
+        "postFrames",
+        body: .object(
+            "PostedFrames", ["frames": .list(.clientFrame, atMost: PolledFrames.countMaximum)]),
+        answers: [202: .nothing], errors: [.wrongNode])
+    private let request: PollRequest
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        self.request = try PollRequest(request, .post(try request.body(PolledFrames.self).frames))
+    }
+
+    func start() -> Step { .poll(request) }
+}
+
+struct EndPolling: Operation {
+    static let endpoint = Endpoint("DELETE /v1/poll/{id}", .user, onBehalf: .never)
+    static let contract = Contract("endPolling", answers: [204: .nothing], errors: [.wrongNode])
+    private let request: PollRequest
+
+    init(_ request: OperationRequest) throws(ErrorReport) {
+        self.request = try PollRequest(request, .end)
+    }
+
+    func start() -> Step { .poll(request) }
+}
+
+extension OperationRequest {
+    fileprivate func pollingToken() throws(ErrorReport) -> AccessToken {
+        guard let token else {
+            throw ErrorReport(.notAllowed, "long polling cannot be used within a session")
+        }
+        return token
+    }
+}

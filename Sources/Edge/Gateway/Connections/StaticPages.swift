@@ -1,0 +1,61 @@
+import Base
+import ChatWire
+import ClientOperations
+import HTTPWire
+import Settings
+
+/// The files that the client port serves: the web client and the manual.
+struct StaticPages: Sendable {
+    private var pages = SortedMap<String, StaticPage>()
+    private var hasAskedForNames = false
+
+    subscript(path: String) -> StaticPage? { pages[path] }
+
+    mutating func add(_ files: [StaticPage]) {
+        for file in files { pages[file.path] = file }
+    }
+
+    /// The error for a method and a path that no operation has. It names the pages that list them.
+    func unknownCall(_ call: String) -> ErrorReport {
+        let guides = ["/docs", "/openapi.json"].filter { pages[$0] != nil }
+        guard !guides.isEmpty else { return .unknownOperation(call) }
+        return .unknownOperation("\(call); for all calls, see \(guides.joined(separator: " or "))")
+    }
+
+    mutating func response(
+        for page: StaticPage, to request: HTTPRequest, origins: PageOrigins,
+        issuers: [IssuerSettings], into directives: inout [GatewayDirective]
+    ) -> HTTPResponse {
+        askForNames(of: origins.urls, into: &directives)
+        let policy = origins.contentSecurityPolicy(with: issuers)
+        var headers: HTTPHeaders = [
+            "Content-Type": page.contentType, "Content-Security-Policy": policy,
+            "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer",
+            "Cache-Control": "no-cache", "ETag": page.entityTag, "Vary": "Accept-Encoding",
+            // The files are public, and pages of other sites import the client library.
+            "Access-Control-Allow-Origin": "*",
+        ]
+        if HTTPConditions(request.headers).hasCopy(of: page.entityTag) {
+            return HTTPResponse(status: 304, headers: headers)
+        }
+        guard let compressed = page.compressedBody,
+            request.headers.list("Accept-Encoding", contains: "gzip")
+        else {
+            return HTTPResponse(status: 200, headers: headers, body: page.body)
+        }
+        headers.append("Content-Encoding", "gzip")
+        return HTTPResponse(status: 200, headers: headers, body: compressed)
+    }
+
+    /// Tells the operator, with the first page that is served, which nodes pages cannot move to.
+    private mutating func askForNames(
+        of urls: SortedMap<NodeID, String>, into directives: inout [GatewayDirective]
+    ) {
+        guard !hasAskedForNames else { return }
+        hasAskedForNames = true
+        guard Set(urls.values).count > 1 else { return }
+        for (node, url) in urls where PageOrigins.hasIPv6Address(url) {
+            directives.append(.observe(.nodeNeedsName(node, url: url)))
+        }
+    }
+}
