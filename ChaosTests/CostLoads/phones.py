@@ -19,6 +19,8 @@ WARM_UP_MILLISECONDS, WINDOW_MILLISECONDS = 300, 200
 # A message is notified after its reading time. Its steps then need a longer warm-up.
 READING_MILLISECONDS, HEAD_START_MILLISECONDS = 2_000, 200
 ACCOUNTS_GROUP = 1
+# A socket serves one sync at a time, and a deferred one takes over 100 ms.
+SOCKETS_PER_READER = 16
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,7 +59,8 @@ class PhoneScene(Scene):
         self.add_push_tokens(absent)
         lists = self.calls(("GET /v1/chats", user.token, b"") for user in readers)
         expect(all(len(each["chats"]) == CHATS_PER_USER for each in lists), "a list is short")
-        self.cursors = [(user, each["cursor"]) for user, each in zip(readers, lists, strict=True)]
+        self.cursors = [each["cursor"] for each in lists]
+        self.syncing = self.connect(readers * SOCKETS_PER_READER)
         # Nodes do their periodic work early in each second, which no window should meet.
         self.cluster.run((SECOND // 10 - self.cluster.now) % SECOND)
 
@@ -79,10 +82,8 @@ class PhoneScene(Scene):
         leaders = self.settled_leaders()
         self.accounts_leader = leaders[ACCOUNTS_GROUP]
         led = collections.Counter(leaders.values())
-        self.average_node = min(
-            (node for node in reversed(self.nodes) if node not in (leaders[0], self.accounts_leader)),
-            key=lambda node: abs(led[node] - GROUPS_PER_NODE),
-        )
+        others = [node for node in self.nodes if node not in (leaders[0], self.accounts_leader)]
+        self.average_node = min(others[::-1], key=lambda node: abs(led[node] - GROUPS_PER_NODE))
 
     def online(self, prefix: str, per_node: int) -> list[User]:
         users = self.register(prefix, max(per_node * self.sizes.nodes, CHATS_PER_USER + 4))
@@ -143,7 +144,8 @@ class PhoneScene(Scene):
     def add_connect(self, number: int) -> None:
         """A node keeps a closed socket's session, so each visit goes to another node."""
         lap, index = divmod(number, len(self.visitors))
-        self.joining.append(Socket(self.cluster, self.node(index + lap), self.visitors[index].token))
+        token = self.visitors[index].token
+        self.joining.append(Socket(self.cluster, self.node(index + lap), token))
 
     def close_welcomed(self) -> None:
         for socket in self.joining:
@@ -152,11 +154,12 @@ class PhoneScene(Scene):
         self.joining = [socket for socket in self.joining if not socket.answers]
 
     def add_sync(self, number: int) -> None:
-        user, cursor = self.cursors[number % len(self.cursors)]
-        self.sockets[user].say({"op": "sync", "id": number, "cursor": cursor})
+        place = number % len(self.syncing)
+        cursor = self.cursors[place % len(self.cursors)]
+        self.syncing[place].say({"op": "sync", "id": number, "cursor": cursor})
 
     def syncs(self) -> list[JSON]:
-        return [answer for user, _ in self.cursors for answer in self.sockets[user].answers]
+        return [answer for socket in self.syncing for answer in socket.answers]
 
     def add_notification(self, number: int) -> None:
         """Groups get their first message at different times, or their hooks would run in step."""
@@ -194,7 +197,10 @@ class PhoneScene(Scene):
         seen = self.cluster.seen
         self.load(WARM_UP_MILLISECONDS, operations)
         warm_up, before = self.end_period(), self.begun[counted] + seen[counted]
+        begun, answered = self.begun["sync"], len(self.syncs())
         self.load(WINDOW_MILLISECONDS, operations)
+        begun, answered = self.begun["sync"] - begun, len(self.syncs()) - answered
+        expect(answered >= 0.9 * begun, f"the window has only {answered} of {begun} syncs")
         run = Run(warm_up, self.end_period(), self.begun[counted] + seen[counted] - before)
         self.cluster.wait("welcome", lambda: all(socket.answers for socket in self.joining))
         self.cluster.wait("list", lambda: len(self.syncs()) == self.begun["sync"])
