@@ -9,15 +9,14 @@ struct ClusterSize {
     let memberships: Double
 
     /// What the costs that were measured on three nodes leave out: all of a sync and of a
-    /// notification, and what further nodes add to a connect and to a message.
+    /// notification, what further nodes add to a message, and what a connect takes beyond the
+    /// measured ones, which came in a burst and so shared their frames.
     var countedTimes: OperationTimes {
-        let smallest = PlanCosts.counted[0]
+        let (smallest, measured) = (PlanCosts.counted[0], PlanCosts.measured)
         // The overhead already has the time in which each node notes a session.
-        let connect = { (size: ClusterSize, times: OperationTimes) in
-            times.connect - size.nodes * PlanCosts.Overhead.session
-        }
+        let connect = interpolated { $1.connect - $0.nodes * PlanCosts.Overhead.session }
         return OperationTimes(
-            connect: max(0, interpolated(connect) - connect(smallest.size, smallest.times)),
+            connect: max(0, connect - measured[.connectTime] * measured[.firstThreadPercent] / 100),
             sync: reach * interpolated { $1.sync / $0.reach },
             message: max(0, interpolated { $1.message } - smallest.times.message),
             notification: reach * interpolated { $1.notification / $0.reach })

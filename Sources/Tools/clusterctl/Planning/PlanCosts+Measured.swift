@@ -43,16 +43,16 @@ extension PlanCosts {
     /// What `scripts/costs --phone` counts at the plan's rates, ascending by nodes.
     static let counted: [(size: ClusterSize, times: OperationTimes)] = [
         (
-            ClusterSize(nodes: 3, messageGroups: 6, memberships: 20),
-            OperationTimes(connect: 126, sync: 250, message: 466, notification: 300)
+            ClusterSize(nodes: 3, messageGroups: 12, memberships: 20),
+            OperationTimes(connect: 216, sync: 517, message: 353, notification: 354)
         ),
         (
-            ClusterSize(nodes: 12, messageGroups: 24, memberships: 20),
-            OperationTimes(connect: 126, sync: 550, message: 466, notification: 500)
+            ClusterSize(nodes: 12, messageGroups: 48, memberships: 20),
+            OperationTimes(connect: 707, sync: 302, message: 309, notification: 358)
         ),
         (
-            ClusterSize(nodes: 48, messageGroups: 96, memberships: 20),
-            OperationTimes(connect: 126, sync: 770, message: 466, notification: 760)
+            ClusterSize(nodes: 48, messageGroups: 192, memberships: 20),
+            OperationTimes(connect: 164, sync: 334, message: 322, notification: 477)
         ),
     ]
 
