@@ -48,7 +48,7 @@ extension PlanCosts {
         ),
         (
             ClusterSize(nodes: 12, messageGroups: 48, memberships: 20),
-            OperationTimes(connect: 707, sync: 302, message: 309, notification: 358)
+            OperationTimes(connect: 108, sync: 320, message: 313, notification: 329)
         ),
         (
             ClusterSize(nodes: 48, messageGroups: 192, memberships: 20),
