@@ -173,6 +173,15 @@ public struct Workload: Sendable {
         }
     }
 
+    /// Whether `MessagesArriveInTime` would miss a message if the run ended now.
+    public var awaitsPush: Bool {
+        var ended = self
+        var violations: [Violation] = []
+        ended.finishSessions()
+        MessagesArriveInTime.check(ended.history, into: &violations)
+        return !violations.isEmpty
+    }
+
     /// Stops new operations.
     public mutating func finishOperations() {
         for index in clients.indices where !clients[index].isFinishing {

@@ -338,6 +338,8 @@ public struct Simulation: Sendable {
                 }
                 return
             }
+            // The last messages get the whole time that the checker allows.
+            if passed <= workload.history.pushDelayMaximum, workload.awaitsPush { return }
             checkHistory()
             guard cluster.hasBackups, cluster.violations.isEmpty else { return enter(.done) }
             cluster.putBackBackups()

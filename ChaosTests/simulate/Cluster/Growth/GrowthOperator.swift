@@ -1,6 +1,7 @@
 import Settings
 import AdminWire
 import Base
+import ClusterNode
 import FaultTesting
 import Placement
 
@@ -196,6 +197,10 @@ struct GrowthOperator: Sendable {
         cluster.admit(node)
         // An empty node whose file names only itself has nobody to ask.
         guard node > 0 || !cluster.plan.hasOneFounder, random.chance(0.3) else { return }
+        // Neither has one whose file names only removed nodes.
+        let file = cluster.plans[node]
+        let areAllGone = file.nodes.allSatisfy { cluster.growth.state(of: $0.id.index) == .gone }
+        if areAllGone, file.seeds.isEmpty { return }
         cluster.wipe(node)
         cluster.count(.removedIDsEmpty)
     }
