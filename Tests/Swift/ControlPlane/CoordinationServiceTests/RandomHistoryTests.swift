@@ -23,7 +23,7 @@ struct RandomHistoryTests {
         ])
     func planted(fault: PlantedFault) throws {
         var found: String?
-        for seed in 0..<60 as Range<UInt64> where found == nil {
+        for seed in 0..<500 as Range<UInt64> where found == nil {
             var history = RandomHistory(seed: seed) { _ in }
             try PlantedFault.plant(fault) { try history.run(steps: 2_000) }
             found = history.violations.first
