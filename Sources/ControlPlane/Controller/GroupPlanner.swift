@@ -52,7 +52,7 @@ struct GroupPlanner {
         repairBudget = makeBudget(beside: repairs)
     }
 
-    /// Those that have reported their space, since only they can lack room.
+    /// The nodes that have reported their space, since only they can lack room.
     private static func nodes(
         onHostOf node: NodeID, in picture: DecodedTables, _ watch: NodeWatch
     ) -> [NodeID] {

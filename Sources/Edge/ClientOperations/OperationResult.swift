@@ -15,7 +15,7 @@ public enum OperationResult: Hashable, Sendable {
     /// A success in which some fields of the request have not taken effect. See `ignoring`.
     indirect case partial(OperationResult, IgnoredFields)
 
-    /// Of each HTTP response with a `document`.
+    /// The headers of each HTTP response with a `document`.
     public static let documentHeaders: HTTPHeaders = [
         "Content-Type": "application/json", "Cache-Control": "no-store",
         "X-Content-Type-Options": "nosniff",

@@ -8,7 +8,7 @@ public struct Identity: Hashable, Sendable {
     public let device: DeviceID
     /// Tells the log-ins of a device apart.
     public var generation: UInt32
-    /// Of the token; nil for a server key.
+    /// The epoch of the token; nil for a server key.
     public var epoch: TokenEpoch?
 
     public init(user: UserID, device: DeviceID, generation: UInt32 = 0, epoch: TokenEpoch? = nil) {

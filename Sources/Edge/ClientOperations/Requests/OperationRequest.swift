@@ -17,7 +17,7 @@ public struct OperationRequest: Sendable {
     /// The field `Range` of an HTTP request.
     var range: String?
     var attachments = AttachmentSettings()
-    /// Those in force, for the words of refusals.
+    /// The limits in force, which the texts of refusals name.
     public var limits = MachineLimits()
     /// The one in force.
     public var format = ClusterFormat.newest
@@ -35,11 +35,11 @@ public struct OperationRequest: Sendable {
     public var logInTerms = LogInTerms()
     var push = PushOffer()
     public var identity: Identity
-    /// Of an HTTP request; nil in a `call` frame.
+    /// The token of an HTTP request; nil in a `call` frame.
     public var token: AccessToken?
     /// The refresh token of a page of this cluster.
     public var refreshCookie: Bytes?
-    /// Of an HTTP request with a key. `identity` is its bot, or the user of `On-Behalf-Of`.
+    /// The key of an HTTP request. `identity` is then its bot, or the user of `On-Behalf-Of`.
     @Indirect public var serverKey: ServerKey?
 
     public init(
