@@ -19,7 +19,7 @@ public struct OperationRequest: Sendable {
     var attachments = AttachmentSettings()
     /// The limits in force, which the texts of refusals name.
     public var limits = MachineLimits()
-    /// The one in force.
+    /// The format in force.
     public var format = ClusterFormat.newest
     var reach = AccountReach.everybody
     var hasDirectory = false
