@@ -153,10 +153,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     }
 
     /// Takes a question; its answer sees everything acknowledged before now.
-    ///
-    /// - Parameter mayWait: whether it may wait to share a later round of confirmations.
-    public mutating func ask(_ query: Bytes, for requester: Requester, mayWait: Bool = false) {
-        if !mayWait { isDeferringReads = false }
+    public mutating func ask(_ query: Bytes, for requester: Requester) {
+        if !requester.isDeferrable { isDeferringReads = false }
         queuedQueries.append(QueuedRequest(requester: requester, payload: query))
     }
 

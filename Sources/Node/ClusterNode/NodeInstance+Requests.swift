@@ -199,9 +199,7 @@ extension NodeInstance {
         }
         if let refusal { return refuse(requester, with: refusal, in: request.group, at: moment) }
         switch request.kind {
-        case .query:
-            let mayWait = request.isDeferrable && peers.isBatching
-            replicas.ask(request.payload, for: requester, in: request.group, mayWait: mayWait)
+        case .query: replicas.ask(request.payload, for: requester, in: request.group)
         case .decision:
             outboxes.proposed(by: requester, in: request.group)
             replicas.propose(request.payload, for: requester, in: request.group)

@@ -41,12 +41,10 @@ package struct PeerLinks: Sendable {
         max(RoutedRequest.deferralMaximum, .microseconds(750 * min(nodes.count, 200)))
     }
 
-    @inline(__always) var isBatching: Bool { nodes.count >= Limits.batchingNodesMinimum }
-
     /// How long a deferred query can wait for its frame, its round and the frame of its answer.
     /// Zero in a cluster that is too small to gain by that.
     var queryDeferral: Duration {
-        guard isBatching else { return .zero }
+        guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
         return outgoing.deferralMaximum * 2 + RoutedRequest.deferralMaximum
     }
 

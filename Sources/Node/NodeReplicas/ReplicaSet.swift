@@ -312,14 +312,12 @@ public struct ReplicaSet: Sendable {
         pulses.noteRequest(to: group)
     }
 
-    public mutating func ask(
-        _ query: Bytes, for requester: Requester, in group: ReplicaGroupID, mayWait: Bool = false
-    ) {
+    public mutating func ask(_ query: Bytes, for requester: Requester, in group: ReplicaGroupID) {
         isAsked = true
         switch slots[group] {
-        case .coordination: coordination[0].ask(query, for: requester, mayWait: mayWait)
-        case .membership(let index): membership[index].ask(query, for: requester, mayWait: mayWait)
-        case .messages(let index): messages[index].ask(query, for: requester, mayWait: mayWait)
+        case .coordination: coordination[0].ask(query, for: requester)
+        case .membership(let index): membership[index].ask(query, for: requester)
+        case .messages(let index): messages[index].ask(query, for: requester)
         case nil: return
         }
         pulses.noteRequest(to: group)

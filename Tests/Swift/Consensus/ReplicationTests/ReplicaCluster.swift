@@ -121,8 +121,9 @@ struct ReplicaCluster {
 
     mutating func ask(_ index: Int, isDeferrable: Bool = false) -> Requester {
         lastRequest += 1
-        let requester = Requester(node: NodeID(9), request: RequestID(lastRequest))
-        members[index].replica.ask("count", for: requester, mayWait: isDeferrable)
+        let requester = Requester(
+            node: NodeID(9), request: RequestID(lastRequest), isDeferrable: isDeferrable)
+        members[index].replica.ask("count", for: requester)
         return requester
     }
 
