@@ -47,5 +47,5 @@ enum PendingOperation: Sendable {
     /// Which of these recipients a block keeps from a signal.
     indirect case audience(PendingSignal, [UserID])
     /// Who gets which part of a batch of receipts.
-    case receipts
+    case receipts(ReceiptQueue.Batch)
 }

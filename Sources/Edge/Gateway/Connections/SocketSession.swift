@@ -83,7 +83,9 @@ struct SocketSession: Sendable {
 
     /// When the client counts as disconnected, if nothing arrives for two and a half heartbeats.
     func silentAt(_ settings: GatewaySettings) -> Instant {
-        lastReceivedAt + (isPolled ? PollSession.timeout : settings.heartbeat * 5 / 2)
+        // Multiplying and dividing a `Duration` would take 1,000 instructions for each frame.
+        let silence: Duration = .nanoseconds(settings.heartbeat.nanoseconds * 5 / 2)
+        return lastReceivedAt + (isPolled ? PollSession.timeout : silence)
     }
 
     /// A socket outlives its token, unless log-ins have an age limit. No token outlives its log-in.

@@ -194,7 +194,7 @@ extension GatewayInstance {
             presence.visibleUsersFound(answer, for: connection, connected, at: now.monotonic)
         case .signal(let signal): recipientsFound(answer, for: signal)
         case .audience(let signal, let users): excludedFound(answer, for: signal, to: users)
-        case .receipts: receiptRightsFound(answer)
+        case .receipts(let batch): receiptRightsFound(answer, for: batch)
         case .code(let purpose): accountFound(answer, for: purpose)
         case .unanswered: break
         case .signature, .notice: unreachable("a group has answered in place of a worker")

@@ -165,7 +165,7 @@ public struct GatewayInstance: Sendable {
         let operation = pending[request]
         if case .signal(let signal)? = operation { return signal.isTyping }
         if case .audience(let signal, _)? = operation { return signal.isTyping }
-        if case .receipts? = operation { return !receipts.isBehind }
+        if case .receipts(let batch)? = operation { return !batch.isFull }
         return false
     }
 

@@ -29,14 +29,14 @@ extension GatewayInstance {
             case nil: break
             }
         }
-        if let query = receipts.beginBatch(for: sessions, at: now) {
-            ask(.lookUp(query.query(in: format)), .receipts)
+        if let (batch, question) = receipts.beginBatch(for: sessions, at: now) {
+            ask(.lookUp(question.query(in: format)), .receipts(batch))
         }
     }
 
-    mutating func receiptRightsFound(_ answer: ClusterResponse) {
+    mutating func receiptRightsFound(_ answer: ClusterResponse, for batch: ReceiptQueue.Batch) {
         let rights = ReceiptRights(answer, in: format)
-        for var frame in receipts.endBatch(under: rights, for: sessions, at: now.monotonic) {
+        for var frame in receipts.end(batch, under: rights, for: sessions, at: now.monotonic) {
             if format < .fourth { (frame.receipt.thread, frame.receipt.threadRead) = (nil, nil) }
             guard frame.receipt.hasPositions else { continue }
             let text = ServerFrame.receipt(frame.receipt).encoded()

@@ -5,20 +5,31 @@ import MessageWire
 
 /// Receipts for the sessions of this node, by chat.
 ///
-/// They leave in batches, after one question to the membership groups. Only one batch is under way,
-/// so a later position never overtakes an earlier one. A chat with more receipts than a batch holds
-/// goes to the end of the queue after each turn, so it delays other chats by one batch at most.
+/// They leave in batches, after one question to the membership groups. A few batches can be under
+/// way, but a chat is in only one of them, so a later position never overtakes an earlier one. A
+/// chat with more receipts than a batch holds goes to the end of the queue after each turn, so it
+/// delays other chats by one batch at most.
 struct ReceiptQueue: Sendable {
     /// A large chat waits twice: with each member's receipts, and with its summary.
-    private struct Key: Hashable, Sendable {
+    fileprivate struct Key: Hashable, Sendable {
         let chat: ChatID
         let isSummary: Bool
+    }
+
+    /// The receipts that wait for the answer to one question.
+    struct Batch: Sendable {
+        fileprivate var parts: [(key: Key, receipts: [PendingReceipt])] = []
+        /// More receipts wait for a full batch, so its question must not be deferred.
+        fileprivate(set) var isFull = false
     }
 
     /// The marks of one node reach several groups at about the same time, and share a question.
     private static let gatheringDelay: Duration = .milliseconds(3)
     /// Limits the questions of a node on which receipts keep arriving.
     private static let questionInterval: Duration = .milliseconds(10)
+    /// A question waits at the leader for a shared round. With a single batch, the receipts that
+    /// arrive meanwhile would miss that round, and wait for a whole further one.
+    private static let batchesMaximum = 4
     /// Within this time a member's `read` often follows `delivered`, and one frame carries both.
     private static let overloadDelay: Duration = .seconds(2)
     /// Beyond this number of waiting marks and readers, receipts are dropped. Large chats may take
@@ -28,18 +39,18 @@ struct ReceiptQueue: Sendable {
     var sessions = ReceiptSessions()
     /// Whether new receipts wait for `overloadDelay`.
     var isDelaying = false
-    /// Only used for look-ups. Each of these chats has a deadline, or a part in the batch.
+    /// Only used for look-ups. Each of these chats has a deadline, or a part in a batch.
     private var chats: [Key: ChatReceipts] = [:]
     private var size = 0
     private var deadlines = DeadlineQueue<Key>()
     /// When the chats that have begun to wait lately are due.
     private var sharedDeadline = Instant(nanoseconds: 0)
-    private var batch: [(key: Key, receipts: [PendingReceipt])] = []
-    /// Whether the last batch was full. More receipts then wait for it, so it must not be deferred.
-    private(set) var isBehind = false
+    private var batchesCount = 0
+
+    private var mayBeginBatch: Bool { batchesCount < Self.batchesMaximum }
 
     var nextDeadline: Instant? {
-        batch.isEmpty ? deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) : nil
+        mayBeginBatch ? deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) : nil
     }
 
     /// - Parameter marks: all of one chat.
@@ -61,10 +72,12 @@ struct ReceiptQueue: Sendable {
         if membersCount <= ReceiptLimits.audienceMaximum { add(isSummary: false) }
     }
 
-    /// Begins a batch if one is due. Pass the answer to this query to `endBatch`.
-    mutating func beginBatch(for table: SessionTable, at now: Instant) -> MembershipQuery? {
-        guard batch.isEmpty else { return nil }
-        var (signs, count) = ([SignOfLife](), 0)
+    /// Begins a batch if one is due. Pass it to `end`, with the answer to its question.
+    mutating func beginBatch(for table: SessionTable, at now: Instant)
+        -> (batch: Batch, question: MembershipQuery)?
+    {
+        guard mayBeginBatch else { return nil }
+        var (batch, signs, count) = (Batch(), [SignOfLife](), 0)
         while count < ChatReceipts.turnRecipientsMaximum,
             let key = deadlines.popDue(atNanoseconds: now.nanoseconds),
             var chat = chats.removeValue(forKey: key)
@@ -77,18 +90,24 @@ struct ReceiptQueue: Sendable {
             // Looking for recipients takes time too, even if there are none.
             count += max(chat.readers.count, receipts.reduce(0) { $0 + $1.recipients.count })
             for receipt in receipts { signs.append(receipt.sign) }
-            if receipts.isEmpty { schedule(key, at: now) } else { batch.append((key, receipts)) }
+            if receipts.isEmpty {
+                schedule(key, at: now)
+            } else {
+                batch.parts.append((key, receipts))
+            }
         }
-        isBehind = count >= ChatReceipts.turnRecipientsMaximum
-        return signs.isEmpty ? nil : .privacy(.withheld(signs))
+        guard !signs.isEmpty else { return nil }
+        batch.isFull = count >= ChatReceipts.turnRecipientsMaximum
+        batchesCount += 1
+        return (batch, .privacy(.withheld(signs)))
     }
 
     /// Returns the frames of the batch: none without `rights`, since anybody may be blocked.
-    mutating func endBatch(
-        under rights: ReceiptRights?, for table: SessionTable, at now: Instant
+    mutating func end(
+        _ batch: Batch, under rights: ReceiptRights?, for table: SessionTable, at now: Instant
     ) -> [ReceiptFrame] {
         var (frames, number) = ([ReceiptFrame](), 0)
-        for (key, receipts) in batch {
+        for (key, receipts) in batch.parts {
             schedule(key, at: now)
             guard let rights else { continue }
             for receipt in receipts {
@@ -97,7 +116,7 @@ struct ReceiptQueue: Sendable {
                 number += 1
             }
         }
-        batch = []
+        batchesCount -= 1
         return frames
     }
 

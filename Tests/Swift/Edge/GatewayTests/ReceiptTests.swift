@@ -203,6 +203,34 @@ struct ReceiptTests {
         #expect(questions == Array(stride(from: 3, to: 100, by: 10)))
     }
 
+    @Test func `four batches can be under way, and end in any order`() throws {
+        var group = ReceiptRig()
+        let chats = (1...5).map { ChatID($0) }
+        for chat in chats { group.create(chat, of: [author, users[1]]) }
+        let connection = try group.connect(author, .each)
+        for chat in chats {
+            group.mark(chat, by: [users[1]], delivered: 4)
+            group.rig.pass(.milliseconds(10))
+        }
+        #expect(group.rig.asked.count == 4)
+        group.rig.asked.reverse()
+        group.pass(milliseconds: 5)
+        #expect(try group.receipts(on: connection).map(\.chat.rawValue) == [4, 3, 2, 1, 5])
+    }
+
+    @Test func `a chat is in only one batch at a time`() throws {
+        var group = ReceiptRig()
+        group.create(chat, of: [author, users[1]])
+        let connection = try group.connect(author, .each)
+        for seq: UInt64 in 3...4 {
+            group.mark(chat, by: [users[1]], delivered: seq)
+            group.rig.pass(.milliseconds(10))
+        }
+        #expect(group.rig.asked.count == 1)
+        group.pass(milliseconds: 10)
+        #expect(try group.receipts(on: connection).map(\.delivered?.rawValue) == [3, 4])
+    }
+
     @Test func `delivered does not decrease from a receipt about a thread to the next`() throws {
         var group = ReceiptRig()
         group.create(chat, of: [author, users[1]])
