@@ -1,10 +1,13 @@
 """Writes the list of the node's hot functions, which the linker puts side by side.
 
-It samples the built release with perf under several loads, for about three minutes.
+BOLT counts the calls of the built release under several loads, and orders the functions so that
+callers lie beside their callees. That takes about five minutes.
 """
 
 import argparse
 import collections
+import pathlib
+import re
 import shutil
 import sys
 import tempfile
@@ -13,19 +16,18 @@ from common import PROGRAMS, run, say
 
 ROOT = PROGRAMS.parents[1]
 LIST = ROOT / "Sources/Node/CodeLayout/hot-functions.txt"
-# A function lies with the first case in which it is hot. Direct messages go first, because their
+# A function lies with the first group in which it is hot. Direct messages go first, because their
 # nodes sleep between turns and so wake with cold caches.
-CASES = {
-    "direct": "--seconds 20 --connections 1000",
-    "16x16_any": "--seconds 5",
-    "phone": "--seconds 5",
-    "direct_tls": "--seconds 5 --connections 1000",
-    "group100_read": "--seconds 5",
-    "page50 list50 sync100": "--seconds 2 --messages 100000",
-}
-SAMPLES_PER_SECOND = 15_000
-# The hot functions of a case are the fewest that have this share of its samples.
-HOT_SHARE = 0.99
+GROUPS = [
+    {"direct": "--seconds 5 --connections 1000"},
+    {
+        "16x16_any phone group100_read": "--seconds 2",
+        "direct_tls": "--seconds 2 --connections 600",
+        "page50 list50 sync100": "--seconds 1 --messages 100000",
+    },
+]
+# A function is hot if all nodes together call it this often in the loads of a group.
+CALLS_MINIMUM = 500
 STALE_SHARE_MAXIMUM = 0.1
 PAGE_BYTES = 4096
 SPREAD_MAXIMUM = 1.5
@@ -41,42 +43,84 @@ def function_addresses() -> dict[str, range]:
     }
 
 
-def sample(cases: str, options: str) -> collections.Counter[str]:
-    say(f"sampling {cases}")
-    record = f"perf record --no-buildid --event cpu-clock:u --freq {SAMPLES_PER_SECOND}".split()
-    report = "perf report --quiet --no-demangle --dsos chatnode --fields sample,symbol".split()
-    load = f"--built --only rookery --rounds 1 --warm-up 1 {options} --cases".split()
-    with tempfile.TemporaryDirectory() as folder:
-        run(*record, "--output", "data", ROOT / "scripts/bench", *load, cases, cwd=folder)
-        lines = run(*report, "--input", "data", cwd=folder).splitlines()
-    counts: collections.Counter[str] = collections.Counter()
-    for row in filter(None, map(str.split, lines)):
-        counts[row[2]] += int(row[0])
-    if not counts:
-        sys.exit(f"perf took no sample of chatnode in {cases}")
-    return counts
+def find_bolt() -> pathlib.Path:
+    """The folder with BOLT's programs. It finds its runtime library only from there."""
+    for tool in "nm", "wrk", "openssl":
+        if not shutil.which(tool):
+            sys.exit(f"the list of hot functions needs {tool}, which is not installed")
+    if not (bolt := shutil.which("llvm-bolt-19") or shutil.which("llvm-bolt")):
+        sys.exit("the list of hot functions needs llvm-bolt (Debian: bolt-19 and libbolt-19-dev)")
+    return pathlib.Path(bolt).resolve().parent
 
 
-def hot_functions(samples: collections.Counter[str], sizes: dict[str, int]) -> list[str]:
-    """Those with the most samples for each byte go first, so that they share the fewest pages."""
-    names = []
-    missing = HOT_SHARE * samples.total()
-    for name, count in samples.most_common():
-        if missing > 0 and sizes.get(name):
-            names.append(name)
-        missing -= count
-    return sorted(names, key=lambda name: sizes[name] / samples[name])
+def link_with_relocations(work: pathlib.Path) -> None:
+    """With ROOKERY_CACHE, the build's list of objects has paths that are gone."""
+    objects = (PROGRAMS / "chatnode.product/Objects.LinkFileList").read_text()
+    paths = re.findall(r"/release/(.*\.o)'?$", objects, re.MULTILINE)
+    (work / "objects").write_text("".join(f'"{PROGRAMS / path}"\n' for path in paths))
+    flags = "--gc-sections --no-export-dynamic --defsym=main=chatnode_main --emit-relocs -S".split()
+    link = "swiftc -emit-executable -static-stdlib -use-ld=lld @objects -lcrypt -o chatnode".split()
+    run(*link, *(word for flag in flags for word in ("-Xlinker", flag)), cwd=work)
+
+
+def make_counting_checkout(bolt: pathlib.Path, work: pathlib.Path) -> pathlib.Path:
+    """A checkout for scripts/bench, whose nodes write their counts into `work` when they stop."""
+    say("instrumenting chatnode")
+    checkout = work / "checkout"
+    programs = checkout / ".build/release"
+    programs.mkdir(parents=True)
+    shutil.copytree(ROOT / "scripts", checkout / "scripts")
+    for folder in "Sources", "Tests", "cluster-configs":
+        (checkout / folder).symlink_to(ROOT / folder)
+    for program in "clusterctl", "chatbench":
+        (programs / program).symlink_to(PROGRAMS / program)
+    counting = f"--instrumentation-file={work / 'node'}", "--instrumentation-file-append-pid"
+    node = programs / "chatnode"
+    run(bolt / "llvm-bolt", "chatnode", "--instrument", *counting, "-o", node, cwd=work)
+    return checkout
+
+
+def symbol(name: str) -> str:
+    """BOLT appends a slash and a number to the name of a local symbol."""
+    return name.partition("/")[0]
+
+
+def count_calls(profile: str) -> collections.Counter[str]:
+    """Each line is a branch: three fields for its source, three for its target, and two counts."""
+    calls: collections.Counter[str] = collections.Counter()
+    for row in map(str.split, profile.splitlines()):
+        if len(row) == 8 and row[5] == "0" and row[1] != row[4]:
+            calls[symbol(row[4])] += int(row[7])
+    return calls
+
+
+def hot_functions(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, str]) -> list[str]:
+    work = checkout.parent
+    for cases, options in loads.items():
+        say(f"counting {cases}")
+        load = f"--built --only rookery --rounds 1 --warm-up 1 {options} --cases".split()
+        run(checkout / "scripts/bench", *load, cases, cwd=work)
+    counts = list(work.glob("node.*.fdata"))
+    profile = run(bolt / "merge-fdata", *counts, cwd=work)
+    for file in counts:
+        file.unlink()
+    (work / "profile").write_text(profile)
+    ordering = "--data=profile --reorder-functions=cdsort --generate-function-order=order".split()
+    run(bolt / "llvm-bolt", "chatnode", *ordering, "-o", "ordered", cwd=work)
+    calls = count_calls(profile)
+    ordered = map(symbol, (work / "order").read_text().split())
+    return [name for name in ordered if calls[name] >= CALLS_MINIMUM]
 
 
 def write_list() -> None:
-    for tool in "nm", "perf", "wrk", "openssl":
-        if not shutil.which(tool):
-            sys.exit(f"the list of hot functions needs {tool}, which is not installed")
-    sizes = {name: len(addresses) for name, addresses in function_addresses().items()}
-    hot = (hot_functions(sample(cases, options), sizes) for cases, options in CASES.items())
-    names = dict.fromkeys(name for group in hot for name in group)
+    bolt, addresses = find_bolt(), function_addresses()
+    with tempfile.TemporaryDirectory() as folder:
+        link_with_relocations(pathlib.Path(folder))
+        checkout = make_counting_checkout(bolt, pathlib.Path(folder))
+        hot = [name for loads in GROUPS for name in hot_functions(bolt, checkout, loads)]
+    names = [name for name in dict.fromkeys(hot) if name in addresses]
     LIST.write_text("".join(f"{name}\n" for name in names))
-    kibibytes = sum(sizes[name] for name in names) // 1024
+    kibibytes = sum(len(addresses[name]) for name in names) // 1024
     print(f"wrote {len(names):,} functions of {kibibytes:,} KiB; scripts/build links them")
 
 
