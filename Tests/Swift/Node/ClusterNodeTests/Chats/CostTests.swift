@@ -55,8 +55,8 @@ struct CostTests {
         }
         let counts = cluster.counts
         #expect(Double(counts.syncs) / 300 <= 3.5, "\(counts)")
-        // A typing takes two reads, and each batch of receipts one. A read's round has four frames.
-        #expect(Double(counts.peerWrites) / 300 <= 18, "\(counts)")
+        // A typing takes two reads, and each batch of receipts one. They share their rounds.
+        #expect(Double(counts.peerWrites) / 300 <= 9, "\(counts)")
         #expect(Double(counts.clientWrites) / 300 <= 6, "\(counts)")
         #expect(Double(counts.turns) / 300 <= 25, "\(counts)")
     }
