@@ -16,9 +16,9 @@ from common import PROGRAMS, run, say
 
 ROOT = PROGRAMS.parents[1]
 LIST = ROOT / "Sources/Node/CodeLayout/hot-functions.txt"
-# A function lies with the first group in which it is hot. Direct messages go first, because their
+# A function lies with the first tier in which it is hot. Direct messages go first, because their
 # nodes sleep between turns and so wake with cold caches.
-GROUPS = [
+TIERS = [
     {"direct": "--seconds 5 --connections 1000"},
     {
         "16x16_any phone group100_read": "--seconds 2",
@@ -26,7 +26,7 @@ GROUPS = [
         "page50 list50 sync100": "--seconds 1 --messages 100000",
     },
 ]
-# A function is hot if all nodes together call it this often in the loads of a group.
+# A function is hot if all nodes together call it this often in the loads of a tier.
 CALLS_MINIMUM = 500
 STALE_SHARE_MAXIMUM = 0.1
 PAGE_BYTES = 4096
@@ -45,17 +45,15 @@ def function_addresses() -> dict[str, range]:
 
 def find_bolt() -> pathlib.Path:
     """The folder with BOLT's programs. It finds its runtime library only from there."""
-    for tool in "nm", "wrk", "openssl":
-        if not shutil.which(tool):
-            sys.exit(f"the list of hot functions needs {tool}, which is not installed")
     if not (bolt := shutil.which("llvm-bolt-19") or shutil.which("llvm-bolt")):
         sys.exit("the list of hot functions needs llvm-bolt (Debian: bolt-19 and libbolt-19-dev)")
     return pathlib.Path(bolt).resolve().parent
 
 
 def link_with_relocations(work: pathlib.Path) -> None:
-    """With ROOKERY_CACHE, the build's list of objects has paths that are gone."""
+    """Links chatnode again, with the relocations that BOLT needs."""
     objects = (PROGRAMS / "chatnode.product/Objects.LinkFileList").read_text()
+    # With ROOKERY_CACHE, the folder in these paths is gone.
     paths = re.findall(r"/release/(.*\.o)'?$", objects, re.MULTILINE)
     (work / "objects").write_text("".join(f'"{PROGRAMS / path}"\n' for path in paths))
     flags = "--gc-sections --no-export-dynamic --defsym=main=chatnode_main --emit-relocs -S".split()
@@ -86,7 +84,10 @@ def symbol(name: str) -> str:
 
 
 def count_calls(profile: str) -> collections.Counter[str]:
-    """Each line is a branch: three fields for its source, three for its target, and two counts."""
+    """Each line is a branch: three fields for its source, three for its target, and two counts.
+
+    A call is a branch to offset 0 of another function.
+    """
     calls: collections.Counter[str] = collections.Counter()
     for row in map(str.split, profile.splitlines()):
         if len(row) == 8 and row[5] == "0" and row[1] != row[4]:
@@ -109,15 +110,20 @@ def hot_functions(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, s
     run(bolt / "llvm-bolt", "chatnode", *ordering, "-o", "ordered", cwd=work)
     calls = count_calls(profile)
     ordered = map(symbol, (work / "order").read_text().split())
-    return [name for name in ordered if calls[name] >= CALLS_MINIMUM]
+    if not (hot := [name for name in ordered if calls[name] >= CALLS_MINIMUM]):
+        sys.exit(f"BOLT counted no hot function in {', '.join(loads)}")
+    return hot
 
 
 def write_list() -> None:
+    for tool in "nm", "wrk", "openssl":
+        if not shutil.which(tool):
+            sys.exit(f"the list of hot functions needs {tool}, which is not installed")
     bolt, addresses = find_bolt(), function_addresses()
     with tempfile.TemporaryDirectory() as folder:
         link_with_relocations(pathlib.Path(folder))
         checkout = make_counting_checkout(bolt, pathlib.Path(folder))
-        hot = [name for loads in GROUPS for name in hot_functions(bolt, checkout, loads)]
+        hot = [name for loads in TIERS for name in hot_functions(bolt, checkout, loads)]
     names = [name for name in dict.fromkeys(hot) if name in addresses]
     LIST.write_text("".join(f"{name}\n" for name in names))
     kibibytes = sum(len(addresses[name]) for name in names) // 1024
