@@ -14,9 +14,9 @@ extension PlanCosts {
         /// because a message costs more at their low rate than on a node that is half used.
         static let direct = (plain: 1_616.0, full: 2_185.0, tls: 2_559.0)
         /// `direct_busy`: `message_cpu_us`, `connect_cpu_us` and `first_thread_pct`.
-        static let directBusy = (message: 530.0, connect: 143.0, firstThreadPercent: 88.0)
+        static let directBusy = (message: 414.0, connect: 133.0, firstThreadPercent: 86.0)
         /// `group1000`: `delivery_cpu_us`.
-        static let groupDelivery = 24.6
+        static let groupDelivery = 33.6
     }
 
     static var measured: PlanCosts {
@@ -44,15 +44,15 @@ extension PlanCosts {
     static let counted: [(size: ClusterSize, times: OperationTimes)] = [
         (
             ClusterSize(nodes: 3, messageGroups: 12, memberships: 20),
-            OperationTimes(connect: 216, sync: 517, message: 353, notification: 354)
+            OperationTimes(connect: 194, sync: 595, message: 291, notification: 358)
         ),
         (
             ClusterSize(nodes: 12, messageGroups: 48, memberships: 20),
-            OperationTimes(connect: 108, sync: 320, message: 313, notification: 329)
+            OperationTimes(connect: 106, sync: 319, message: 314, notification: 339)
         ),
         (
             ClusterSize(nodes: 48, messageGroups: 192, memberships: 20),
-            OperationTimes(connect: 164, sync: 334, message: 322, notification: 477)
+            OperationTimes(connect: 158, sync: 350, message: 328, notification: 452)
         ),
     ]
 
