@@ -41,8 +41,8 @@ package struct PeerLinks: Sendable {
         max(RoutedRequest.deferralMaximum, .microseconds(750 * min(nodes.count, 200)))
     }
 
-    /// How long a deferred query can wait for its frame, its round and the frame of its answer.
-    /// Zero in a cluster that is too small to gain by that.
+    /// How long a query of a list or a notification can wait for its frame, its round and the frame
+    /// of its answer. Zero in a small cluster, which does not defer them.
     var queryDeferral: Duration {
         guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
         return outgoing.deferralMaximum * 2 + RoutedRequest.deferralMaximum

@@ -6,7 +6,7 @@ import MessageWire
 /// Receipts for the sessions of this node, by chat.
 ///
 /// They leave in batches, after one question to the membership groups. A few batches can be under
-/// way, but a chat is in only one of them, so a later position never overtakes an earlier one. A
+/// way, but a `Key` is in only one of them, so a later position never overtakes an earlier one. A
 /// chat with more receipts than a batch holds goes to the end of the queue after each turn, so it
 /// delays other chats by one batch at most.
 struct ReceiptQueue: Sendable {
