@@ -76,6 +76,9 @@ extension NodeInstance {
     /// Tells the shell whether a client's bytes have brought work for the cluster.
     public var gatewayRequestsCount: UInt64 { gateway.read { $0.requestsCount } }
 
+    /// Tells the shell since when users' commands to most groups have waited in the router.
+    public var commandsQueuedSince: Instant? { router.commandsQueuedSince }
+
     /// The node to which sections go over this connection; nil if it belongs to other nodes.
     public func peer(over connection: ConnectionID) -> NodeID? { peers.peer(over: connection) }
 

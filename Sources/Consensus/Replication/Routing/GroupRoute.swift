@@ -104,6 +104,16 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     /// Requests to a group that has ended wait for the hand-over instead.
     private var refusesSince: Instant? { successors == nil ? leaderSince : nil }
 
+    var hasCommands: Bool { lanes[LaneKind.commands.rawValue].waiting.count > 0 }
+
+    /// Time without a leader does not count.
+    var commandsQueuedSince: Instant? {
+        guard let leaderSince = refusesSince,
+            let first = lanes[LaneKind.commands.rawValue].waiting.nextQueued
+        else { return nil }
+        return max(first.submittedAt, leaderSince)
+    }
+
     /// Mutating, so that no lane is copied.
     mutating func nextDeadline() -> Instant? {
         let never = Instant(nanoseconds: .max)

@@ -95,6 +95,14 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// Requests of this node that have no result yet.
     public var waitingCount: Int { routes.values.reduce(0) { $0 + $1.waitingCount } }
 
+    /// Since when users' commands have waited for room in a known leader's window, in at least half
+    /// of the routes that have such commands; nil if they do not.
+    public var commandsQueuedSince: Instant? {
+        let busyCount = routes.values.count(where: \.hasCommands)
+        let times = routes.values.compactMap(\.commandsQueuedSince).sorted()
+        return times.dropFirst(max(busyCount - 1, 0) / 2).first
+    }
+
     /// The router knows the group from now on.
     public mutating func votersChanged(of group: ReplicaGroupID, to voters: [NodeID]) {
         if routes.update(group, { $0.voters = voters }) == nil {

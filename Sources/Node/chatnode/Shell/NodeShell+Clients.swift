@@ -9,6 +9,7 @@ extension NodeShell {
     /// For reading from all clients together. The read that exceeds it is the last one.
     private static var turnNanoseconds: Int64 { 2_000_000 }
     /// The same while clients wait. Short turns keep replication fast for the quiet ones.
+    /// It also holds while an overloaded node's router has a queue.
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
     /// The same during an overload. Clients then wait far longer than a turn anyway, and each turn
     /// costs as much as a dozen messages.
@@ -34,7 +35,10 @@ extension NodeShell {
         let ready = readyBuffers.take(&readyClients)
         var now = SystemClock.instant()
         let isCrowded = max(ready.count, waiting.count) + resting.count >= Self.crowdCount
-        let isShort = !waiting.isEmpty && !overload.needsThroughput
+        let favorsLatency = !waiting.isEmpty && !overload.needsThroughput
+        let isShort =
+            favorsLatency
+            || overload.hasReadTooMuch(queuedSince: Self.commandsQueuedSince(of: &node), at: now)
         let end = now.nanoseconds + (isShort ? Self.crowdedTurnNanoseconds : fullTurnNanoseconds)
         for connection in ready {
             connection.isListed = false
@@ -145,6 +149,10 @@ extension NodeShell {
     }
 
     private static func shedCount(of node: inout NodeInstance) -> Int { node.shedMessagesCount }
+
+    private static func commandsQueuedSince(of node: inout NodeInstance) -> Instant? {
+        node.commandsQueuedSince
+    }
 
     func wakeRested(at now: Instant) {
         while let id = resting.popDue(atNanoseconds: now.nanoseconds) {

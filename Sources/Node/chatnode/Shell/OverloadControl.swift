@@ -32,6 +32,9 @@ public struct OverloadControl {
     private static let overdueWait: Duration = .milliseconds(200)
     /// A longer turn is a stall of the disk or the process, and says nothing about the load.
     private static let countedTurnMaximum: Duration = .milliseconds(100)
+    private static let toleratedRouterWait: Duration = .milliseconds(100)
+    /// After a turn of this length, the node itself counts as the bottleneck.
+    private static let longTurn: Duration = .milliseconds(15)
     private static let degradedPressure: Duration = .milliseconds(500)
     private static let refusingPressure: Duration = .seconds(2)
     /// Bounds the time that the node needs to return to normal.
@@ -51,14 +54,26 @@ public struct OverloadControl {
     private var overdueRestEnd = Instant(nanoseconds: .min)
     private var pressure = Duration.zero
     private var lastTurnEnd = Instant(nanoseconds: 0)
+    private var lastTurnLength = Duration.zero
     public private(set) var stage = Stage.normal
 
     public init() {}
 
-    /// Whether turns must have their full length. Short ones cost throughput, so on a slow machine
-    /// they would keep up the queue that has caused them.
+    /// Whether turns must have their full length, unless `hasReadTooMuch`. Short ones cost
+    /// throughput, so on a slow machine they would keep up the queue that has caused them.
     public var needsThroughput: Bool {
         stage != .normal || queues[ClientKind.ordinary.rawValue].count >= Self.backlogClientsCount
+    }
+
+    /// Whether an overloaded node has accepted more than it can pass on. It should then leave new
+    /// messages in the sockets, where it can still refuse them early.
+    ///
+    /// - Parameter queuedSince: since when commands wait in the node's router; nil if none does.
+    public func hasReadTooMuch(queuedSince: @autoclosure () -> Instant?, at now: Instant) -> Bool {
+        guard stage != .normal, lastTurnLength >= Self.longTurn, let since = queuedSince() else {
+            return false
+        }
+        return now - since >= Self.toleratedRouterWait
     }
 
     public mutating func add(_ client: ConnectionID, as kind: ClientKind, at now: Instant) {
@@ -93,16 +108,16 @@ public struct OverloadControl {
     }
 
     public mutating func endTurn(at now: Instant) {
-        defer { lastTurnEnd = now }
+        (lastTurnLength, lastTurnEnd) = (now - lastTurnEnd, now)
         let ordinary = ClientKind.ordinary.rawValue
         if queues[ordinary].count > Self.toleratedClientsCount,
             let oldest = queues[ordinary].earliestNanoseconds,
             now - Instant(nanoseconds: oldest) >= Self.toleratedWait
         {
-            let counted = min(now - lastTurnEnd, Self.countedTurnMaximum)
+            let counted = min(lastTurnLength, Self.countedTurnMaximum)
             pressure = min(pressure + counted, Self.pressureMaximum)
         } else if pressure > .zero {
-            pressure = max(pressure - (now - lastTurnEnd), .zero)
+            pressure = max(pressure - lastTurnLength, .zero)
         } else {
             return
         }

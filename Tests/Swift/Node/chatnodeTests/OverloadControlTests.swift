@@ -133,6 +133,24 @@ struct OverloadControlTests {
         #expect(node.control.needsThroughput)
     }
 
+    @Test func `an overloaded node with long turns reads less while its router has a queue`() {
+        var node = Model()
+        func hasReadTooMuch(turnMilliseconds: Int, queuedMilliseconds: Int?) -> Bool {
+            let since = queuedMilliseconds.map { node.now + .milliseconds(turnMilliseconds - $0) }
+            node.now = node.now + .milliseconds(turnMilliseconds)
+            node.control.endTurn(at: node.now)
+            return node.control.hasReadTooMuch(queuedSince: since, at: node.now)
+        }
+        node.arrive(1_000)
+        node.wait(milliseconds: 300)
+        #expect(!hasReadTooMuch(turnMilliseconds: 40, queuedMilliseconds: 100))
+        node.wait(milliseconds: 1_000)
+        #expect(hasReadTooMuch(turnMilliseconds: 15, queuedMilliseconds: 100))
+        #expect(!hasReadTooMuch(turnMilliseconds: 40, queuedMilliseconds: 99))
+        #expect(!hasReadTooMuch(turnMilliseconds: 40, queuedMilliseconds: nil))
+        #expect(!hasReadTooMuch(turnMilliseconds: 14, queuedMilliseconds: 1_000))
+    }
+
     @Test func `one long stall is no overload`() {
         var node = Model()
         node.arrive(1_000)

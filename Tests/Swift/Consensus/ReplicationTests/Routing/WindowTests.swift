@@ -96,6 +96,39 @@ struct WindowTests {
         #expect(takeSent() == [2])
     }
 
+    @Test("the router tells since when commands wait for a known leader's window")
+    mutating func queuedSince() {
+        submit(4)
+        submit(8, .query)
+        #expect(router.commandsQueuedSince == nil)
+        pass(.milliseconds(10))
+        let start = now
+        submit(1)
+        pass(.milliseconds(10))
+        submit(20)
+        #expect(router.commandsQueuedSince == start)
+        answer(1...4)
+        #expect(router.commandsQueuedSince == now)
+        router.leaderChanged(of: Self.group, to: nil, at: now)
+        #expect(router.commandsQueuedSince == nil)
+        pass(.milliseconds(10))
+        router.leaderChanged(of: Self.group, to: NodeID(3), at: now)
+        #expect(router.commandsQueuedSince == now)
+    }
+
+    @Test("a queue counts only if half of the routes with commands have one")
+    mutating func queuedInMostRoutes() {
+        let handling = RequestHandling(.harmless, from: .user)
+        submit(5)
+        for other in [101, 102].map({ ReplicaGroupID($0) }) {
+            #expect(router.commandsQueuedSince == now)
+            router.votersChanged(of: other, to: [Self.leader])
+            router.leaderChanged(of: other, to: Self.leader, at: now)
+            router.submit("", to: (other, nil), as: .command, handling, for: 0, at: now)
+        }
+        #expect(router.commandsQueuedSince == nil)
+    }
+
     @Test("what waits for half of the time-out is refused, and never sent")
     mutating func refused() {
         submit(20)
