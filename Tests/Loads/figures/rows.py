@@ -105,7 +105,7 @@ ROWS = {
         phrases(cpu_us="^TLS: # us", plain_cpu_us="^plain: # us"),
     ),
     "overload": Row(
-        "python3 ChaosTests/RealNodes/load_shedding.py --factor 3",
+        "python3 ChaosTests/RealNodes/load_shedding.py",
         json_object,
         "--seconds 5",
     ),
