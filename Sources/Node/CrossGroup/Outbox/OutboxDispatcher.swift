@@ -108,10 +108,9 @@ public struct OutboxDispatcher: Sendable {
     /// The membership group has decided, or refused to.
     package mutating func decided(_ result: RequestResult, for requester: Requester) {
         decisions[requester] = decisions[requester].flatMap { $0 > 1 ? $0 - 1 : nil }
-        guard case .done(let bytes) = result else {
+        guard case .done(let bytes) = result, let whole = Self.decode(bytes) else {
             return directives.append(.reply(result, to: requester))
         }
-        let whole = Self.decode(bytes)
         if let index = whole.revocation {
             return directives.append(.awaitRevocation(index, result, for: requester))
         }
@@ -135,11 +134,11 @@ public struct OutboxDispatcher: Sendable {
         }
     }
 
-    private static func decode(_ bytes: Bytes) -> MembershipReply {
-        do throws(DecodeFailure) {
-            return try MembershipReply(decoding: bytes)
-        } catch {
-            unreachable("this node's own membership reply does not decode: \(error)")
+    /// Nil if a faulty peer has sent a decision to a message group, or a query with the number of
+    /// a decision. That peer gets the result as it is, and logs it if it cannot read it.
+    private static func decode(_ bytes: Bytes) -> MembershipReply? {
+        do throws(DecodeFailure) { return try MembershipReply(decoding: bytes) } catch {
+            return nil
         }
     }
 

@@ -61,6 +61,17 @@ struct OutboxDispatcherTests {
         #expect(!outbox.awaitsDecision(for: Self.caller))
     }
 
+    @Test func `passes on a result that is no reply of a membership group`() {
+        var outbox = Self.leading(outbox: [])
+        outbox.proposed(by: Self.caller)
+        outbox.decided(.done(""), for: Self.caller)
+        var replies: [RequestResult] = []
+        for case .reply(let result, Self.caller) in outbox.takeDirectives() {
+            replies.append(result)
+        }
+        #expect(replies == [.done("")] && !outbox.awaitsDecision(for: Self.caller))
+    }
+
     @Test("a settled reply still says what else its caller must wait for")
     func keepsWrapping() {
         var outbox = Self.leading(outbox: [])
