@@ -21,7 +21,7 @@ extension PlanCosts {
 
     static var measured: PlanCosts {
         var costs = PlanCosts([
-            .accountMemory: 699, .chatMemory: 1_350, .deliveryNetwork: 308, .logInTime: 71_000,
+            .accountMemory: 1_041, .chatMemory: 1_350, .deliveryNetwork: 308, .logInTime: 71_000,
             .messageDisk: 42, .messageNetwork: 376,
         ])
         let (idle, idleTLS) = (Messenger.idle, Messenger.idleTLS)
