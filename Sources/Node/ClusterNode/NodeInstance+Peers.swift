@@ -138,8 +138,15 @@ extension NodeInstance {
             let (request, result) = try RequestResult.decode(section.body)
             gathered(result, for: request, from: node, at: moment)
         case .request:
-            handleRequest(
-                try RoutedRequest(group: group, decoding: section.body), from: node, at: moment)
+            let request = try RoutedRequest(group: group, decoding: section.body)
+            // Only membership groups decide, and a proposal's result never reaches their outbox.
+            if request.kind == .decision,
+                !GroupNumbers.storesAccounts(group)
+                    || CoordinationServer.isProposal(request.request)
+            {
+                throw .invalid(what: "decision for \(group)", offset: 0)
+            }
+            handleRequest(request, from: node, at: moment)
         case .reply:
             let (request, result) = try RequestResult.decode(section.body)
             router.received(result, for: request, to: group, from: node, at: moment.monotonic)

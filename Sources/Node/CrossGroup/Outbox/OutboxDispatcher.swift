@@ -134,8 +134,8 @@ public struct OutboxDispatcher: Sendable {
         }
     }
 
-    /// Nil if a faulty peer has sent a decision to a message group, or a query with the number of
-    /// a decision. That peer gets the result as it is, and logs it if it cannot read it.
+    /// Nil if a faulty peer has given a query the number of a pending decision. The result then
+    /// goes back as it is. The sender decodes it too, so it logs a reply that is really damaged.
     private static func decode(_ bytes: Bytes) -> MembershipReply? {
         do throws(DecodeFailure) { return try MembershipReply(decoding: bytes) } catch {
             return nil

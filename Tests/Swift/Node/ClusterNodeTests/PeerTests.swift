@@ -3,6 +3,7 @@ import ClusterNode
 import HTTPWire
 import Peering
 import Placement
+import Replication
 import TestSupport
 import Testing
 import Base
@@ -38,6 +39,28 @@ struct PeerTests {
         let anna = try cluster.register("anna", at: 1)
         #expect(anna.user.rawValue > 0)
         #expect(cluster.nodes.allSatisfy { $0.halt == nil })
+    }
+
+    @Test(
+        "a decision for a message group, or with a proposal's number, is reported and dropped",
+        arguments: [
+            (GroupNumbers.messages(of: ShardID(0)), RequestID(1)),
+            (GroupNumbers.membership, RequestID(1 << 63)),
+        ])
+    func misplacedDecision(group: ReplicaGroupID, number: RequestID) throws {
+        var cluster = try Cluster()
+        let isLed = cluster.waitForLeaders()
+        #expect(isLed)
+        let leader = try #require(cluster.leader(of: group))
+        let request = RoutedRequest(
+            request: number, group: group, stream: .max, kind: .decision, payload: Bytes())
+        let section = PeerSection(kind: .request, group: group, body: request.encoded())
+        cluster.forge(section, from: try cluster.follower(of: group), to: leader)
+        cluster.settle()
+        let isReported = cluster.nodes[leader].observations.contains {
+            if case .nonsense(_, let what) = $0 { what.contains("decision") } else { false }
+        }
+        #expect(isReported)
     }
 
     @Test("an answer that cannot be decoded is logged, and is no timeout")

@@ -69,7 +69,8 @@ struct OutboxDispatcherTests {
         for case .reply(let result, Self.caller) in outbox.takeDirectives() {
             replies.append(result)
         }
-        #expect(replies == [.done("")] && !outbox.awaitsDecision(for: Self.caller))
+        #expect(replies == [.done("")])
+        #expect(!outbox.awaitsDecision(for: Self.caller))
     }
 
     @Test("a settled reply still says what else its caller must wait for")
