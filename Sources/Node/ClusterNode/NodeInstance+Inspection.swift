@@ -76,7 +76,7 @@ extension NodeInstance {
     /// Tells the shell whether a client's bytes have brought work for the cluster.
     public var gatewayRequestsCount: UInt64 { gateway.read { $0.requestsCount } }
 
-    /// Tells the shell since when users' commands to most groups have waited in the router.
+    /// For the shell; see `RequestRouter.commandsQueuedSince`.
     public var commandsQueuedSince: Instant? { router.commandsQueuedSince }
 
     /// The node to which sections go over this connection; nil if it belongs to other nodes.

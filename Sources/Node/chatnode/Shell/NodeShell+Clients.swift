@@ -9,7 +9,7 @@ extension NodeShell {
     /// For reading from all clients together. The read that exceeds it is the last one.
     private static var turnNanoseconds: Int64 { 2_000_000 }
     /// The same while clients wait. Short turns keep replication fast for the quiet ones.
-    /// It also holds while an overloaded node's router has a queue.
+    /// Also used while `OverloadControl.hasReadTooMuch`.
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
     /// The same during an overload. Clients then wait far longer than a turn anyway, and each turn
     /// costs as much as a dozen messages.

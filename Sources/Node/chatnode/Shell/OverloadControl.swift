@@ -32,8 +32,9 @@ public struct OverloadControl {
     private static let overdueWait: Duration = .milliseconds(200)
     /// A longer turn is a stall of the disk or the process, and says nothing about the load.
     private static let countedTurnMaximum: Duration = .milliseconds(100)
+    /// Commands that wait longer in the router show that the node reads more than it passes on.
     private static let toleratedRouterWait: Duration = .milliseconds(100)
-    /// After a turn of this length, the node itself counts as the bottleneck.
+    /// Shorter turns show that the node keeps up, so a queue in its router is a slow leader's.
     private static let longTurn: Duration = .milliseconds(15)
     private static let degradedPressure: Duration = .milliseconds(500)
     private static let refusingPressure: Duration = .seconds(2)
@@ -54,6 +55,7 @@ public struct OverloadControl {
     private var overdueRestEnd = Instant(nanoseconds: .min)
     private var pressure = Duration.zero
     private var lastTurnEnd = Instant(nanoseconds: 0)
+    /// From the end of one turn to the end of the next, including any wait for events.
     private var lastTurnLength = Duration.zero
     public private(set) var stage = Stage.normal
 
@@ -68,7 +70,7 @@ public struct OverloadControl {
     /// Whether an overloaded node has accepted more than it can pass on. It should then leave new
     /// messages in the sockets, where it can still refuse them early.
     ///
-    /// - Parameter queuedSince: since when commands wait in the node's router; nil if none does.
+    /// - Parameter queuedSince: see `RequestRouter.commandsQueuedSince`.
     public func hasReadTooMuch(queuedSince: @autoclosure () -> Instant?, at now: Instant) -> Bool {
         guard stage != .normal, lastTurnLength >= Self.longTurn, let since = queuedSince() else {
             return false
