@@ -64,8 +64,8 @@ extension PlanCosts {
     /// Bytes in snapshots. They do not depend on the machine, so no file of costs has them.
     enum Snapshot {
         static let account = 375.0
-        static let chatInMembershipGroup = 120.0
-        static let chatInMessageGroup = 85.0
+        static let chatInMembershipGroup = 166.0
+        static let chatInMessageGroup = 84.0
         static let filePart = 176.0
     }
 
