@@ -202,7 +202,7 @@ struct PlanCommandTests {
         "groups double with their size, up to one for each partition",
         arguments: [
             ("--users 10", 6, 1),
-            // Snapshots of 1.5 GiB in groups of 256 MiB; 1.9 TiB of history in groups of 64 GiB.
+            // Snapshots of 1.9 GiB in groups of 256 MiB; 1.9 TiB of history in groups of 64 GiB.
             ("--users 1M", 32, 8),
             ("--users 10B --messages 0", 1_024, 1_024),
         ])
