@@ -139,12 +139,13 @@ extension NodeInstance {
             gathered(result, for: request, from: node, at: moment)
         case .request:
             let request = try RoutedRequest(group: group, decoding: section.body)
-            // Only membership groups decide, and a proposal's result never reaches their outbox.
+            // Only membership groups decide. A result with the number of a coordination proposal
+            // goes to `CoordinationServer`, so the outbox would wait for it forever.
             if request.kind == .decision,
                 !GroupNumbers.storesAccounts(group)
                     || CoordinationServer.isProposal(request.request)
             {
-                throw .invalid(what: "decision for \(group)", offset: 0)
+                throw .invalid(what: "decision \(request.request) for \(group)", offset: 0)
             }
             handleRequest(request, from: node, at: moment)
         case .reply:

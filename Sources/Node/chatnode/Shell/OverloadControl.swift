@@ -34,7 +34,7 @@ public struct OverloadControl {
     private static let countedTurnMaximum: Duration = .milliseconds(100)
     /// Commands that wait longer in the router show that the node reads more than it passes on.
     private static let toleratedRouterWait: Duration = .milliseconds(100)
-    /// Shorter turns show that the node keeps up, so a queue in its router is a slow leader's.
+    /// After a shorter turn the node keeps up, so a slow leader probably causes the router's queue.
     private static let longTurn: Duration = .milliseconds(15)
     private static let degradedPressure: Duration = .milliseconds(500)
     private static let refusingPressure: Duration = .seconds(2)
