@@ -121,6 +121,17 @@ extension NodeInstance {
         }
     }
 
+    private static func request(in section: PeerSection) throws(DecodeFailure) -> RoutedRequest {
+        let request = try RoutedRequest(group: section.group, decoding: section.body)
+        guard request.kind == .decision else { return request }
+        // Only membership groups decide. A result with the number of a coordination proposal goes
+        // to `CoordinationServer`, so the outbox would wait for it forever.
+        guard GroupNumbers.storesAccounts(request.group),
+            !CoordinationServer.isProposal(request.request)
+        else { throw .invalid(what: "decision \(request.request) for \(request.group)", offset: 0) }
+        return request
+    }
+
     private mutating func handleChecked(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
@@ -137,17 +148,7 @@ extension NodeInstance {
         case .reply where group == Gathering.group:
             let (request, result) = try RequestResult.decode(section.body)
             gathered(result, for: request, from: node, at: moment)
-        case .request:
-            let request = try RoutedRequest(group: group, decoding: section.body)
-            // Only membership groups decide. A result with the number of a coordination proposal
-            // goes to `CoordinationServer`, so the outbox would wait for it forever.
-            if request.kind == .decision,
-                !GroupNumbers.storesAccounts(group)
-                    || CoordinationServer.isProposal(request.request)
-            {
-                throw .invalid(what: "decision \(request.request) for \(group)", offset: 0)
-            }
-            handleRequest(request, from: node, at: moment)
+        case .request: handleRequest(try Self.request(in: section), from: node, at: moment)
         case .reply:
             let (request, result) = try RequestResult.decode(section.body)
             router.received(result, for: request, to: group, from: node, at: moment.monotonic)

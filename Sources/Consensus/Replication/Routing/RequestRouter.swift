@@ -95,8 +95,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// Requests of this node that have no result yet.
     public var waitingCount: Int { routes.values.reduce(0) { $0 + $1.waitingCount } }
 
-    /// The time since which at least half of the routes with users' commands have had one queued for
-    /// a known leader; nil if fewer have. One slow leader among many therefore does not count.
+    /// The time since which at least half of the routes with users' commands have had one queued
+    /// for a known leader; nil if fewer have. One slow leader among many therefore does not count.
     public var commandsQueuedSince: Instant? {
         let busyCount = routes.values.count(where: \.hasCommands)
         let times = routes.values.compactMap(\.commandsQueuedSince).sorted()
