@@ -26,7 +26,7 @@ enum Subject: String, CaseIterable {
 /// How a release build compiles a module. Less optimization shortens a newcomer's first build.
 enum Optimization {
     case speed
-    /// No message passes through the module.
+    /// No message passes through the module in a running node.
     case size
     /// The module runs once, when a program starts, or it mostly waits for nodes.
     case none
@@ -256,7 +256,7 @@ let modules: [Module] = [
             "Backup", "BuildInfo", "HistoryStorage", "LogStorage",
             "Configuration", "AdminWire", "ChatWire", "HTTPWire", "SystemIO", "ChatTypes", "Base",
             "Settings", "Placement", "Credentials", "ChatExports", "S3Client",
-        ], isProgram: true, optimization: .none),
+        ], isProgram: true, optimization: .size),
     Module(
         name: "chatbench", subject: .tools, kind: .io,
         uses: [
