@@ -86,7 +86,9 @@ extension PeeringInstance {
         into directives: inout [PeeringDirective]
     ) {
         let (peer, channel) = (links[index].peer, links[index].channel)
-        let question = PeerQuestion.section(number: random.next(), on: channel, payload: payload)
+        // Nodes reject a request whose highest bit is set, since that marks coordination proposals.
+        let number = random.next() >> 1
+        let question = PeerQuestion.section(number: number, on: channel, payload: payload)
         _ = send([question], to: peer, over: channel, at: moment, into: &directives)
     }
 

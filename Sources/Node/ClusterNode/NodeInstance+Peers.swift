@@ -123,12 +123,14 @@ extension NodeInstance {
 
     private static func request(in section: PeerSection) throws(DecodeFailure) -> RoutedRequest {
         let request = try RoutedRequest(group: section.group, decoding: section.body)
-        guard request.kind == .decision else { return request }
-        // Only membership groups decide. A result with the number of a coordination proposal goes
-        // to `CoordinationServer`, so the outbox would wait for it forever.
-        guard GroupNumbers.storesAccounts(request.group),
+        // Only membership groups decide. No routed request has the number of a coordination
+        // proposal: its result would go to `CoordinationServer` instead of the sender.
+        guard request.kind != .decision || GroupNumbers.storesAccounts(request.group),
             !CoordinationServer.isProposal(request.request)
-        else { throw .invalid(what: "decision \(request.request) for \(request.group)", offset: 0) }
+        else {
+            let what = "\(request.kind) \(request.request) for \(request.group)"
+            throw .invalid(what: what, offset: 0)
+        }
         return request
     }
 

@@ -42,23 +42,25 @@ struct PeerTests {
     }
 
     @Test(
-        "a decision for a message group, or with a proposal's number, is reported and dropped",
+        "a decision for a message group, or a request with a proposal's number, is rejected",
         arguments: [
-            (GroupNumbers.messages(of: ShardID(0)), RequestID(1)),
-            (GroupNumbers.membership, RequestID(1 << 63)),
+            (RoutedRequest.Kind.decision, GroupNumbers.messages(of: ShardID(0)), RequestID(1)),
+            (.decision, GroupNumbers.membership, RequestID(1 << 63)),
+            (.command, GroupNumbers.messages(of: ShardID(0)), RequestID(1 << 63)),
+            (.query, GroupNumbers.membership, RequestID(1 << 63)),
         ])
-    func misplacedDecision(group: ReplicaGroupID, number: RequestID) throws {
+    func invalidRequest(kind: RoutedRequest.Kind, group: ReplicaGroupID, number: RequestID) throws {
         var cluster = try Cluster()
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
         let leader = try #require(cluster.leader(of: group))
         let request = RoutedRequest(
-            request: number, group: group, stream: .max, kind: .decision, payload: Bytes())
+            request: number, group: group, stream: .max, kind: kind, payload: Bytes())
         let section = PeerSection(kind: .request, group: group, body: request.encoded())
         cluster.forge(section, from: try cluster.follower(of: group), to: leader)
         cluster.settle()
         let isReported = cluster.nodes[leader].observations.contains {
-            if case .nonsense(_, let what) = $0 { what.contains("decision") } else { false }
+            if case .nonsense(_, let what) = $0 { what.contains("\(number) for") } else { false }
         }
         #expect(isReported)
     }
