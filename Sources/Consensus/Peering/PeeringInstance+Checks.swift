@@ -86,7 +86,7 @@ extension PeeringInstance {
         into directives: inout [PeeringDirective]
     ) {
         let (peer, channel) = (links[index].peer, links[index].channel)
-        // Nodes reject a request whose highest bit is set, since that marks coordination proposals.
+        // Leave the highest bit clear, because it marks the number of a coordination proposal.
         let number = random.next() >> 1
         let question = PeerQuestion.section(number: number, on: channel, payload: payload)
         _ = send([question], to: peer, over: channel, at: moment, into: &directives)

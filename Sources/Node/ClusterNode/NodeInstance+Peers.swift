@@ -123,8 +123,8 @@ extension NodeInstance {
 
     private static func request(in section: PeerSection) throws(DecodeFailure) -> RoutedRequest {
         let request = try RoutedRequest(group: section.group, decoding: section.body)
-        // Only membership groups decide. No routed request has the number of a coordination
-        // proposal: its result would go to `CoordinationServer` instead of the sender.
+        // Only membership groups decide. A request must not have the number of a coordination
+        // proposal, or the result would go to `CoordinationServer` instead of the sender.
         guard request.kind != .decision || GroupNumbers.storesAccounts(request.group),
             !CoordinationServer.isProposal(request.request)
         else {
