@@ -123,7 +123,11 @@ public struct PushesAreWhole: Sendable {
             counts += page.chats.map { CountsAreExact.Told($0, to: user, during: times) }
             hasNewList = hasNewList || page.isDone
             isReset = isReset || page.isReset
-            for row in page.chats { learn(row.head, of: row.chat, at: now, false) }
+            for row in page.chats {
+                // The list may be older than the last entry, which a change has removed from heads.
+                let head = max(row.head, lastEntries[row.chat] ?? .zero)
+                learn(head, of: row.chat, at: now, false)
+            }
         case .receipt(let receipt): check(receipt, &violations)
         case .presence(let users): for one in users { presence[one.user] = one.state }
         case .ok, .error, .typing, .signal, .account, .goaway, .pong, .unknown: return

@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ChatWire
 import FaultTesting
 import HTTPWire
@@ -27,7 +28,24 @@ struct PushesAreWholeTests {
         .gap(push: push, chat: chat, head: SequenceNumber(head))
     }
 
+    private static func list(_ head: UInt64) -> ServerFrame {
+        let row = ConversationHead(
+            chat: chat, kind: .group, head: SequenceNumber(head), ord: head, read: .zero)
+        let page = ConversationPage(chats: [row], cursor: "c", isDone: true)
+        return .ok(id: .number(1), .conversations(page))
+    }
+
+    private static func settings(_ push: UInt64) -> ServerFrame {
+        .change(push: push, .chat(ConversationChange(chat: chat, change: .settings)))
+    }
+
     static let sequences = [
+        Sequence(
+            testDescription: "the chat list is older than a push and a change",
+            frames: [entry(1, 7), settings(2), list(6), entry(3, 8)]),
+        Sequence(
+            testDescription: "an entry is missing after an older chat list",
+            frames: [entry(1, 7), settings(2), list(6), entry(3, 9)], isWhole: false),
         Sequence(testDescription: "one after the other", frames: [entry(1, 7), entry(2, 8)]),
         Sequence(
             testDescription: "an entry is missing", frames: [entry(1, 7), entry(2, 9)],
