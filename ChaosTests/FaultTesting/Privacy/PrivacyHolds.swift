@@ -53,7 +53,12 @@ public struct PrivacyHolds {
     var counts: [Kind: Int] = [:]
     private var violations: [Violation] = []
 
-    public static func finding(in records: [SceneRecord], hook: [HookBody]) -> Finding {
+    /// - Parameter hasRegions: whether round trips between zones take up to 220 ms. A node that is
+    ///   no voter of a recipient's membership group waits only 100 ms for that group, and then
+    ///   leaves the recipient out of `offline`. So such a run may list no user there.
+    public static func finding(
+        in records: [SceneRecord], hook: [HookBody], hasRegions: Bool
+    ) -> Finding {
         let checkers = records.map { PrivacyHolds($0, hook: hook) }
         let totals = Kind.allCases.map { kind in
             (kind: kind, count: checkers.reduce(0) { $0 + $1.counts[kind, default: 0] })
@@ -62,9 +67,8 @@ public struct PrivacyHolds {
             name, isExercised: totals.contains { $0.count > 0 },
             lookedAt: totals.map { "\($0.count) \($0.kind.rawValue)" }.joined(separator: ", "),
             checkers.flatMap(\.violations))
-        finding.doubts = totals.filter { $0.count == 0 }.map {
-            "the run had no \($0.kind.rawValue)"
-        }
+        let missing = totals.filter { $0.count == 0 && !(hasRegions && $0.kind == .offline) }
+        finding.doubts = missing.map { "the run had no \($0.kind.rawValue)" }
         return finding
     }
 

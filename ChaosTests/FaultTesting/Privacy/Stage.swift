@@ -122,7 +122,8 @@ public struct Stage: Sendable {
         var finding =
             plan.hasPush
             ? notifications(calls).finding
-            : PrivacyHolds.finding(in: scenes.map(\.record), hook: hookBodies)
+            : PrivacyHolds.finding(
+                in: scenes.map(\.record), hook: hookBodies, hasRegions: plan.hasRegions)
         finding.violations += scenes.flatMap(\.violations)
         return finding
     }

@@ -19,7 +19,7 @@ private struct Play: Sendable {
         for (user, act) in acts { self = then(user, act) }
     }
 
-    var finding: Finding { PrivacyHolds.finding(in: [record], hook: hook) }
+    var finding: Finding { PrivacyHolds.finding(in: [record], hook: hook, hasRegions: false) }
 
     private mutating func nextTimes() -> ClosedRange<WorldTime> {
         seconds += 2
@@ -210,5 +210,11 @@ private let calls: [Pair] = [
         #expect(finding.lookedAt.contains("1 texts in pages"))
         #expect(finding.doubts.contains("the run had no receipts"))
         #expect(!finding.doubts.contains("the run had no texts in pages"))
+    }
+
+    @Test(arguments: [false, true]) func onlyDistantNodesNeedNotListOfflineUsers(hasRegions: Bool) {
+        let doubts = PrivacyHolds.finding(in: [], hook: [], hasRegions: hasRegions).doubts
+        #expect(doubts.contains("the run had no users in offline") != hasRegions)
+        #expect(doubts.contains("the run had no receipts"))
     }
 }
