@@ -270,11 +270,12 @@ package struct PeerLinks: Sendable {
         clocks.received(wall, from: node, at: moment)
     }
 
-    /// What the clocks of a group's voters say about its log time.
+    /// What the clocks say about the log time of a group with these voters.
     func clock(for voters: [NodeID], at moment: Moment) -> GroupClock {
-        GroupClock(
-            time: clocks.clock(for: voters, own: own, at: moment),
-            majority: clocks.majorityTime(of: voters, own: own, at: moment))
+        let asked = clocks.timeSources(for: voters, among: nodes, own: own, at: moment)
+        return GroupClock(
+            time: clocks.clock(for: asked, own: own, at: moment),
+            majority: clocks.majorityTime(of: asked, own: own, at: moment))
     }
 
     /// The time up to which a purge may destroy: the clocks of most nodes have reached it.

@@ -36,6 +36,22 @@ struct PeerClocksTests {
         }
     }
 
+    /// Node 1 asks, among nine nodes.
+    @Test(arguments: [
+        ([1], [2, 3], [1, 2, 3]),
+        ([1], [2], [1]),
+        ([1, 9], [4, 9], [1, 9, 4]),
+        ([1], [3, 4, 6, 7, 8, 9], [1, 3, 4, 6, 7]),
+        ([1, 8, 9], [2, 3, 8, 9], [1, 8, 9]),
+    ])
+    mutating func `a small group borrows clocks`(voters: [Int], heard: [Int], sources: [Int]) {
+        let ids = { (numbers: [Int]) in numbers.map { NodeID(UInt16($0)) } }
+        for peer in ids(heard) { _ = clocks.received(moment.wall, from: peer, at: moment) }
+        let found = clocks.timeSources(
+            for: ids(voters), among: ids(Array(1...9)), own: NodeID(1), at: moment)
+        #expect(found == ids(sources))
+    }
+
     @Test mutating func `it believes a small step back after a second, and a large one at once`() {
         receive(0, 0)
         #expect(receive(-4_000, -4_000, after: 100) == 0)

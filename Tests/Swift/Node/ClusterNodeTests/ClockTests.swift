@@ -10,8 +10,10 @@ struct ClockTests {
     private static let hour: Int64 = 3_600_000
 
     /// How far the times of messages are ahead while `leader` leads their group.
-    private func error(_ offset: Int64, ofLeader isLeaderWrong: Bool) throws -> ClosedRange<Int64> {
-        var cluster = try Cluster()
+    private func error(
+        _ offset: Int64, ofLeader isLeaderWrong: Bool, votersCount: Int = 3
+    ) throws -> ClosedRange<Int64> {
+        var cluster = try Cluster(3, replicas: votersCount)
         let anna = try cluster.register("anna")
         let bert = try cluster.register("bert")
         let chat = try cluster.createDirect(anna, bert, at: 0)
@@ -38,6 +40,15 @@ struct ClockTests {
         #expect(errors.upperBound <= 1_000)
         // The bound limits it, not another clock.
         #expect(errors.lowerBound >= 900)
+    }
+
+    @Test("is outvoted by other nodes in a small group", .needsOptimizer, arguments: [1, 2])
+    func smallGroup(votersCount: Int) throws {
+        for offset in [Self.hour, -Self.hour] {
+            let errors = try error(offset, ofLeader: true, votersCount: votersCount)
+            #expect(errors.upperBound <= 1_000)
+            #expect(errors.lowerBound >= -400)
+        }
     }
 
     @Test("does not change the log time of a group that it does not lead", .needsOptimizer)
