@@ -226,7 +226,7 @@ def client_parts() -> Iterator[Part]:
 def platform_parts() -> Iterator[Part]:
     yield long("swift-test", 'plain "swift build" and "swift test"', "swift test", (PLAIN,))
     layout = "need nm; scripts/bench layout --built --check"
-    yield long("layout", "the hot functions still exist, side by side", layout, (RELEASE,))
+    yield long("layout", "the profile and the hot functions are in use", layout, (RELEASE,))
     yield long("arm64", "the checksum in an emulator", "scripts/test arm64", ())
     yield long("installation", "the package on bare systems", "test_installation", (DEBIAN,))
     installed = 'package="$(debian_package)"; Tests/Nodes/import_installed.sh "$package"'

@@ -43,8 +43,11 @@ def function_addresses() -> dict[str, range]:
     }
 
 
-def find_bolt() -> pathlib.Path:
-    """The folder with BOLT's programs. It finds its runtime library only from there."""
+def find_tools() -> pathlib.Path:
+    """Returns the folder with BOLT's programs. It finds its runtime library only from there."""
+    for tool in "nm", "wrk", "openssl":
+        if not shutil.which(tool):
+            sys.exit(f"the list of hot functions needs {tool}, which is not installed")
     if not (bolt := shutil.which("llvm-bolt-19") or shutil.which("llvm-bolt")):
         sys.exit("the list of hot functions needs llvm-bolt (Debian: bolt-19 and libbolt-19-dev)")
     return pathlib.Path(bolt).resolve().parent
@@ -61,9 +64,8 @@ def link_with_relocations(work: pathlib.Path) -> None:
     run(*link, *(word for flag in flags for word in ("-Xlinker", flag)), cwd=work)
 
 
-def make_counting_checkout(bolt: pathlib.Path, work: pathlib.Path) -> pathlib.Path:
-    """A checkout for scripts/bench, whose nodes write their counts into `work` when they stop."""
-    say("instrumenting chatnode")
+def make_checkout(work: pathlib.Path) -> pathlib.Path:
+    """A checkout for scripts/bench that lacks only chatnode."""
     checkout = work / "checkout"
     programs = checkout / ".build/release"
     programs.mkdir(parents=True)
@@ -72,8 +74,22 @@ def make_counting_checkout(bolt: pathlib.Path, work: pathlib.Path) -> pathlib.Pa
         (checkout / folder).symlink_to(ROOT / folder)
     for program in "clusterctl", "chatbench":
         (programs / program).symlink_to(PROGRAMS / program)
+    return checkout
+
+
+def run_loads(checkout: pathlib.Path, loads: dict[str, str]) -> None:
+    for cases, options in loads.items():
+        say(f"counting {cases}")
+        load = f"--built --only rookery --rounds 1 --warm-up 1 {options} --cases".split()
+        run(checkout / "scripts/bench", *load, cases, cwd=checkout.parent)
+
+
+def make_counting_checkout(bolt: pathlib.Path, work: pathlib.Path) -> pathlib.Path:
+    """A checkout whose nodes write their counts into `work` when they stop."""
+    say("instrumenting chatnode")
+    checkout = make_checkout(work)
     counting = f"--instrumentation-file={work / 'node'}", "--instrumentation-file-append-pid"
-    node = programs / "chatnode"
+    node = checkout / ".build/release/chatnode"
     run(bolt / "llvm-bolt", "chatnode", "--instrument", *counting, "-o", node, cwd=work)
     return checkout
 
@@ -97,10 +113,7 @@ def count_calls(profile: str) -> collections.Counter[str]:
 
 def hot_functions(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, str]) -> list[str]:
     work = checkout.parent
-    for cases, options in loads.items():
-        say(f"counting {cases}")
-        load = f"--built --only rookery --rounds 1 --warm-up 1 {options} --cases".split()
-        run(checkout / "scripts/bench", *load, cases, cwd=work)
+    run_loads(checkout, loads)
     counts = list(work.glob("node.*.fdata"))
     profile = run(bolt / "merge-fdata", *counts, cwd=work)
     for file in counts:
@@ -116,10 +129,7 @@ def hot_functions(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, s
 
 
 def write_list() -> None:
-    for tool in "nm", "wrk", "openssl":
-        if not shutil.which(tool):
-            sys.exit(f"the list of hot functions needs {tool}, which is not installed")
-    bolt, addresses = find_bolt(), function_addresses()
+    bolt, addresses = find_tools(), function_addresses()
     with tempfile.TemporaryDirectory() as folder:
         link_with_relocations(pathlib.Path(folder))
         checkout = make_counting_checkout(bolt, pathlib.Path(folder))
@@ -145,11 +155,19 @@ def check_list() -> None:
         sys.exit("they are scattered; build the release with scripts/build")
 
 
+def check_profile() -> None:
+    """The compiler puts the functions that its profile calls hot into sections with this prefix."""
+    objects = (PROGRAMS / "Gateway.build").glob("*.o")
+    if not any(b".text.hot." in file.read_bytes() for file in objects):
+        sys.exit("the build has not used the profile; that needs scripts/build and llvm-profdata")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser("scripts/bench layout", description=__doc__)
     parser.add_argument("--check", action="store_true", help="fail if the list is stale or unused")
     if parser.parse_args().check:
         check_list()
+        check_profile()
     else:
         write_list()
 
