@@ -103,8 +103,8 @@ public struct PeerClocks: Sendable {
 
     /// The nodes whose clocks decide the log time of a group with these voters.
     ///
-    /// It takes three clocks to outvote a wrong one. So a smaller group adds other nodes whose clocks
-    /// are known, unless it would still have fewer than three.
+    /// It takes three clocks to outvote a wrong one. So a smaller group adds other nodes whose
+    /// clocks are known, unless it would still have fewer than three.
     public func timeSources(
         for voters: [NodeID], among nodes: [NodeID], own: NodeID, at moment: Moment
     ) -> [NodeID] {
