@@ -110,7 +110,9 @@ struct OtherLife: Caller {
     private mutating func upgrade(_ members: [Int], without dead: Int) throws(Violation) {
         cluster.transcript.note(cluster.now, "a new cluster is upgraded without n\(dead + 1)")
         stop(cluster.members)
-        let old = random.choice(of: [ClusterFormat.third, .fourth])
+        // With a check before publishing, a cluster of format 3 refuses all messages.
+        let oldest: ClusterFormat = cluster.plan.hasCheck ? .fourth : .third
+        let old = random.choice(of: [oldest, .fourth])
         for node in cluster.members { cluster.plans[node].formats = .first...old }
         replaceDisks(of: cluster.members)
         try settle()
