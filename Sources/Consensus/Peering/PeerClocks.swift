@@ -16,7 +16,7 @@ import Settings
 /// - `reachedTime` is a lower bound: more than half of all nodes show this time or a later one.
 ///   What has expired by then has expired by most clocks, so a purge may destroy it (see `Expiry`).
 ///
-/// In a group with fewer than three voters, other nodes count as voters here (see `timeSources`).
+/// A group with fewer than three voters also counts the clocks of other nodes (see `timeSources`).
 ///
 /// A reading counts for 10 s. The median is that of the clocks that are known, because a group must
 /// go on. The other two times are nil unless a majority is known, because what they decide can
@@ -58,9 +58,6 @@ public struct PeerClocks: Sendable {
     private static let jumpMinimumMilliseconds: Int64 = 1_000
     /// Older readings do not count.
     private static let freshness: Duration = .seconds(10)
-
-    /// Enough to outvote two nodes that share a machine, and few enough to compare in each turn.
-    private static let timeSourcesMaximum = 5
 
     /// Between two reports of the same deviation.
     private static let reportInterval: Duration = .seconds(60)
@@ -104,7 +101,8 @@ public struct PeerClocks: Sendable {
     /// The nodes whose clocks decide the log time of a group with these voters.
     ///
     /// It takes three clocks to outvote a wrong one. So a smaller group adds other nodes whose
-    /// clocks are known, unless it would still have fewer than three.
+    /// clocks are known, unless it would still have fewer than three. It adds many, because nodes
+    /// on one machine share a clock. A bound keeps it cheap, because each turn compares them.
     public func timeSources(
         for voters: [NodeID], among nodes: [NodeID], own: NodeID, at moment: Moment
     ) -> [NodeID] {
@@ -112,7 +110,7 @@ public struct PeerClocks: Sendable {
         var sources = voters
         for node in nodes where !voters.contains(node) {
             if knownOffset(of: node, own: own, at: moment) != nil { sources.append(node) }
-            if sources.count == Self.timeSourcesMaximum { break }
+            if sources.count == Limits.smallClusterNodesMaximum { break }
         }
         return sources.count >= 3 ? sources : voters
     }

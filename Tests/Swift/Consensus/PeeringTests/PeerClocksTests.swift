@@ -36,19 +36,20 @@ struct PeerClocksTests {
         }
     }
 
-    /// Node 1 asks, among nine nodes.
-    @Test(arguments: [
-        ([1], [2, 3], [1, 2, 3]),
-        ([1], [2], [1]),
-        ([1, 9], [4, 9], [1, 9, 4]),
-        ([1], [3, 4, 6, 7, 8, 9], [1, 3, 4, 6, 7]),
-        ([1, 8, 9], [2, 3, 8, 9], [1, 8, 9]),
-    ])
+    /// Node 1 asks, among 30 nodes.
+    @Test(
+        arguments: [
+            ([1], [2, 3], [1, 2, 3]),
+            ([1], [2], [1]),
+            ([1, 9], [4, 9], [1, 9, 4]),
+            ([1], Array(3...30), [1] + Array(3...17)),
+            ([1, 8, 9], [2, 3, 8, 9], [1, 8, 9]),
+        ] as [([Int], [Int], [Int])])
     mutating func `a small group borrows clocks`(voters: [Int], heard: [Int], sources: [Int]) {
         let ids = { (numbers: [Int]) in numbers.map { NodeID(UInt16($0)) } }
         for peer in ids(heard) { _ = clocks.received(moment.wall, from: peer, at: moment) }
         let found = clocks.timeSources(
-            for: ids(voters), among: ids(Array(1...9)), own: NodeID(1), at: moment)
+            for: ids(voters), among: ids(Array(1...30)), own: NodeID(1), at: moment)
         #expect(found == ids(sources))
     }
 
