@@ -51,7 +51,7 @@ def frequent_functions(text: str) -> list[str]:
 
     A function has its name, the hash of its control flow, the number of its counts, those counts,
     and the targets of its indirect calls. LLVM would take a "$" after the counts for the size of a
-    bitmap, and Swift's names begin with one. So "$0" stands there.
+    bitmap, and Swift's names begin with one. So an empty bitmap, "$0", follows the counts.
     """
     lines: list[str] = []
     for record in text.strip().split("\n\n"):

@@ -44,7 +44,7 @@ def function_addresses() -> dict[str, range]:
 
 
 def find_tools() -> pathlib.Path:
-    """Returns the folder with BOLT's programs. It finds its runtime library only from there."""
+    """Exits if a tool is missing. Returns BOLT's real folder, which leads it to its library."""
     for tool in "nm", "wrk", "openssl":
         if not shutil.which(tool):
             sys.exit(f"the list of hot functions needs {tool}, which is not installed")
@@ -164,7 +164,7 @@ def check_profile() -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser("scripts/bench layout", description=__doc__)
-    parser.add_argument("--check", action="store_true", help="fail if the list is stale or unused")
+    parser.add_argument("--check", action="store_true", help="only check the list and the build")
     if parser.parse_args().check:
         check_list()
         check_profile()

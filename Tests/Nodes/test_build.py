@@ -123,6 +123,7 @@ class Profile(Checkout):
     def test_is_left_out_if_the_toolchain_cannot_convert_it(self):
         self.stand_in("bin/llvm-profdata", "#!/bin/sh\nexit 1")
         self.assertNotIn("-ir-profile-use", self.call())
+        self.assertIn("somewhat slower", self.said)
         (self.folder / "bin/llvm-profdata").unlink()
         self.assertNotIn("-ir-profile-use", self.call())
         self.assertIn("somewhat slower", self.said)
