@@ -44,7 +44,7 @@ def function_addresses() -> dict[str, range]:
 
 
 def find_tools() -> pathlib.Path:
-    """Exits if a tool is missing. Returns BOLT's real folder, which leads it to its library."""
+    """Exits if a tool is missing. Returns BOLT's real folder: only there it finds its library."""
     for tool in "nm", "wrk", "openssl":
         if not shutil.which(tool):
             sys.exit(f"the list of hot functions needs {tool}, which is not installed")
