@@ -6,7 +6,7 @@ import Base
 /// It walks through all JSON of each answer, frame and event, so it also finds a text in a field
 /// that it does not know.
 public struct PrivacyHolds {
-    /// What it counts. A run must show each of them; `finding` has one exception.
+    /// What it counts. A run must show each of them, except `offline` in a run with regions.
     enum Kind: String, CaseIterable {
         case push = "texts in pushes"
         case resumedPush = "texts after a resume"

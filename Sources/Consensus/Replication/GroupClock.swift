@@ -1,7 +1,7 @@
 public import Base
 
-/// What the wall clocks of a group's voters show, as far as its leader knows. A group with fewer
-/// than three voters also counts the clocks of other nodes.
+/// What the wall clocks of a group's voters show, as far as its leader knows. If it knows fewer
+/// than three of them, the clocks of all nodes stand in (see `PeerClocks`).
 ///
 /// Log time normally never decreases. But if it ran ahead while most clocks were wrong, the group
 /// would live in the future until real time has caught up. So the leader sets it back with a log

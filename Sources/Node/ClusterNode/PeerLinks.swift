@@ -16,7 +16,7 @@ package struct PeerLinks: Sendable {
     private var instance: PeeringInstance
     /// The peers whose last consensus greeting offered `withoutReadLeases`. Only for look-ups.
     private var peersWithoutReadLeases: Set<NodeID> = []
-    private var clocks = PeerClocks()
+    private var clocks = Boxed(PeerClocks())
     private var watch: Boxed<DelayWatch>
     private var outgoing: OutgoingFrames
     /// For the bodies of requests and results.
@@ -70,7 +70,7 @@ package struct PeerLinks: Sendable {
     /// process that hangs stay open, but from format 2 on a node sends something every second.
     func silence(of node: NodeID, at now: Instant) -> Duration? {
         guard isOpen(node, .consensus), isOpen(node, .bulk) else { return .zero }
-        let silence = now - (clocks.lastReceived(from: node) ?? now)
+        let silence = now - (clocks.read { $0.lastReceived(from: node) } ?? now)
         return silence > .seconds(2) ? silence : nil
     }
 
@@ -267,33 +267,33 @@ package struct PeerLinks: Sendable {
 
     /// Returns whether this node's clock or the other one was set since its last report.
     mutating func reported(_ wall: WallTime, by node: NodeID, at moment: Moment) -> Bool {
-        clocks.received(wall, from: node, at: moment)
+        clocks.value.received(wall, from: node, at: moment)
     }
 
     /// What the clocks say about the log time of a group with these voters.
-    func clock(for voters: [NodeID], at moment: Moment) -> GroupClock {
-        let asked = clocks.timeSources(for: voters, among: nodes, own: own, at: moment)
-        return GroupClock(
-            time: clocks.clock(for: asked, own: own, at: moment),
-            majority: clocks.majorityTime(of: asked, own: own, at: moment))
+    mutating func clock(for voters: [NodeID], at moment: Moment) -> GroupClock {
+        let times = clocks.value.times(for: voters, among: nodes, own: own, at: moment)
+        return GroupClock(time: times.stamp, majority: times.majority)
     }
 
     /// The time up to which a purge may destroy: the clocks of most nodes have reached it.
     func reachedTime(at moment: Moment) -> WallTime? {
-        clocks.reachedTime(of: nodes, own: own, at: moment)
+        clocks.read { $0.reachedTime(of: nodes, own: own, at: moment) }
     }
 
     /// How many milliseconds the time that all nodes agree on is ahead of this node's clock.
     func agreedOffset(at moment: Moment) -> Int64 {
-        clocks.agreedOffset(of: nodes, own: own, at: moment)
+        clocks.read { $0.agreedOffset(of: nodes, own: own, at: moment) }
     }
 
     /// Whether this node's clock is too far off to stamp the entries of a log.
-    func isClockOff(at moment: Moment) -> Bool { clocks.isOff(from: nodes, own: own, at: moment) }
+    func isClockOff(at moment: Moment) -> Bool {
+        clocks.read { $0.isOff(from: nodes, own: own, at: moment) }
+    }
 
     /// How many milliseconds this node's clock is ahead, if operators should know it now.
     mutating func clockDeviation(at moment: Moment) -> Int64? {
-        clocks.deviation(from: nodes, own: own, at: moment)
+        clocks.value.deviation(from: nodes, own: own, at: moment)
     }
 
     // MARK: Dropped messages

@@ -5,6 +5,7 @@ import Testing
 @Suite("What a node makes of its peers' clocks")
 struct PeerClocksTests {
     private static let nodes = [NodeID(1), NodeID(2), NodeID(3)]
+    private static let hour: Int64 = 3_600_000
 
     private var clocks = PeerClocks()
     /// The right time. All numbers are milliseconds.
@@ -24,7 +25,24 @@ struct PeerClocksTests {
         for (peer, error) in zip(Self.nodes.dropFirst(), errors) {
             _ = clocks.received(WallTime(milliseconds: now + error), from: peer, at: moment)
         }
-        return clocks.clock(for: Self.nodes, own: Self.nodes[0], at: moment).milliseconds - now
+        return timeErrors(voters: [1, 2, 3], nodesCount: 3).stamp
+    }
+
+    /// Node 1 gets a frame from each of these peers, whose clocks all have this error.
+    private mutating func hear(_ peers: some Sequence<UInt16>, error: Int64 = 0) {
+        for peer in peers {
+            _ = clocks.received(WallTime(milliseconds: now + error), from: NodeID(peer), at: moment)
+        }
+    }
+
+    /// How wrong the times are that node 1 finds for a group.
+    private mutating func timeErrors(
+        voters: [UInt16], nodesCount: UInt16
+    ) -> (stamp: Int64, majority: Int64?) {
+        let nodes = (1...nodesCount).map { NodeID($0) }
+        let times = clocks.times(
+            for: voters.map { NodeID($0) }, among: nodes, own: NodeID(1), at: moment)
+        return (times.stamp.milliseconds - now, times.majority.map { $0.milliseconds - now })
     }
 
     @Test(arguments: [1_300, 2_900, 600_000] as [Int64])
@@ -36,21 +54,54 @@ struct PeerClocksTests {
         }
     }
 
-    /// Node 1 asks, among 30 nodes.
-    @Test(
-        arguments: [
-            ([1], [2, 3], [1, 2, 3]),
-            ([1], [2], [1]),
-            ([1, 9], [4, 9], [1, 9, 4]),
-            ([1], Array(3...30), [1] + Array(3...17)),
-            ([1, 8, 9], [2, 3, 8, 9], [1, 8, 9]),
-        ] as [([Int], [Int], [Int])])
-    mutating func `a small group borrows clocks`(voters: [Int], heard: [Int], sources: [Int]) {
-        let ids = { (numbers: [Int]) in numbers.map { NodeID(UInt16($0)) } }
-        for peer in ids(heard) { _ = clocks.received(moment.wall, from: peer, at: moment) }
-        let found = clocks.timeSources(
-            for: ids(voters), among: ids(Array(1...30)), own: NodeID(1), at: moment)
-        #expect(found == ids(sources))
+    /// Node 9 is down.
+    @Test(arguments: [[1], [1, 2], [1, 2, 9]] as [[UInt16]])
+    mutating func `all nodes stand in for fewer than three voters`(voters: [UInt16]) {
+        ownError = -Self.hour
+        hear(2...8)
+        #expect(timeErrors(voters: voters, nodesCount: 9) == (-100, 0))
+    }
+
+    @Test mutating func `three known voters decide alone`() {
+        hear(2...3)
+        hear(4...9, error: Self.hour)
+        #expect(timeErrors(voters: [1, 2, 3], nodesCount: 9) == (0, 0))
+    }
+
+    @Test mutating func `a minority of the nodes cannot outvote an only voter`() {
+        hear(2...20, error: Self.hour)
+        hear(21...40)
+        #expect(timeErrors(voters: [1], nodesCount: 40) == (0, 0))
+    }
+
+    @Test mutating func `one other node cannot outvote an only voter`() {
+        hear([2], error: -Self.hour)
+        #expect(timeErrors(voters: [1], nodesCount: 3) == (0, 0))
+    }
+
+    @Test mutating func `the clocks of a few nodes give a stamp, but no majority`() {
+        ownError = Self.hour
+        hear(2...3)
+        #expect(timeErrors(voters: [1], nodesCount: 9) == (1_000, nil))
+    }
+
+    @Test mutating func `an only voter follows each change of the clocks at once`() {
+        ownError = Self.hour
+        #expect(timeErrors(voters: [1], nodesCount: 3).stamp == Self.hour)
+        hear(2...3)
+        #expect(timeErrors(voters: [1], nodesCount: 3).stamp == 1_000)
+        ownError = -Self.hour
+        #expect(timeErrors(voters: [1], nodesCount: 3).stamp == -100)
+        hear(2...3, error: Self.hour)
+        #expect(timeErrors(voters: [1], nodesCount: 3).stamp == Self.hour - 100)
+    }
+
+    @Test mutating func `an only voter forgets the clocks of silent nodes`() {
+        ownError = Self.hour
+        hear(2...3)
+        #expect(timeErrors(voters: [1], nodesCount: 3).stamp == 1_000)
+        now += 11_000
+        #expect(timeErrors(voters: [1], nodesCount: 3).stamp == Self.hour)
     }
 
     @Test mutating func `it believes a small step back after a second, and a large one at once`() {

@@ -51,6 +51,26 @@ struct ClockTests {
         }
     }
 
+    @Test("sets log time back as an only voter that hears the others again", .needsOptimizer)
+    func onlyVoterReturns() throws {
+        var cluster = try Cluster(3, replicas: 1)
+        let anna = try cluster.register("anna")
+        let bert = try cluster.register("bert")
+        let chat = try cluster.createDirect(anna, bert, at: 0)
+        func error(ofMessage number: UInt64) throws -> Int64 {
+            let receipt = try cluster.post(number, "\(number)", to: chat, by: anna, at: 0)
+            return receipt.time.milliseconds - Cluster.wallStart - cluster.now / 1_000_000
+        }
+        let ahead: Int64 = 120_000
+        cluster.nodes[0].wallOffset = ahead
+        cluster.cutOff(0)
+        cluster.pass(.seconds(12))
+        #expect(abs(try error(ofMessage: 1) - ahead) <= 400)
+        cluster.nodes[0].isCutOff = false
+        cluster.pass(.seconds(5))
+        #expect(abs(try error(ofMessage: 2)) <= 1_000)
+    }
+
     @Test("does not change the log time of a group that it does not lead", .needsOptimizer)
     func followerClock() throws {
         for offset in [Self.hour, -Self.hour] {
