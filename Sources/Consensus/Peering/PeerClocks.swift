@@ -1,4 +1,5 @@
 public import Base
+import Settings
 
 /// The offsets of the peers' wall clocks, so that no single clock can move a group's log time far
 /// from the others.
@@ -31,7 +32,8 @@ public struct PeerClocks: Sendable {
     public struct GroupTimes: Sendable {
         /// The time that this node may put into the log.
         public let stamp: WallTime
-        /// The earliest time that most clocks have not passed; nil if too few are known.
+        /// The earliest time that most clocks have not passed. Nil if too few are known, or if the
+        /// voters decide and this node is not one of them.
         public let majority: WallTime?
     }
 
@@ -42,7 +44,8 @@ public struct PeerClocks: Sendable {
         let clocksCount: Int
         /// With an even number of clocks, the lower of the two in the middle.
         let medianOffsetMilliseconds: Int64
-        /// Nil unless the known clocks are those of a majority of the nodes.
+        /// Nil unless the known clocks are those of a majority of the nodes. Also nil if this node
+        /// is not among them, because its clock must not count towards their majority.
         let majorityOffsetMilliseconds: Int64?
     }
 
@@ -177,7 +180,8 @@ public struct PeerClocks: Sendable {
         comparison(of: nodes, own: own, at: moment).medianOffsetMilliseconds
     }
 
-    /// `received` discards the last comparison when a peer's clock is new or has been set.
+    /// `received` discards the last comparison when a peer's clock is new or has been set. A
+    /// change of `nodes`, or a reading that expires, shows up to `reuseMaximum` later.
     private mutating func clusterComparison(
         of nodes: [NodeID], own: NodeID, at moment: Moment
     ) -> Comparison {

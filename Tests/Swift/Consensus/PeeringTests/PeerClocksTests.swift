@@ -68,7 +68,7 @@ struct PeerClocksTests {
         #expect(timeErrors(voters: [1, 2, 3], nodesCount: 9) == (0, 0))
     }
 
-    @Test mutating func `a minority of the nodes cannot outvote an only voter`() {
+    @Test mutating func `an only voter goes by the median of all nodes that it hears`() {
         hear(2...20, error: Self.hour)
         hear(21...40)
         #expect(timeErrors(voters: [1], nodesCount: 40) == (0, 0))
@@ -83,6 +83,12 @@ struct PeerClocksTests {
         ownError = Self.hour
         hear(2...3)
         #expect(timeErrors(voters: [1], nodesCount: 9) == (1_000, nil))
+    }
+
+    @Test mutating func `a node that is no voter gets a stamp, but no majority`() {
+        ownError = Self.hour
+        hear(2...4)
+        #expect(timeErrors(voters: [2, 3, 4], nodesCount: 4) == (1_000, nil))
     }
 
     @Test mutating func `an only voter follows each change of the clocks at once`() {
