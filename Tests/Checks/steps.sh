@@ -46,6 +46,17 @@ test_core_unoptimized() {
 
 debian_package() { scripts/package | grep '\.deb$'; }
 
+# Copies the release to .build/rewritten, with a node that BOLT has rewritten as for the package.
+build_rewritten_node() {
+    local rewrite=(python3 -B Tests/Loads/rewrite.py) reason
+    reason="$("${rewrite[@]}" --check 2>&1)" || skip "$reason"
+    rm --recursive --force .build/rewritten
+    mkdir .build/rewritten
+    find .build/release/ -maxdepth 1 -xtype f -executable ! -name '*.xctest' \
+        -exec cp --no-dereference --target-directory .build/rewritten {} +
+    "${rewrite[@]}" --output .build/rewritten/chatnode
+}
+
 test_installation() {
     local bare=.build/bare-debian package
     need_root

@@ -9,7 +9,7 @@ import pathlib
 import re
 import tempfile
 
-from common import run
+from common import PROGRAMS, run
 from layout import ROOT, TIERS, make_checkout, run_loads
 
 PROFILE = ROOT / "Sources/Node/CodeLayout/profile.txt"
@@ -65,7 +65,7 @@ def frequent_functions(text: str) -> list[str]:
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         work = pathlib.Path(folder)
-        checkout = make_checkout(work)
+        checkout = make_checkout(PROGRAMS, work)
         (checkout / ".build/release/chatnode").symlink_to(NODE)
         direct, others = work / "direct", work / "others"
         direct_sum = count_branches(checkout, DIRECT_LOAD, direct)

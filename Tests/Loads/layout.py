@@ -16,10 +16,11 @@ from common import PROGRAMS, run, say
 
 ROOT = PROGRAMS.parents[1]
 LIST = ROOT / "Sources/Node/CodeLayout/hot-functions.txt"
+DIRECT = {"direct": "--seconds 5 --connections 1000"}
 # A function lies with the first tier in which it is hot. Direct messages go first, because their
 # nodes sleep between turns and so wake with cold caches.
 TIERS = [
-    {"direct": "--seconds 5 --connections 1000"},
+    DIRECT,
     {
         "16x16_any phone group100_read": "--seconds 2",
         "direct_tls": "--seconds 2 --connections 600",
@@ -45,26 +46,28 @@ def function_addresses() -> dict[str, range]:
 
 def find_tools() -> pathlib.Path:
     """Exits if a tool is missing. Returns BOLT's real folder: only there it finds its library."""
+    if not (bolt := shutil.which("llvm-bolt-19") or shutil.which("llvm-bolt")):
+        sys.exit("profiling the node needs llvm-bolt (Debian: bolt-19 and libbolt-19-dev)")
     for tool in "nm", "wrk", "openssl":
         if not shutil.which(tool):
-            sys.exit(f"the list of hot functions needs {tool}, which is not installed")
-    if not (bolt := shutil.which("llvm-bolt-19") or shutil.which("llvm-bolt")):
-        sys.exit("the list of hot functions needs llvm-bolt (Debian: bolt-19 and libbolt-19-dev)")
+            sys.exit(f"profiling the node needs {tool}, which is not installed")
     return pathlib.Path(bolt).resolve().parent
 
 
-def link_with_relocations(work: pathlib.Path) -> None:
-    """Links chatnode again, with the relocations that BOLT needs."""
-    objects = (PROGRAMS / "chatnode.product/Objects.LinkFileList").read_text()
+def link_with_relocations(build: pathlib.Path, work: pathlib.Path) -> None:
+    """Links chatnode as scripts/package does, but with the symbols and relocations for BOLT."""
+    objects = (build / "chatnode.product/Objects.LinkFileList").read_text()
     # With ROOKERY_CACHE, the folder in these paths is gone.
     paths = re.findall(r"/release/(.*\.o)'?$", objects, re.MULTILINE)
-    (work / "objects").write_text("".join(f'"{PROGRAMS / path}"\n' for path in paths))
+    (work / "objects").write_text("".join(f'"{build / path}"\n' for path in paths))
     flags = "--gc-sections --no-export-dynamic --defsym=main=chatnode_main --emit-relocs -S".split()
-    link = "swiftc -emit-executable -static-stdlib -use-ld=lld @objects -lcrypt -o chatnode".split()
-    run(*link, *(word for flag in flags for word in ("-Xlinker", flag)), cwd=work)
+    flags += [f"--symbol-ordering-file={LIST}", "--no-warn-symbol-ordering"]
+    link = "swiftc -emit-executable -static-stdlib -no-toolchain-stdlib-rpath -use-ld=lld".split()
+    link += [word for flag in flags for word in ("-Xlinker", flag)]
+    run(*link, "@objects", "-lcrypt", "-o", "chatnode", cwd=work)
 
 
-def make_checkout(work: pathlib.Path) -> pathlib.Path:
+def make_checkout(build: pathlib.Path, work: pathlib.Path) -> pathlib.Path:
     """A checkout for scripts/bench that lacks only chatnode."""
     checkout = work / "checkout"
     programs = checkout / ".build/release"
@@ -73,21 +76,27 @@ def make_checkout(work: pathlib.Path) -> pathlib.Path:
     for folder in "Sources", "Tests", "cluster-configs":
         (checkout / folder).symlink_to(ROOT / folder)
     for program in "clusterctl", "chatbench":
-        (programs / program).symlink_to(PROGRAMS / program)
+        (programs / program).symlink_to(build / program)
+    # Ports such as 18081, because a cluster of this checkout may be running on the usual ones.
+    config = (ROOT / "cluster-configs/bench.json5").read_text()
+    (work / "bench.json5").write_text(config.replace("Port: ", "Port: 1"))
     return checkout
 
 
 def run_loads(checkout: pathlib.Path, loads: dict[str, str]) -> None:
     for cases, options in loads.items():
-        say(f"counting {cases}")
-        load = f"--built --only rookery --rounds 1 --warm-up 1 {options} --cases".split()
-        run(checkout / "scripts/bench", *load, cases, cwd=checkout.parent)
+        say(f"running {cases}")
+        load = f"--built --only rookery --config bench.json5 --rounds 1 --warm-up 1 {options}"
+        run(checkout / "scripts/bench", *load.split(), "--cases", cases, cwd=checkout.parent)
 
 
-def make_counting_checkout(bolt: pathlib.Path, work: pathlib.Path) -> pathlib.Path:
+def make_counting_checkout(
+    bolt: pathlib.Path, build: pathlib.Path, work: pathlib.Path
+) -> pathlib.Path:
     """A checkout whose nodes write their counts into `work` when they stop."""
     say("instrumenting chatnode")
-    checkout = make_checkout(work)
+    link_with_relocations(build, work)
+    checkout = make_checkout(build, work)
     counting = f"--instrumentation-file={work / 'node'}", "--instrumentation-file-append-pid"
     node = checkout / ".build/release/chatnode"
     run(bolt / "llvm-bolt", "chatnode", "--instrument", *counting, "-o", node, cwd=work)
@@ -111,13 +120,19 @@ def count_calls(profile: str) -> collections.Counter[str]:
     return calls
 
 
-def hot_functions(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, str]) -> list[str]:
+def count_branches(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, str]) -> str:
+    """Returns BOLT's profile of all nodes under these loads."""
     work = checkout.parent
     run_loads(checkout, loads)
     counts = list(work.glob("node.*.fdata"))
     profile = run(bolt / "merge-fdata", *counts, cwd=work)
     for file in counts:
         file.unlink()
+    return profile
+
+
+def hot_functions(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, str]) -> list[str]:
+    work, profile = checkout.parent, count_branches(bolt, checkout, loads)
     (work / "profile").write_text(profile)
     ordering = "--data=profile --reorder-functions=cdsort --generate-function-order=order".split()
     run(bolt / "llvm-bolt", "chatnode", *ordering, "-o", "ordered", cwd=work)
@@ -131,8 +146,7 @@ def hot_functions(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, s
 def write_list() -> None:
     bolt, addresses = find_tools(), function_addresses()
     with tempfile.TemporaryDirectory() as folder:
-        link_with_relocations(pathlib.Path(folder))
-        checkout = make_counting_checkout(bolt, pathlib.Path(folder))
+        checkout = make_counting_checkout(bolt, PROGRAMS, pathlib.Path(folder))
         hot = [name for loads in TIERS for name in hot_functions(bolt, checkout, loads)]
     names = [name for name in dict.fromkeys(hot) if name in addresses]
     LIST.write_text("".join(f"{name}\n" for name in names))

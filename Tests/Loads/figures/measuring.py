@@ -23,6 +23,8 @@ from .rows import Row
 
 IDLE_SHARE_MINIMUM = 0.85
 IDLE_WAIT_SECONDS = 5
+# BOLT adds a section with this name to each program that it writes.
+BOLT_SECTION = b".note.bolt_info"
 
 
 def peer_version(peer: str) -> str:
@@ -46,7 +48,9 @@ def version_and_commit() -> tuple[str, str]:
     text = run(PROGRAMS / "chatnode", "--version").strip()
     if not (found := re.fullmatch(r"chatnode (\S+) \(commit ([0-9a-f]{8,})\)", text)):
         raise Failure(f'"{text}" names no commit: build it with scripts/build in a git checkout')
-    return found[1], found[2] + (", with local changes" if has_local_changes() else "")
+    changes = ", with local changes" if has_local_changes() else ""
+    rewrite = ", rewritten by BOLT" if BOLT_SECTION in (PROGRAMS / "chatnode").read_bytes() else ""
+    return found[1], found[2] + changes + rewrite
 
 
 def has_local_changes() -> bool:
