@@ -1,5 +1,6 @@
 """What the loads of scripts/bench share: a running cluster, its clients, and lines of figures."""
 
+import contextlib
 import http.client
 import json
 import os
@@ -9,6 +10,7 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 from typing import Any
 
 PROGRAMS = pathlib.Path(__file__).resolve().parents[2] / ".build/release"
@@ -51,6 +53,20 @@ def run(*words: object, **options: Any) -> str:
     if done.returncode:
         sys.exit(f"{words[0]} failed: {(done.stdout + done.stderr)[-400:]}")
     return str(done.stdout)
+
+
+@contextlib.contextmanager
+def started(words: list[str], **options: Any) -> Iterator[subprocess.Popen[str]]:
+    """Starts a benchmark with one pipe for its output. It cleans up if this program exits."""
+    pipes: dict[str, Any] = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    with subprocess.Popen(words, text=True, start_new_session=True, **pipes, **options) as child:
+        try:
+            yield child
+        except SystemExit:
+            # Every benchmark stops its servers after Ctrl-C, but not every one after SIGTERM.
+            os.killpg(child.pid, signal.SIGINT)
+            child.communicate()
+            raise
 
 
 def processor_seconds(processes: list[int]) -> float:

@@ -9,8 +9,9 @@ import pathlib
 import re
 import tempfile
 
-from common import PROGRAMS, run
-from layout import ROOT, TIERS, make_checkout, run_loads
+from common import PROGRAMS, exit_on_signals, run
+from counting import ROOT, make_checkout, run_loads
+from layout import TIERS
 
 PROFILE = ROOT / "Sources/Node/CodeLayout/profile.txt"
 NODE = ROOT / ".build-instrumented/release/chatnode"
@@ -63,6 +64,7 @@ def frequent_functions(text: str) -> list[str]:
 
 
 def main() -> None:
+    exit_on_signals()
     with tempfile.TemporaryDirectory() as folder:
         work = pathlib.Path(folder)
         checkout = make_checkout(PROGRAMS, work)

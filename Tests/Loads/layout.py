@@ -7,16 +7,13 @@ callers lie beside their callees. That takes about five minutes.
 import argparse
 import collections
 import pathlib
-import re
 import shutil
 import sys
 import tempfile
 
-from common import PROGRAMS, run, say
+from common import PROGRAMS, exit_on_signals, run
+from counting import DIRECT, LIST, bolt_profile, make_counting_checkout
 
-ROOT = PROGRAMS.parents[1]
-LIST = ROOT / "Sources/Node/CodeLayout/hot-functions.txt"
-DIRECT = {"direct": "--seconds 5 --connections 1000"}
 # A function lies with the first tier in which it is hot. Direct messages go first, because their
 # nodes sleep between turns and so wake with cold caches.
 TIERS = [
@@ -54,55 +51,6 @@ def find_tools() -> pathlib.Path:
     return pathlib.Path(bolt).resolve().parent
 
 
-def link_with_relocations(build: pathlib.Path, work: pathlib.Path) -> None:
-    """Links chatnode as scripts/package does, but with the symbols and relocations for BOLT."""
-    objects = (build / "chatnode.product/Objects.LinkFileList").read_text()
-    # With ROOKERY_CACHE, the folder in these paths is gone.
-    paths = re.findall(r"/release/(.*\.o)'?$", objects, re.MULTILINE)
-    (work / "objects").write_text("".join(f'"{build / path}"\n' for path in paths))
-    flags = "--gc-sections --no-export-dynamic --defsym=main=chatnode_main --emit-relocs -S".split()
-    flags += [f"--symbol-ordering-file={LIST}", "--no-warn-symbol-ordering"]
-    link = "swiftc -emit-executable -static-stdlib -no-toolchain-stdlib-rpath -use-ld=lld".split()
-    link += [word for flag in flags for word in ("-Xlinker", flag)]
-    run(*link, "@objects", "-lcrypt", "-o", "chatnode", cwd=work)
-
-
-def make_checkout(build: pathlib.Path, work: pathlib.Path) -> pathlib.Path:
-    """A checkout for scripts/bench that lacks only chatnode."""
-    checkout = work / "checkout"
-    programs = checkout / ".build/release"
-    programs.mkdir(parents=True)
-    shutil.copytree(ROOT / "scripts", checkout / "scripts")
-    for folder in "Sources", "Tests", "cluster-configs":
-        (checkout / folder).symlink_to(ROOT / folder)
-    for program in "clusterctl", "chatbench":
-        (programs / program).symlink_to(build / program)
-    # Ports such as 18081, because a cluster of this checkout may be running on the usual ones.
-    config = (ROOT / "cluster-configs/bench.json5").read_text()
-    (work / "bench.json5").write_text(config.replace("Port: ", "Port: 1"))
-    return checkout
-
-
-def run_loads(checkout: pathlib.Path, loads: dict[str, str]) -> None:
-    for cases, options in loads.items():
-        say(f"running {cases}")
-        load = f"--built --only rookery --config bench.json5 --rounds 1 --warm-up 1 {options}"
-        run(checkout / "scripts/bench", *load.split(), "--cases", cases, cwd=checkout.parent)
-
-
-def make_counting_checkout(
-    bolt: pathlib.Path, build: pathlib.Path, work: pathlib.Path
-) -> pathlib.Path:
-    """A checkout whose nodes write their counts into `work` when they stop."""
-    say("instrumenting chatnode")
-    link_with_relocations(build, work)
-    checkout = make_checkout(build, work)
-    counting = f"--instrumentation-file={work / 'node'}", "--instrumentation-file-append-pid"
-    node = checkout / ".build/release/chatnode"
-    run(bolt / "llvm-bolt", "chatnode", "--instrument", *counting, "-o", node, cwd=work)
-    return checkout
-
-
 def symbol(name: str) -> str:
     """BOLT appends a slash and a number to the name of a local symbol."""
     return name.partition("/")[0]
@@ -120,19 +68,8 @@ def count_calls(profile: str) -> collections.Counter[str]:
     return calls
 
 
-def count_branches(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, str]) -> str:
-    """Returns BOLT's profile of all nodes under these loads."""
-    work = checkout.parent
-    run_loads(checkout, loads)
-    counts = list(work.glob("node.*.fdata"))
-    profile = run(bolt / "merge-fdata", *counts, cwd=work)
-    for file in counts:
-        file.unlink()
-    return profile
-
-
 def hot_functions(bolt: pathlib.Path, checkout: pathlib.Path, loads: dict[str, str]) -> list[str]:
-    work, profile = checkout.parent, count_branches(bolt, checkout, loads)
+    work, profile = checkout.parent, bolt_profile(bolt, checkout, loads)
     (work / "profile").write_text(profile)
     ordering = "--data=profile --reorder-functions=cdsort --generate-function-order=order".split()
     run(bolt / "llvm-bolt", "chatnode", *ordering, "-o", "ordered", cwd=work)
@@ -177,6 +114,7 @@ def check_profile() -> None:
 
 
 def main() -> None:
+    exit_on_signals()
     parser = argparse.ArgumentParser("scripts/bench layout", description=__doc__)
     parser.add_argument("--check", action="store_true", help="only check the list and the build")
     if parser.parse_args().check:

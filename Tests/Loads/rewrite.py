@@ -11,8 +11,8 @@ import shutil
 import sys
 import tempfile
 
-from common import PROGRAMS, run, say
-from layout import DIRECT, count_branches, make_counting_checkout, run_loads
+from common import PROGRAMS, exit_on_signals, run, say
+from counting import DIRECT, bolt_profile, make_counting_checkout, run_loads
 
 # The tests have run only on programs that this version of BOLT wrote for this processor.
 BOLT, PROCESSOR = "llvm-bolt-19", "x86_64"
@@ -40,7 +40,7 @@ def rewrite(bolt: pathlib.Path, build: pathlib.Path, output: pathlib.Path) -> No
     with tempfile.TemporaryDirectory() as folder:
         work = pathlib.Path(folder)
         checkout = make_counting_checkout(bolt, build, work)
-        (work / "profile").write_text(count_branches(bolt, checkout, DIRECT))
+        (work / "profile").write_text(bolt_profile(bolt, checkout, DIRECT))
         say("rewriting chatnode")
         node = checkout / ".build/release/chatnode"
         node.unlink()
@@ -54,6 +54,7 @@ def rewrite(bolt: pathlib.Path, build: pathlib.Path, output: pathlib.Path) -> No
 
 
 def main() -> None:
+    exit_on_signals()
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--check", action="store_true", help="only check that BOLT can run here")
     parser.add_argument("--build", type=pathlib.Path, default=PROGRAMS, help="a release build")

@@ -136,7 +136,9 @@ class Command(unittest.TestCase):
         version = "echo 'chatnode 9.9 (commit 0123456789ab)'"
         self.script(".build/release/chatnode", f"{version} # .note.bolt_info")
         self.bench("--figures kill --built", 0)
-        self.assertIn("| 0123456789ab, rewritten by BOLT |", self.texts()[2])
+        _, readme, measurements = self.texts()
+        self.assertIn("| 9.9, rewritten by BOLT; ", readme)
+        self.assertIn("| `kill`, 9.9, rewritten by BOLT |", measurements)
 
     def test_a_trial_records_nothing(self):
         self.script("scripts/chaos", self.GAP)

@@ -6,13 +6,11 @@ import platform
 import re
 import shlex
 import shutil
-import signal
 import statistics
-import subprocess
 import sys
 import time
 
-from common import PROGRAMS, run, say
+from common import PROGRAMS, run, say, started
 from peers import ejabberd, etcd, nats
 from postgres import find_programs
 
@@ -50,7 +48,7 @@ def version_and_commit() -> tuple[str, str]:
         raise Failure(f'"{text}" names no commit: build it with scripts/build in a git checkout')
     changes = ", with local changes" if has_local_changes() else ""
     rewrite = ", rewritten by BOLT" if BOLT_SECTION in (PROGRAMS / "chatnode").read_bytes() else ""
-    return found[1], found[2] + changes + rewrite
+    return found[1] + rewrite, found[2] + changes
 
 
 def has_local_changes() -> bool:
@@ -81,25 +79,11 @@ def output_of(command: str) -> str:
     """Also shows the output as progress."""
     say(command)
     environment = os.environ | {"ROOKERY_PROGRAMS": str(PROGRAMS), "PYTHONDONTWRITEBYTECODE": "1"}
-    with subprocess.Popen(
-        shlex.split(command),
-        cwd=ROOT,
-        env=environment,
-        text=True,
-        start_new_session=True,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-    ) as child:
-        lines = []
-        try:
-            for line in child.stdout or []:
-                lines.append(line)
-                print(line, end="", file=sys.stderr)
-        except SystemExit:
-            # Every benchmark stops its servers after Ctrl-C, but not every one after SIGTERM.
-            os.killpg(child.pid, signal.SIGINT)
-            child.communicate()
-            raise
+    lines = []
+    with started(shlex.split(command), cwd=ROOT, env=environment) as child:
+        for line in child.stdout or []:
+            lines.append(line)
+            print(line, end="", file=sys.stderr)
     if child.returncode:
         raise Failure(f"{command} ended with status {child.returncode}")
     return "".join(lines)
