@@ -53,11 +53,12 @@ struct ClockTests {
 
     @Test("sets log time back as an only voter that hears the others again", .needsOptimizer)
     func onlyVoterReturns() throws {
-        var cluster = try Cluster(3, replicas: 1)
+        var cluster = try Cluster(3, shards: 1, replicas: 1)
         let anna = try cluster.register("anna")
-        let bert = try cluster.register("bert")
-        let chat = try cluster.createDirect(anna, bert, at: 0)
-        func error(ofMessage number: UInt64) throws -> Int64 {
+        // Within one chat, times never decrease.
+        let first = try cluster.createDirect(anna, cluster.register("bert"), at: 0)
+        let second = try cluster.createDirect(anna, cluster.register("cleo"), at: 0)
+        func error(ofMessage number: UInt64, in chat: ChatID) throws -> Int64 {
             let receipt = try cluster.post(number, "\(number)", to: chat, by: anna, at: 0)
             return receipt.time.milliseconds - Cluster.wallStart - cluster.now / 1_000_000
         }
@@ -65,10 +66,10 @@ struct ClockTests {
         cluster.nodes[0].wallOffset = ahead
         cluster.cutOff(0)
         cluster.pass(.seconds(12))
-        #expect(abs(try error(ofMessage: 1) - ahead) <= 400)
+        #expect(abs(try error(ofMessage: 1, in: first) - ahead) <= 400)
         cluster.nodes[0].isCutOff = false
         cluster.pass(.seconds(5))
-        #expect(abs(try error(ofMessage: 2)) <= 1_000)
+        #expect(abs(try error(ofMessage: 2, in: second)) <= 1_000)
     }
 
     @Test("does not change the log time of a group that it does not lead", .needsOptimizer)
