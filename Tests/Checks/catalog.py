@@ -255,7 +255,7 @@ def platform_parts() -> Iterator[Part]:
 
 
 def rewritten_units() -> Iterator[Unit]:
-    programs, needs = "ROOKERY_PROGRAMS=.build/rewritten", (REWRITTEN, PACKAGES)
+    programs, needs = "ROOKERY_PROGRAMS=.build/rewritten/release", (REWRITTEN, PACKAGES)
     yield Unit("rewritten/kills", f"{programs} scripts/chaos --built kills", needs)
     # test_demo.py starts its nodes with scripts/cluster, which takes the usual release.
     names = [name for name in node_files() if name != "demo"]

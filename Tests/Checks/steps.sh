@@ -46,15 +46,16 @@ test_core_unoptimized() {
 
 debian_package() { scripts/package | grep '\.deb$'; }
 
-# Copies the release to .build/rewritten, with a node that BOLT has rewritten as for the package.
+# Copies the release, with a node that BOLT has rewritten as for the package. The copy lies as deep
+# as the release, so that chaos finds its plans.
 build_rewritten_node() {
-    local rewrite=(python3 -B Tests/Loads/rewrite.py) reason
+    local copy=.build/rewritten/release rewrite=(python3 -B Tests/Loads/rewrite.py) reason
     reason="$("${rewrite[@]}" --check 2>&1)" || skip "$reason"
-    rm --recursive --force .build/rewritten
-    mkdir .build/rewritten
+    rm --recursive --force "$copy"
+    mkdir --parents "$copy"
     find .build/release/ -maxdepth 1 -xtype f -executable ! -name '*.xctest' \
-        -exec cp --no-dereference --target-directory .build/rewritten {} +
-    "${rewrite[@]}" --output .build/rewritten/chatnode
+        -exec cp --no-dereference --target-directory "$copy" {} +
+    "${rewrite[@]}" --output "$copy/chatnode"
 }
 
 test_installation() {

@@ -9,8 +9,8 @@ import pathlib
 import re
 import tempfile
 
+from branch_counts import ROOT, make_checkout, run_loads
 from common import PROGRAMS, exit_on_signals, run
-from counting import ROOT, make_checkout, run_loads
 from layout import TIERS
 
 PROFILE = ROOT / "Sources/Node/CodeLayout/profile.txt"

@@ -11,8 +11,8 @@ import shutil
 import sys
 import tempfile
 
+from branch_counts import DIRECT, LIST, bolt_profile, make_counting_checkout
 from common import PROGRAMS, exit_on_signals, run
-from counting import DIRECT, LIST, bolt_profile, make_counting_checkout
 
 # A function lies with the first tier in which it is hot. Direct messages go first, because their
 # nodes sleep between turns and so wake with cold caches.

@@ -11,8 +11,8 @@ import shutil
 import sys
 import tempfile
 
+from branch_counts import DIRECT, bolt_profile, make_counting_checkout, run_loads
 from common import PROGRAMS, exit_on_signals, run, say
-from counting import DIRECT, bolt_profile, make_counting_checkout, run_loads
 
 # The tests have run only on programs that this version of BOLT wrote for this processor.
 BOLT, PROCESSOR = "llvm-bolt-19", "x86_64"
