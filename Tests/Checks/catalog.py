@@ -257,8 +257,8 @@ def platform_parts() -> Iterator[Part]:
 def rewritten_units() -> Iterator[Unit]:
     programs, needs = "ROOKERY_PROGRAMS=.build/rewritten/release", (REWRITTEN, PACKAGES)
     yield Unit("rewritten/kills", f"{programs} scripts/chaos --built kills", needs)
-    # test_demo.py starts its nodes with scripts/cluster, which takes the usual release.
-    names = [name for name in node_files() if name != "demo"]
+    # These files start their nodes with scripts/cluster, which takes the usual release.
+    names = [name for name in node_files() if name not in ("demo", "growth")]
     for index in range(REWRITTEN_UNITS_COUNT):
         files = " ".join(names[index::REWRITTEN_UNITS_COUNT])
         yield Unit(f"rewritten/{index + 1}", f"{programs} scripts/test nodes {files}", needs)

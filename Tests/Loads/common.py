@@ -57,7 +57,10 @@ def run(*words: object, **options: Any) -> str:
 
 @contextlib.contextmanager
 def started(words: list[str], **options: Any) -> Iterator[subprocess.Popen[str]]:
-    """Starts a benchmark with one pipe for its output. It cleans up if this program exits."""
+    """Starts a benchmark with one pipe for its output.
+
+    Call `exit_on_signals` first. A signal then stops the benchmark too, and lets it clean up.
+    """
     pipes: dict[str, Any] = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
     with subprocess.Popen(words, text=True, start_new_session=True, **pipes, **options) as child:
         try:

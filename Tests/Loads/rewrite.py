@@ -1,7 +1,7 @@
 """Rewrites the node of a release build with BOLT, which moves rare branches out of hot functions.
 
 BOLT's profile fits only the program that it was counted on. So each rewrite first runs three
-counting nodes on loopback under direct messages, which takes about two minutes.
+counting nodes on loopback under direct messages. All steps together take about two minutes.
 """
 
 import argparse
@@ -16,6 +16,7 @@ from common import PROGRAMS, exit_on_signals, run, say
 
 # The tests have run only on programs that this version of BOLT wrote for this processor.
 BOLT, PROCESSOR = "llvm-bolt-19", "x86_64"
+NEEDS = "BOLT 19 (Debian: bolt-19 and libbolt-19-dev) on an x86-64 machine"
 FLAGS = [
     "--reorder-functions=cdsort",
     "--reorder-blocks=ext-tsp",
@@ -25,15 +26,12 @@ FLAGS = [
 ]
 
 
-def find_bolt() -> pathlib.Path:
-    """Returns BOLT's real folder, or exits with the reason why the node cannot be rewritten."""
-    if platform.machine() != PROCESSOR:
-        sys.exit(f"rewriting the node needs an {PROCESSOR} machine")
-    if program := shutil.which(BOLT):
-        folder = pathlib.Path(program).resolve().parent
-        if (folder.parent / "lib/libbolt_rt_instr.a").exists():
-            return folder
-    sys.exit(f"rewriting the node needs {BOLT} (Debian: bolt-19 and libbolt-19-dev)")
+def find_bolt() -> pathlib.Path | None:
+    """Returns BOLT's real folder, if it can rewrite the node on this machine."""
+    if platform.machine() != PROCESSOR or not (program := shutil.which(BOLT)):
+        return None
+    folder = pathlib.Path(program).resolve().parent
+    return folder if (folder.parent / "lib/libbolt_rt_instr.a").exists() else None
 
 
 def rewrite(bolt: pathlib.Path, build: pathlib.Path, output: pathlib.Path) -> None:
@@ -56,11 +54,15 @@ def rewrite(bolt: pathlib.Path, build: pathlib.Path, output: pathlib.Path) -> No
 def main() -> None:
     exit_on_signals()
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--check", action="store_true", help="only check that BOLT can run here")
+    parser.add_argument("--missing", action="store_true", help="only print a missing tool")
     parser.add_argument("--build", type=pathlib.Path, default=PROGRAMS, help="a release build")
     parser.add_argument("--output", type=pathlib.Path, help="default: replace the build's chatnode")
     arguments, bolt = parser.parse_args(), find_bolt()
-    if not arguments.check:
+    if arguments.missing:
+        print("" if bolt else NEEDS)
+    elif not bolt:
+        sys.exit(f"rewriting the node needs {NEEDS}")
+    else:
         build = arguments.build.resolve()
         rewrite(bolt, build, arguments.output or build / "chatnode")
 

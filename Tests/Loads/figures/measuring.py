@@ -46,9 +46,7 @@ def version_and_commit() -> tuple[str, str]:
     text = run(PROGRAMS / "chatnode", "--version").strip()
     if not (found := re.fullmatch(r"chatnode (\S+) \(commit ([0-9a-f]{8,})\)", text)):
         raise Failure(f'"{text}" names no commit: build it with scripts/build in a git checkout')
-    changes = ", with local changes" if has_local_changes() else ""
-    rewrite = ", rewritten by BOLT" if BOLT_SECTION in (PROGRAMS / "chatnode").read_bytes() else ""
-    return found[1] + rewrite, found[2] + changes
+    return found[1], found[2] + (", with local changes" if has_local_changes() else "")
 
 
 def has_local_changes() -> bool:
@@ -106,5 +104,8 @@ def measure(name: str, row: Row) -> Result:
             raise Failure(f"{program} is not built: leave out --built")
     conditions = ", ".join(filter(None, [row.conditions, *map(peer_version, row.peers)]))
     (version, commit), where = version_and_commit(), machine()
+    # The program costs has the node's logic inside, and starts no chatnode.
+    if row.program != "costs" and BOLT_SECTION in (PROGRAMS / "chatnode").read_bytes():
+        version += ", rewritten by BOLT"
     figures = summarize(name, row.read(output_of(row.command)))
     return Result(row.command, version, commit, where, conditions, figures)
