@@ -206,7 +206,6 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     // MARK: Slow disks and links
 
     case transitIsClockOffset
-    case peaksAreForgotten
     case listTimeoutFixed
     case gatheringTimeoutFixed
 

@@ -32,7 +32,6 @@ package struct DelayWatch: Sendable {
     package mutating func update(_ table: DelayTable, isCorrection: Bool = false) {
         var table = table
         for reading in readings.suffix(Self.peakReadingsCount) {
-            if isPlanted(.peaksAreForgotten) { break }
             for (peer, time) in reading.roundTrips {
                 table.peakRoundTrips[peer] = max(time, table.peakRoundTrips[peer] ?? time)
             }
