@@ -18,6 +18,7 @@ extension FaultPlan {
             ("newMachines", replacesMachines), ("nodeChanges", nodeChanges > 0),
             ("acquaintances", acquaintances > 0), ("addsBucket", addsBucket),
             ("rollingUpgrade", hasRollingUpgrade),
+            ("roundTripMilliseconds", roundTripMilliseconds > 0),
         ]
         var found: [PlanFailure.Problem] = keys.filter(\.isUsed).map {
             problem(with: $0.name, "chaos does not have \"\($0.name)\"")

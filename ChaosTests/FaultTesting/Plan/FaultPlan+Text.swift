@@ -13,6 +13,10 @@ extension FaultPlan {
         if let nemeses {
             lines.append("nemeses: " + JSONValue.array(nemeses.map { .text($0.rawValue) }).json)
         }
+        if !expects.isEmpty {
+            let counts: [String] = expects.sorted { $0.key < $1.key }.map { "\($0): \($1)" }
+            lines.append("expects: { \(counts.joined(separator: ", ")) }")
+        }
         lines.append("settings: {\n" + Self.text(of: settings, indent: "    ") + "  }")
         lines.append("steps: [\n" + steps.map { "    \($0.text),\n" }.joined() + "  ]")
         return "{\n" + lines.map { "  \($0),\n" }.joined() + "}\n"

@@ -83,6 +83,8 @@ public struct FaultPlan: Sendable {
     public var hasBrokenLink = false
     /// Whether slow disks, links and processors are drawn from each `WideRange`.
     public var hasWideRanges = false
+    /// With `hasWideRanges`, the only kind of slowness is a round trip of this length; 0 for any.
+    public var roundTripMilliseconds: Int64 = 0
     /// Whether the three zones are far apart, see `NodePlace.delay`.
     public var hasRegions = false
     public var shards = 2
@@ -116,6 +118,8 @@ public struct FaultPlan: Sendable {
     /// Faults at fixed times, the earliest first.
     public var steps: [PlanStep] = []
     public var settings: [Setting] = []
+    /// What a simulated run must count at least, by the names in `Tally`. Only for lookups.
+    public var expects: [String: Int] = [:]
     /// Whether all ports need TLS.
     public var usesTLS = false
     /// How long a client may wait while a majority is unharmed.

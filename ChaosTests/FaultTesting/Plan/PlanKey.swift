@@ -196,6 +196,9 @@ public struct PlanKey: Sendable {
             "wideRanges", .flag(\.hasWideRanges),
             "slow disks and links take up to 8 s, and last long", drawn: .sometimes()),
         PlanKey(
+            "roundTripMilliseconds", .number(\.roundTripMilliseconds, 0...8_000),
+            "the one slowness that the simulator draws; 0 for any", drawn: .never),
+        PlanKey(
             "regions", .flag(\.hasRegions), "round trips of 70, 150 and 220 ms between zones",
             drawn: .sometimes()),
         PlanKey(

@@ -80,6 +80,7 @@ private struct PlanReader {
         if let list = root.listIfAny("nemeses") { readNemeses(list.elements) }
         if let list = root.listIfAny("steps") { readSteps(list.elements) }
         if let settings = root.object("settings") { readSettings(settings) }
+        if let expects = root.object("expects") { readExpects(expects) }
         root.finish()
         checkCombinations()
     }
@@ -94,6 +95,9 @@ private struct PlanReader {
         }
         if plan.zones > 0, plan.goesBack { refuse("zones", "does not fit \"goesBack\"") }
         if plan.hasRegions, plan.zones != 3 { refuse("regions", "needs \"zones\": 3") }
+        if plan.roundTripMilliseconds > 0, !plan.hasWideRanges {
+            refuse("roundTripMilliseconds", "needs \"wideRanges\": true")
+        }
         if plan.hasDeadNode, plan.nodes < 6 || plan.replicaGraceSeconds == 0 {
             refuse("deadNode", "needs six nodes and \"replicaGraceSeconds\"")
         }
@@ -290,6 +294,16 @@ private struct PlanReader {
         if let problem = settings.set(plan.settings.map { ($0.key, $0.value) }) {
             root.report(sections.line, problem)
         }
+    }
+
+    private mutating func readExpects(_ counts: ObjectReader) {
+        var counts: ObjectReader = counts
+        for name in Tally.names {
+            plan.expects[name] = counts.integerIfAny(name, 0...1_000_000_000, unit: "").map(
+                Int.init)
+        }
+        counts.finish()
+        root.adopt(counts)
     }
 
     // MARK: Steps

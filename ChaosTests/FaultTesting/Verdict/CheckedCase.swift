@@ -1,5 +1,5 @@
-/// What the correspondents and the checkers of safety and accounts have checked. The simulator adds
-/// it up over all seeds, and `chaos` has the correspondents' counts in its history.
+/// A situation that a run is meant to meet. A `Tally` counts each of them. `chaos` has the
+/// correspondents' counts in its history.
 public enum CheckedCase: String, CaseIterable, Sendable {
     /// Entries that had to show their content, and files that had to be there.
     case liveEntries, liveFiles
@@ -15,6 +15,16 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case commitRaces, repeatedCommits, repeatedMessages, welcomes
     case proposals, lateCiphertexts, groupInfos, trees, deviceChanges
     case keyPackages, lastResorts, repeatedKeyUploads, endedKeyPackages
+
+    /// Messages of the clients that were sent and acknowledged between the plan's first fault and
+    /// the end of its faults.
+    case acknowledgedMessages
+    /// Faults before the clients had logged in, and starts that found the end of their log torn.
+    case faultsInFounding, tornLogs
+    /// Power cuts while a backup was taken, and while restored nodes first started.
+    case faultsInBackups, faultsInRestores
+    /// What the clients did beside sending: edits, deletions, reactions and pins, and uploads.
+    case amendments, uploads
 
     /// Answers of `status`, and outages that it had to report.
     case green, notGreen, outagesTold
@@ -62,6 +72,19 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// Reads that were sent to a leader after its successor had acknowledged a write.
     case pagesAtDeposedLeaders, znodesAtDeposedLeaders
 
+    /// Changes of nodes. A lost node was not running when its removal ended.
+    case nodesJoined, nodesDrained, nodesRemoved, lostNodesRemoved, oldDisksRefused, replicasMoved
+    /// Splits of message groups and membership groups, and those whose parent was a successor.
+    case messageSplits, repeatedMessageSplits, accountSplits, repeatedAccountSplits
+    /// A membership group had no majority, and the users of another one were served.
+    case accountsAway
+    /// The coordination group was recovered from a replica that lacked a split.
+    case splitsForgotten
+    /// Crashes at a moment of a change. `CrashPoint` in the simulator describes each moment.
+    case crashesOfController, crashesOfSeed, crashesOfNewNode, lossesOfNewNode, crashesOfLeavingNode
+    case crashesBeforeEnd, crashesBeforeSuccessors, crashesAfterSuccessors, absencesForSplit
+    case fullDisksInSplit, crashesInTrim, crashesWithNotes
+
     /// Chats that were deleted, by whom, and those whose first answer got lost.
     case deletedByOwner, deletedByKey, deletedByOperator, deletionsRepeated
     /// Calls for a deleted chat, pairs and external ids that got a new chat, and entries that
@@ -108,15 +131,12 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// Keys that went to one of several rivals, to a second account, or to one after a thief.
     case identityRaces, addressRaces, keysPassedOn, keysAfterRefusal
 
-    /// Each run with `thefts` must reach these, whatever its faults.
+    /// Thieves go on after the faults until they have met these.
     public static let ofAccounts = Array(allCases.drop { $0 != .livingCalls })
 
-    /// The simulator prints all of these, also if a search has not reached them.
-    public static let ofCorrespondents = Array(allCases.prefix { $0 != .green })
-    public static let ofBuckets = Array(
-        allCases.drop { $0 != .bucketRequests }.prefix { $0 != .exactRows })
+    public static let ofCorrespondents = Array(allCases.prefix { $0 != .acknowledgedMessages })
 
-    /// Each run with correspondents must reach these, whatever its faults.
+    /// A run of `chaos` with correspondents proves nothing unless it meets these.
     public static let required: [CheckedCase] = [
         .liveEntries, .expiredMessages, .goneFromDisks, .keptOnDisks, .threadCounts,
         .pagesWithoutReplies, .commitRaces, .repeatedCommits, .welcomes, .keyPackages,

@@ -7,9 +7,10 @@ import Settings
 ///
 ///     faults ──▶ healing ──▶ writing ──▶ reading ──▶ restored, if there are backups ──▶ done
 ///
-/// During the faults only safety is checked, except on a `BadDay` and by `SlowService`. After them
-/// every operation must complete, every client must be able to write again, and all accepted
-/// messages must be there.
+/// The first phase follows the `PlanClock`: it includes the founding and the waits between bursts.
+/// In it only safety is checked, except on a `BadDay` and by `SlowService`. After the faults every
+/// operation must complete, every client must be able to write again, and all accepted messages
+/// must be there.
 public struct Simulation: Sendable {
     enum Phase: Sendable { case faults, healing, writing, reading, restored, done }
 
@@ -28,12 +29,8 @@ public struct Simulation: Sendable {
     var isHeld = false
     /// Whether each node's `checkInvariants` runs once a second, and at the end.
     var checksInvariants = true
-    /// Only for lookups.
-    private var checked: [CheckedCase: Int] = [:]
     /// What the checkers have seen. A restore may follow, after which clients go on.
     private(set) var checkedHistory: History?
-    /// What the checkers of that history have looked at.
-    private var findings: [Finding] = []
     private var phaseBegan = WorldTime.start
     private var sweeps = 0
     private var eventsCount = 0
@@ -59,7 +56,7 @@ public struct Simulation: Sendable {
         if plan.joinsFromSeeds {
             for node in cluster.nodes.indices.suffix(plan.lateNodes) { cluster.lose(node) }
         } else if plan.lateNodes > 0 {
-            cluster.growLater(blueprint.plans, firstCount: blueprint.firstPlans.count)
+            cluster.nextPlans = blueprint.plans
         }
         coordination = CoordinationWorkload(plan: plan, chance: chance)
         stage = Stage(plan: plan, client: plan.stageClient, chance: chance)
@@ -83,11 +80,8 @@ public struct Simulation: Sendable {
         }
         workload.begin(&cluster)
         coordination.begin(&cluster)
-        scheduleNemesis()
-        for (index, step) in plan.steps.enumerated() {
-            let time = WorldTime(nanoseconds: step.atMilliseconds * Nanoseconds.millisecond)
-            cluster.events.schedule(.step(index), at: time)
-        }
+        nemesis.scheduleFoundingFaults(&cluster)
+        scheduleSteps(where: \.isPartOfSetUp)
         cluster.events.schedule(.sweep, at: cluster.now.advanced(by: Self.sweepInterval))
         if plan.checksSlowService {
             perform(SlowService(self))
@@ -159,7 +153,8 @@ public struct Simulation: Sendable {
     private mutating func correspond() {
         isHeld = true
         awaitUsers()
-        checked = perform(Correspondents(self, plan: plan, chance: Chance(seed: seed))).checked
+        let users = perform(Correspondents(self, plan: plan, chance: Chance(seed: seed)))
+        cluster.tally.add(users.tally)
         isHeld = false
     }
 
@@ -168,9 +163,11 @@ public struct Simulation: Sendable {
         awaitUsers()
         let chance: Chance = Chance(seed: seed)
         if plan.hasOpposites {
-            checked = [.undoneCommands: perform(Opposites(self, chance: chance)).undoneCount]
+            let count: Int = perform(Opposites(self, chance: chance)).undoneCount
+            cluster.tally.count(.undoneCommands, count)
         } else {
-            checked = [.convergedLists: perform(SyncingDevice(self, chance: chance)).convergedCount]
+            let count: Int = perform(SyncingDevice(self, chance: chance)).convergedCount
+            cluster.tally.count(.convergedLists, count)
         }
         isHeld = false
     }
@@ -232,7 +229,6 @@ public struct Simulation: Sendable {
             if nemesis.injectFault(&cluster) == .logInWithoutQuorum {
                 workload.logInAgain(&cluster)
             }
-            scheduleNemesis()
         case .step(let index): takeStep(index)
         case .faultEnds(let index): nemesis.endFault(index, &cluster)
         case .badDayEnds: nemesis.endBadDay(&cluster)
@@ -253,18 +249,18 @@ public struct Simulation: Sendable {
         cluster.events.schedule(.step(index), at: cluster.now.advanced(by: Self.sweepInterval))
     }
 
-    private mutating func scheduleNemesis() {
-        guard let time = nemesis.nextTime(after: cluster.now) else { return }
-        cluster.events.schedule(.nemesis, at: time)
+    /// Their times count from now.
+    private mutating func scheduleSteps(where isWanted: (PlanStep) -> Bool) {
+        for (index, step) in plan.steps.enumerated() where isWanted(step) {
+            let delay: Int64 = step.atMilliseconds * Nanoseconds.millisecond
+            cluster.events.schedule(.step(index), at: cluster.now.advanced(by: delay))
+        }
     }
 
     // MARK: Phases
 
     private mutating func sweep() {
         sweeps += 1
-        if plan.hasWideRanges, !plan.checksSlowService, phase == .faults {
-            cluster.beginSpellByChance()
-        }
         cluster.applySpells()
         if sweeps % 4 == 0 { checkInvariants() }
         if sweeps % 4 == 0, !cluster.isRestored {
@@ -281,8 +277,7 @@ public struct Simulation: Sendable {
             cluster.hook.record.since = cluster.now
         }
         if plan.isLive, cluster.hasExpiredLogIns { workload.history.away?.since = cluster.now }
-        // The workload's users must have the first ids.
-        if !stage.hasBegun, cluster.hook.record.since != nil, workload.hasAllUsers {
+        if !stage.hasBegun, cluster.hook.record.since != nil, cluster.planClock.began != nil {
             stage.begin(&cluster)
         }
         if phase == .faults { growth.work(&cluster) } else { growth.finish(&cluster) }
@@ -294,11 +289,7 @@ public struct Simulation: Sendable {
     private mutating func advancePhase() {
         let passed = cluster.now.nanoseconds - phaseBegan.nanoseconds
         switch phase {
-        case .faults:
-            guard passed >= plan.faultSeconds * Nanoseconds.second else { return }
-            guard plan.checksSlowService else { return endFaults() }
-            let text = "the checks of \(cluster.slow.spells) took more than faultSeconds:"
-            cluster.violations.append(Violation("MajorityServes", text + cluster.unfinished))
+        case .faults: advanceFaults()
         case .healing:
             guard isQuiet, workload.hasCaughtUp, !cluster.hasStall else {
                 return checkTimeLimit(passed, "to complete all operations")
@@ -354,13 +345,55 @@ public struct Simulation: Sendable {
         }
     }
 
+    private mutating func advanceFaults() {
+        let signs: PlanClock.Signs = PlanClock.Signs(
+            isReady: workload.hasAllUsers && !cluster.forbidsFaults,
+            lastFault: nemesis.lastRandomFault,
+            lastServedSend: workload.history.sends.last { $0.acceptedAt != nil }?.invoked)
+        switch cluster.planClock.advance(to: cluster.now, signs) {
+        case .endFoundingFaults:
+            cluster.endSpells()
+            nemesis.heal(nodesCount: plan.nodes - plan.lateNodes, &cluster)
+        case .beginBurst(let burst):
+            if burst.lowerBound == 0 { beginPlan() }
+            nemesis.scheduleFaults(in: burst, &cluster)
+        case .endFaults where plan.checksSlowService:
+            let text = "the checks of \(cluster.slow.spells) took more than faultSeconds:"
+            cluster.violations.append(Violation("MajorityServes", text + cluster.unfinished))
+        case .endFaults: endFaults()
+        case nil: break
+        }
+        if plan.hasWideRanges, !plan.checksSlowService { cluster.beginSpellByChance() }
+        // `SlowService` may found the cluster during its spell, and has its own time limits.
+        if let since = cluster.planClock.awaitsLogInsSince, !plan.checksSlowService {
+            checkTimeLimit(cluster.now.nanoseconds - since.nanoseconds, "to log all clients in")
+        }
+    }
+
+    private mutating func beginPlan() {
+        cluster.note("the plan's clock starts")
+        scheduleSteps { !$0.isPartOfSetUp }
+        if plan.lateNodes > 0, !plan.joinsFromSeeds { cluster.growLater() }
+    }
+
     mutating func endFaults() {
+        cluster.planClock.end(at: cluster.now)
+        cluster.tally.count(.acknowledgedMessages, acknowledgedCount)
         features.install(&cluster, isLastChance: true)
         cluster.endSpells()
-        nemesis.heal(&cluster)
+        cluster.receivers.isReliable = true
+        nemesis.heal(nodesCount: plan.nodes, &cluster)
         workload.finishOperations()
         coordination.finishOperations(&cluster)
         enter(.healing)
+    }
+
+    /// The messages that were sent since the plan's first fault, and are acknowledged by now. In a
+    /// plan without faults they count from the start of its clock.
+    private var acknowledgedCount: Int {
+        guard let began = cluster.planClock.began else { return 0 }
+        let first: WorldTime = nemesis.faults.first { $0.at >= began }?.at ?? began
+        return workload.history.sends.count { $0.invoked >= first && $0.acceptedAt != nil }
     }
 
     private mutating func enter(_ phase: Phase) {
@@ -407,12 +440,13 @@ public struct Simulation: Sendable {
         workload.finishSessions()
         workload.history.hook = cluster.hook.record
         checkedHistory = workload.history
-        findings = HistoryChecker.check(workload.history, into: &violations)
+        var findings: [Finding] = HistoryChecker.check(workload.history, into: &violations)
         if let finding = stage.finding(calls: cluster.receivers.calls) {
             cluster.transcript.note(cluster.now, "\(finding.checker) saw \(finding.lookedAt)")
             findings.append(finding)
             violations += finding.violations + finding.doubts.map { Violation(finding.checker, $0) }
         }
+        for finding in findings { cluster.tally.count(finding.checker, finding.count) }
         cluster.violations += violations
     }
 
@@ -421,17 +455,18 @@ public struct Simulation: Sendable {
         if violations.isEmpty, phase != .done {
             violations.append(Violation("WorkCompletes", "no end after \(eventsCount) events"))
         }
-        let history = workload.history
         return SimulationResult(
             seed: seed, violations: violations, traceHash: cluster.transcript.hash,
-            simulated: cluster.now, eventsCount: eventsCount,
-            acceptedCount: history.sends.count { $0.acceptedAt != nil },
-            shownCount: history.showings.count, faultsCount: nemesis.count,
-            faults: nemesis.faults, findings: findings,
+            simulated: cluster.now, eventsCount: eventsCount, faults: nemesis.faults,
             electionsCount: electionsCount ?? cluster.raft.elections.electionsCount,
-            coordination: coordination.counts, growth: cluster.growth.cases,
-            checked: checked.merging(cluster.safety.counts, uniquingKeysWith: +),
-            tail: cluster.transcript.tail)
+            coordination: coordination.counts, tally: tally, tail: cluster.transcript.tail)
+    }
+}
+
+extension PlanStep {
+    /// Such a step gives a node other settings from its first start on.
+    fileprivate var isPartOfSetUp: Bool {
+        atMilliseconds == 0 && [.otherTimeouts, .otherSettings].contains(kind)
     }
 }
 
@@ -444,18 +479,10 @@ public struct SimulationResult: Sendable {
     /// Simulated duration.
     public let simulated: WorldTime
     public let eventsCount: Int
-    public let acceptedCount: Int
-    public let shownCount: Int
-    public let faultsCount: Int
-    let faults: [(at: WorldTime, step: PlanStep)]
-    /// Those of the clients' history; none if the run ended before it was checked.
-    let findings: [Finding]
+    public let faults: [(at: WorldTime, step: PlanStep)]
     public let electionsCount: Int
     public let coordination: CoordinationCounters
-    public let growth: [GrowthCase]
-    public let checked: [CheckedCase: Int]
+    public let tally: Tally
     /// The last lines of the transcript, if any were kept.
     public let tail: [String]
-
-    public var isGood: Bool { violations.isEmpty }
 }

@@ -101,6 +101,13 @@ public struct VirtualDisk: Sendable {
         return nil
     }
 
+    /// Whether such a file has a write that is not synced and spans several sectors.
+    func canTear(fileStartingWith prefix: String) -> Bool {
+        names.contains { name, number in
+            name.text.hasPrefix(prefix) && files[number]?.canTear == true
+        }
+    }
+
     /// Applies a power cut to everything that was not synced.
     public mutating func losePower(random: inout SeededRandom) {
         losePower(random.choice(of: PowerLossOutcome.drawn), random: &random)
@@ -122,7 +129,7 @@ public struct VirtualDisk: Sendable {
                 switch outcome {
                 case .everythingLost: false
                 case .everythingKept: true
-                case .mixed: random.chance(0.5)
+                case .mixed, .torn: random.chance(0.5)
                 }
             if isKept { Self.apply(pending, to: &survivors) }
         }

@@ -29,6 +29,10 @@ struct VirtualFile: Sendable {
         unsynchronized.reduce(durableBytes.count) { max($0, $1.offset + $1.bytes.count) }
     }
 
+    var canTear: Bool {
+        unsynchronized.contains { $0.offset % Self.sectorBytes + $0.bytes.count > Self.sectorBytes }
+    }
+
     /// What a process reads.
     var contents: Bytes {
         guard !unsynchronized.isEmpty || !failedWrites.isEmpty else { return Bytes(durableBytes) }
@@ -88,6 +92,7 @@ struct VirtualFile: Sendable {
             switch outcome {
             case .everythingLost: break
             case .everythingKept: Self.apply(write.bytes, at: write.offset, to: &durableBytes)
+            case .torn: tear(write, random: &random)
             case .mixed:
                 switch random.below(4) {
                 case 0: break
@@ -156,6 +161,8 @@ enum PowerLossOutcome: UInt8, CaseIterable, Sendable {
     case everythingLost
     case everythingKept
     case mixed
+    /// Each sector of each write is kept or lost.
+    case torn
 
     /// The choices to draw from. The mixture is twice as likely, since it has more variants.
     static let drawn: [PowerLossOutcome] = [.everythingLost, .everythingKept, .mixed, .mixed]

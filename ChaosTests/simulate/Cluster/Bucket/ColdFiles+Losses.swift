@@ -97,7 +97,7 @@ extension ColdFiles {
         original.cluster.bucket = cluster.bucket
         original.cluster.transcript = cluster.transcript
         original.cluster.violations = cluster.violations
-        original.cluster.safety.counts = cluster.safety.counts
+        original.cluster.tally = cluster.tally
         self = original
     }
 

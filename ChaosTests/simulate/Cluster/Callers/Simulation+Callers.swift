@@ -17,9 +17,7 @@ extension Simulation: CallerWorld {
         VirtualClock.wall(at: now).adding(milliseconds: cluster.wallOffsetMilliseconds)
     }
 
-    public var faultsEnded: WorldTime? {
-        phase == .faults ? nil : WorldTime(nanoseconds: plan.faultSeconds * Nanoseconds.second)
-    }
+    public var faultsEnded: WorldTime? { cluster.planClock.ended }
 
     public func isUp(_ node: Int) -> Bool { cluster.nodes[node].isUp }
 
@@ -63,7 +61,7 @@ extension Simulation: CallerWorld {
 }
 
 extension Simulation: CorrespondentsWorld {
-    public var faultsBegan: WorldTime? { .start }
+    public var faultsBegan: WorldTime? { cluster.planClock.began }
 
     public var isSettled: Bool {
         cluster.hasConverged && cluster.unfinishedChange == nil

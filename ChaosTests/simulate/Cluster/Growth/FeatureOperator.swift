@@ -13,11 +13,12 @@ struct FeatureOperator: Sendable {
     private static let orderInterval: Int64 = Nanoseconds.second
 
     private var random: SeededRandom
-    /// The nodes that still have the previous program, and when each gets the new one.
-    private var installations: [(node: Int, at: WorldTime)] = []
+    /// The nodes that still have the previous program, and when each gets the new one. Times are
+    /// nanoseconds of the plan's clock.
+    private var installations: [(node: Int, at: Int64)] = []
     private var isUpgrading: Bool
     /// Nil if no bucket is wanted, or when all groups have it.
-    private var bucketDueAt: WorldTime?
+    private var bucketDueAt: Int64?
     private var nextOrder: WorldTime = .start
 
     init(plan: FaultPlan, chance: Chance) {
@@ -26,9 +27,9 @@ struct FeatureOperator: Sendable {
         let span: Int64 = plan.faultSeconds * Nanoseconds.second
         let times: ClosedRange<Int64> = (span / 4)...(span * 3 / 4)
         for node in 0..<plan.nodes where isUpgrading {
-            installations.append((node, WorldTime(nanoseconds: random.within(times))))
+            installations.append((node, random.within(times)))
         }
-        if plan.addsBucket { bucketDueAt = WorldTime(nanoseconds: random.within(times)) }
+        if plan.addsBucket { bucketDueAt = random.within(times) }
     }
 
     /// What is left to do; nil if nothing is.
@@ -42,7 +43,7 @@ struct FeatureOperator: Sendable {
     /// - Parameter isLastChance: the faults are over, so no restart may wait any longer.
     mutating func install(_ cluster: inout SimulatedCluster, isLastChance: Bool = false) {
         for (node, time) in installations
-        where isLastChance || time <= cluster.now && !cluster.forbidsFaults {
+        where isLastChance || cluster.planHasReached(time) && !cluster.forbidsFaults {
             cluster.note("n\(node + 1) gets the new program")
             cluster.install(ClusterFormat.supported, on: node)
             installations.removeAll { $0.node == node }
@@ -55,7 +56,7 @@ struct FeatureOperator: Sendable {
         nextOrder = cluster.now.advanced(by: Self.orderInterval)
         let node: Int = random.choice(of: cluster.members)
         if isUpgrading, installations.isEmpty { finishUpgrade(at: node, &cluster) }
-        if let due = bucketDueAt, due <= cluster.now { turnOnBucket(at: node, &cluster) }
+        if let due = bucketDueAt, cluster.planHasReached(due) { turnOnBucket(at: node, &cluster) }
     }
 
     private mutating func finishUpgrade(at node: Int, _ cluster: inout SimulatedCluster) {

@@ -37,7 +37,6 @@ struct GrowthLedger: Sendable {
     var ends = SortedMap<ReplicaGroupID, GroupEnd>()
     /// Unanswered requests to replicas that had applied their end; only for lookups.
     var lateRequests: Set<RepliesAreUnambiguous.Request> = []
-    var cases: [GrowthCase] = []
     /// The nodes that `changeMembers` has tried to make learners. The cluster keeps such learners.
     var orderedLearners: [(group: ReplicaGroupID, node: NodeID)] = []
     /// Whether `setReplicas` has ordered so few replicas that each of them may be needed.

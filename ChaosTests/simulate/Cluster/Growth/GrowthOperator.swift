@@ -27,11 +27,13 @@ struct GrowthOperator: Sendable {
 
     /// The cluster may refuse an order for good, so the operator gives up after this time.
     private static let orderTimeout = 4 * Nanoseconds.second
-    /// Clients need this time to create accounts and chats.
-    private static let firstTaskMilliseconds: Int64 = 4_000
+    /// The first split of accounts is due so long after the start of the run at most.
+    private static let firstSplitDelayMaximum: Int64 = 4 * Nanoseconds.second
 
     private var random: SeededRandom
-    private var tasks: [(at: WorldTime, task: Task)] = []
+    /// Each is due at these nanoseconds of the plan's clock, or with nil at once.
+    private var tasks: [(at: Int64?, task: Task)] = []
+    private var firstSplitAt: WorldTime?
     private var orders: [(until: WorldTime, order: Order)] = []
     /// The removed nodes that have come back, with their old disks or empty ones.
     private var returned: [Int] = []
@@ -40,31 +42,35 @@ struct GrowthOperator: Sendable {
         random = chance.stream(.nemesis, member: 2)
         guard plan.grows else { return }
         let joiners = plan.joinsFromSeeds ? (0..<plan.nodes).suffix(plan.lateNodes) : 0..<0
-        let first = Self.firstTaskMilliseconds
-        let span = max(0, plan.faultSeconds * 1_000 - first)
+        // The last task needs a moment before the faults end.
+        let span: Int64 = (plan.faultSeconds - 1) * Nanoseconds.second
         for task in joiners.map(Task.join) + repeatElement(.split, count: plan.splits)
             + repeatElement(.changeNode, count: plan.nodeChanges)
             + repeatElement(.splitAccounts, count: max(0, plan.accountSplits - 1))
         {
             // Early joins leave time to use the new nodes.
             let last = if case .join = task { span / 2 } else { span }
-            let time = (first + random.within(0...last)) * Nanoseconds.millisecond
-            tasks.append((WorldTime(nanoseconds: time), task))
+            tasks.append((random.within(0...last), task))
         }
         // Most of the run has several membership groups. Some seeds split before anybody registers.
         guard plan.accountSplits > 0 else { return }
-        let early = random.within(0...first) * Nanoseconds.millisecond
-        tasks.insert((WorldTime(nanoseconds: early), .splitAccounts), at: 0)
+        firstSplitAt = WorldTime(nanoseconds: random.within(0...Self.firstSplitDelayMaximum))
     }
 
     // MARK: During the faults
 
     mutating func work(_ cluster: inout SimulatedCluster) {
         guard cluster.plan.grows else { return }
+        if let time = firstSplitAt, time <= cluster.now {
+            firstSplitAt = nil
+            tasks.insert((nil, .splitAccounts), at: 0)
+        }
 
         let isSplitDue = orders.contains { if case .split = $0.order { true } else { false } }
         let isBusy = isSplitDue || cluster.growth.isSplitting || cluster.growth.assignments.isEmpty
-        let due = tasks.firstIndex { $0.at <= cluster.now && !($0.task.isSplit && isBusy) }
+        let due = tasks.firstIndex {
+            $0.at.map(cluster.planHasReached) != false && !($0.task.isSplit && isBusy)
+        }
         if let due { begin(tasks.remove(at: due).task, &cluster) }
         for node in cluster.nodes.indices where cluster.nodes[node].status == .outside {
             let state = cluster.growth.state(of: node)
@@ -76,7 +82,7 @@ struct GrowthOperator: Sendable {
                 guard cluster.now < until else {
                     // Much of a run depends on this split, so it is ordered again.
                     if case .split(GroupNumbers.membership) = order {
-                        tasks.insert((cluster.now, .splitAccounts), at: 0)
+                        tasks.insert((nil, .splitAccounts), at: 0)
                     }
                     continue
                 }
@@ -84,7 +90,7 @@ struct GrowthOperator: Sendable {
                 send(order, &cluster)
                 continue
             }
-            if case .move = order { cluster.growth.cases.append(.moved) }
+            if case .move = order { cluster.count(.replicasMoved) }
         }
     }
 

@@ -98,7 +98,7 @@ extension SimulatedCluster {
 
     private mutating func strike(_ point: CrashPoint, _ victim: Int) {
         aim.armed.removeAll { $0 == point }
-        growth.cases.append(.crash(point))
+        count(point.counted)
         transcript.note(now, "n\(victim + 1) is hit at \(point)")
         if point == .newNodeForGood { return lose(victim) }
         if point == .noSpaceForSuccessors {

@@ -21,7 +21,7 @@ extension SimulatedCluster {
         guard !isRestored else { return }
         for end in ends(on: node) where growth.ends[end.parent.group] == nil {
             growth.ends[end.parent.group] = end
-            growth.cases.append(.ofSplit(of: end.parent.group))
+            count(.ofSplit(of: end.parent.group))
             for successor in end.successors { raft.begin(successor.group, after: end.index) }
         }
         checkSuccessors(on: node)
@@ -61,16 +61,16 @@ extension SimulatedCluster {
         for (id, state) in growth.roster where state != before[id] {
             switch state {
             case .active: if before[id] == nil, !plans[id.index].seeds.isEmpty { noteJoin(of: id) }
-            case .draining: growth.cases.append(.drained)
+            case .draining: count(.nodesDrained)
             case .leaving: break
             case .gone:
-                growth.cases.append(nodes[id.index].status == .outside ? .removedLost : .removed)
+                count(nodes[id.index].status == .outside ? .lostNodesRemoved : .nodesRemoved)
             }
         }
     }
 
     private mutating func noteJoin(of id: NodeID) {
-        growth.cases.append(.joined)
+        count(.nodesJoined)
         aim.joiner = id.index
     }
 
@@ -135,7 +135,7 @@ extension SimulatedCluster {
         if growth.state(of: node) != .gone {
             violations.append(Violation("GoneStaysOut", "n\(node + 1) is not gone: \(refusal)"))
         }
-        if nodes[node].startedGone { growth.cases.append(.oldDiskRefused) }
+        if nodes[node].startedGone { count(.oldDisksRefused) }
         nodes[node].refusal = refusal
         lose(node, by: .exit)
     }
@@ -181,5 +181,15 @@ extension SimulatedCluster {
         }
         return stray.map { "n\(node + 1) keeps \($0)" }
             ?? groupsWithNotes(on: node).first.map { "notes of \($0) wait on n\(node + 1)" }
+    }
+}
+
+extension CheckedCase {
+    fileprivate static func ofSplit(of group: ReplicaGroupID) -> CheckedCase {
+        let isRepeated: Bool = GroupNumbers.isSuccessor(group)
+        guard GroupNumbers.storesMessages(group) else {
+            return isRepeated ? .repeatedAccountSplits : .accountSplits
+        }
+        return isRepeated ? .repeatedMessageSplits : .messageSplits
     }
 }

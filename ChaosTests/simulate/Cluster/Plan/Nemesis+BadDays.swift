@@ -41,7 +41,7 @@ extension Nemesis {
     mutating func beginBadDay(_ kind: NemesisKind, on node: Int, _ cluster: inout SimulatedCluster)
     {
         let day = BadDay(kind: kind, node: node, began: cluster.now)
-        guard day.ends < endsAt, cluster.badDay == nil, cluster.isSound,
+        guard day.ends < cluster.earliestEndOfFaults, cluster.badDay == nil, cluster.isSound,
             cluster.aim.fullUntil.isEmpty
         else { return }
         cluster.badDay = day

@@ -12,6 +12,7 @@ struct LagLedger: Sendable {
 extension Nemesis {
     /// One link lags at a time. It has caught up when the faults end.
     mutating func lagLink(_ node: Int, to other: Int? = nil, _ cluster: inout SimulatedCluster) {
+        let endsAt: WorldTime = cluster.earliestEndOfFaults
         guard cluster.nodes.count > 1, cluster.lag.lagsUntil <= cluster.now, cluster.now < endsAt
         else { return }
         let (near, far): (Int, Int) = other.map { (node, $0) } ?? drawLaggingLink(node, cluster)

@@ -148,7 +148,7 @@ extension Nemesis {
             switch $0 {
             case .voter: kind == .killVoter
             case .newLeader: kind == .isolateNextLeader
-            case .snapshotRecord: false
+            case .snapshotRecord, .logWrite: false
             }
         }
     }

@@ -32,7 +32,9 @@ struct Nemesis: Sendable {
 
     let kinds: [NemesisKind]
     private let meanInterval: Int64
-    let endsAt: WorldTime
+    /// When the next random fault is due, by the plan's clock. The first one comes at once.
+    private var nextNanoseconds: Int64 = 0
+    private(set) var lastRandomFault: WorldTime?
     var random: SeededRandom
     private var activeFaults: [ActiveFault] = []
     /// The offset that all wall clocks share.
@@ -52,7 +54,6 @@ struct Nemesis: Sendable {
         ownSettings = OwnSettings(plan: plan)
         wrongClockNode = plan.wrongClockMinutes > 0 ? 0 : nil
         meanInterval = plan.faultIntervalMilliseconds * Nanoseconds.millisecond
-        endsAt = WorldTime.start.advanced(by: plan.faultSeconds * Nanoseconds.second)
         var kinds = plan.nemeses ?? (plan.steps.isEmpty ? NemesisKind.ordinary : [])
         kinds.removeAll(where: NemesisKind.endings.contains)
         if plan.isSwarm, kinds.count > 1 {
@@ -61,11 +62,22 @@ struct Nemesis: Sendable {
         self.kinds = kinds
     }
 
-    /// When the next fault is due; nil after the last one.
-    mutating func nextTime(after now: WorldTime) -> WorldTime? {
-        guard !kinds.isEmpty else { return nil }
-        let time = now.advanced(by: 1 + random.delay(around: meanInterval))
-        return time < endsAt ? time : nil
+    /// In one seed of four, random faults also strike while the cluster is founded.
+    mutating func scheduleFoundingFaults(_ cluster: inout SimulatedCluster) {
+        guard !kinds.isEmpty, random.chance(0.25) else { return }
+        cluster.planClock.allowFoundingFaults()
+        nextNanoseconds = random.within(1...Nanoseconds.second)
+        scheduleFaults(in: 0..<PlanClock.foundingFaultsLength, &cluster)
+        nextNanoseconds = 0
+    }
+
+    /// - Parameter burst: nanoseconds of the plan's clock, which begin now.
+    mutating func scheduleFaults(in burst: Range<Int64>, _ cluster: inout SimulatedCluster) {
+        while !kinds.isEmpty, nextNanoseconds < burst.upperBound {
+            let time: WorldTime = cluster.now.advanced(by: nextNanoseconds - burst.lowerBound)
+            cluster.events.schedule(.nemesis, at: time)
+            nextNanoseconds += 1 + random.delay(around: meanInterval)
+        }
     }
 
     /// Returns the kind of the fault; nil if none may begin now.
@@ -74,6 +86,8 @@ struct Nemesis: Sendable {
         let kind = random.choice(of: kinds)
         count += 1
         faults.append((cluster.now, PlanStep(kind, atMilliseconds: 0)))
+        lastRandomFault = cluster.now
+        if cluster.planClock.began == nil { cluster.count(.faultsInFounding) }
         cluster.raft.electionRate.faultBegan(at: cluster.now)
         cluster.transcript.note(cluster.now, "nemesis: \(kind.rawValue)")
         cluster.transcript.mix(0x4E4D, UInt64(kinds.firstIndex(of: kind) ?? 0))
@@ -90,6 +104,8 @@ struct Nemesis: Sendable {
         case .killLeader: cluster.end(someLeader(cluster) ?? node, by: .kill)
         case .killSeveral: killSeveral(&cluster)
         case .killAll: for victim in cluster.nodes.indices { cluster.end(victim, by: .kill) }
+        // A cut at a random moment seldom meets a write.
+        case .powerOffOne where random.chance(0.5): cluster.triggeredFaults.append(.logWrite)
         case .powerOffOne: cluster.end(node, by: .powerLoss)
         case .powerOffAll:
             for victim in cluster.nodes.indices { cluster.end(victim, by: .powerLoss) }
@@ -211,14 +227,13 @@ struct Nemesis: Sendable {
         }
     }
 
-    /// Ends all faults and starts every stopped node that may run.
-    mutating func heal(_ cluster: inout SimulatedCluster) {
+    /// Ends all faults, and starts the stopped ones among the first `nodesCount` nodes.
+    mutating func heal(nodesCount: Int, _ cluster: inout SimulatedCluster) {
         cluster.transcript.note(cluster.now, "all faults end")
         clearLinks(&cluster)
         cluster.badDay = nil
         cluster.triggeredFaults = []
         for node in nodesLosingReplies { resetConnections(of: node, &cluster) }
-        cluster.receivers.isReliable = true
         for node in cluster.nodes.indices {
             cluster.nodes[node].awayUntil = cluster.now
             cluster.nodes[node].killAfterDirectives = nil
@@ -232,7 +247,9 @@ struct Nemesis: Sendable {
                 cluster.nodes[node].lanes[lane].stalledUntil = cluster.now
             }
             cluster.resume(node)
-            if cluster.nodes[node].status == .down { cluster.scheduleStart(node, after: 1) }
+            if node < nodesCount, cluster.nodes[node].status == .down {
+                cluster.scheduleStart(node, after: 1)
+            }
         }
     }
 
@@ -272,7 +289,8 @@ struct Nemesis: Sendable {
         cluster.end(node, by: random.chance(0.5) ? .kill : .powerLoss)
         cluster.nodes[node].killAfterDirectives = random.below(8)
         guard let stepLength else { return }
-        cluster.nodes[node].startsFailUntil = min(endsAt, cluster.now.advanced(by: stepLength))
+        cluster.nodes[node].startsFailUntil = min(
+            cluster.earliestEndOfFaults, cluster.now.advanced(by: stepLength))
     }
 
     private mutating func pause(_ node: Int, _ cluster: inout SimulatedCluster) {

@@ -43,8 +43,11 @@ struct Revokers: Caller {
     var random: SeededRandom
     private var records: [RevocationRecord] = []
     private var scriptsCount: Int = 0
+    /// Whether a lagging link is the only fault of the run.
+    private let onlyLags: Bool
+
     /// From then on, the run has no fault other than a lagging link.
-    private let calmFrom: WorldTime
+    private var calmFrom: WorldTime { onlyLags ? .start : world.cluster.earliestEndOfFaults }
 
     init(_ world: consuming Simulation) {
         random = Chance(seed: world.seed).stream(.nemesis, member: 24)
@@ -52,8 +55,7 @@ struct Revokers: Caller {
         let plan: FaultPlan = world.plan
         let isDisturbed: Bool =
             plan.grows || plan.lateNodes > 0 || plan.hasWideRanges || plan.hasRollingUpgrade
-        calmFrom =
-            !isDisturbed && kinds.allSatisfy { $0 == .laggingLink } ? .start : world.nemesis.endsAt
+        onlyLags = !isDisturbed && kinds.allSatisfy { $0 == .laggingLink }
         self.world = world
     }
 
@@ -151,7 +153,7 @@ struct Revokers: Caller {
         let response: HTTPResponse? = call.connection.flatMap {
             cluster.directCalls.removeValue(forKey: $0)?.response
         }
-        let isSound: Bool = calmFrom == .start && !cluster.lag.touchedNodes.contains(call.node)
+        let isSound: Bool = onlyLags && !cluster.lag.touchedNodes.contains(call.node)
         let exchange: RevocationRecord.Exchange = RevocationRecord.Exchange(
             node: call.node, times: call.began...world.now, status: response?.status,
             mustBeServed: call.needsNoOtherNode && isSound)

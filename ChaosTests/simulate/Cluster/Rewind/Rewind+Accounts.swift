@@ -94,7 +94,7 @@ extension Rewind {
         if let revoked, let node = cluster.nodes.indices.first(where: { !victims.contains($0) }) {
             try checkRefusal(of: revoked, afterRestartOf: node)
         }
-        cluster.growth.cases.append(.accountsAway)
+        cluster.count(.accountsAway)
         try startAll()
     }
 

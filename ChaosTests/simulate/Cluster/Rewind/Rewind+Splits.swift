@@ -44,7 +44,7 @@ extension Rewind {
         guard cluster.growth.assignments[parent] == nil else {
             throw Violation("WorkCompletes", "\(parent) is not retired:" + cluster.unfinished)
         }
-        cluster.growth.cases.append(.planLost)
+        cluster.count(.splitsForgotten)
         for chat in chats { try write(to: chat) }
         for message in messages where !(try isThere(message)) {
             throw Violation("AcceptedIsNeverLost", "\(message.seq) of \(message.chat) is missing")

@@ -63,6 +63,6 @@ struct DeadNode: Caller {
                 nodes.compactMap { $0.process.first?.connectedUsersBytes }.max()
             ),
         ]
-        for (name, count) in counts { cluster.safety.counts[name] = count }
+        for (name, count) in counts { cluster.tally.count(name, count ?? 0) }
     }
 }

@@ -14,8 +14,6 @@ struct SafetyLedger: Sendable {
     var ledAt = SortedMap<ReplicaGroupID, WorldTime>()
     /// The replicas whose logs were set aside.
     var leftReplicas = SortedMap<ReplicaGroupID, [RaftMember]>()
-    /// Only for lookups.
-    var counts: [CheckedCase: Int] = [:]
 }
 
 /// Checks during the run.
@@ -27,8 +25,6 @@ struct SafetyLedger: Sendable {
 /// - *LivesStayApart*: no node sends anything over a link to a node of another cluster.
 extension SimulatedCluster {
     private static let outageMaximum = 10 * Nanoseconds.second
-
-    mutating func count(_ reached: CheckedCase) { safety.counts[reached, default: 0] += 1 }
 
     /// Asks for the status once a second. A large cluster is asked less often, since the cost grows
     /// with the square of its size.

@@ -12,7 +12,8 @@ extension Nemesis {
     /// The nodes of one step share one fault.
     mutating func slowDiskReads(on node: Int, _ cluster: inout SimulatedCluster) {
         let usual: Int64 = random.within(30...40 as ClosedRange<Int64>) * Nanoseconds.second
-        let end: WorldTime = min(cluster.now.advanced(by: stepLength ?? usual), endsAt)
+        let end: WorldTime = min(
+            cluster.now.advanced(by: stepLength ?? usual), cluster.earliestEndOfFaults)
         let last: FaultLog.Fault? = cluster.slowReadLog.faults.last
         if last?.began != cluster.now || last?.ended != end {
             var drawn: PlanStep = step ?? PlanStep(.slowDiskReads, atMilliseconds: 0)
@@ -74,7 +75,7 @@ extension SimulatedCluster {
         let record: RunRecord = RunRecord(plan: plan, history: history, log: slowReadLog)
         guard let finding = SlowReadsAreAvoided.finding(in: record) else { return }
         violations += finding.violations
-        if finding.isExercised { safety.counts[.slowDisksAvoided] = 1 }
+        if finding.isExercised { count(.slowDisksAvoided) }
     }
 }
 

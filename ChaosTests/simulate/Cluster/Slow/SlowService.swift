@@ -21,8 +21,7 @@ struct SlowService: Caller {
     /// For two elections in a row, that of the coordination group and that of the others.
     private static let outageSecondsMaximum: Int64 = 45
     private static let settlingSeconds: Int64 = 30
-    /// In one failover, as an average over the groups. Sound runs have up to two, and those that
-    /// show `peaksAreForgotten` have four.
+    /// In one failover, as an average over the groups. Sound runs have up to two.
     private static let electionsPerGroupMaximum = 3
 
     var world: Simulation
@@ -37,17 +36,10 @@ struct SlowService: Caller {
     private(set) var onset: WorldTime?
 
     init(_ world: consuming Simulation) {
-        (spell, random) = Self.drawSpell(seed: world.seed, plan: world.plan)
+        var random: SeededRandom = Chance(seed: world.seed).stream(.nemesis, member: 41)
+        spell = world.plan.hasWideRanges ? SlowSpell(plan: world.plan, &random) : nil
+        self.random = random
         self.world = world
-    }
-
-    /// The spell of a run, and the generator for the run's further choices.
-    static func drawSpell(
-        seed: UInt64, plan: FaultPlan
-    ) -> (spell: SlowSpell?, random: SeededRandom) {
-        var random = Chance(seed: seed).stream(.nemesis, member: 41)
-        let spell = plan.hasWideRanges ? SlowSpell(nodesCount: plan.nodes, &random) : nil
-        return (spell, random)
     }
 
     var isTolerated: Bool { spell?.isTolerated ?? true }
@@ -110,7 +102,7 @@ struct SlowService: Caller {
             chats[cluster.plans[0].partitions.group(of: chat)] = chat
         }
         guard !isEarly, let spell else { return }
-        pass(seconds: 3)
+        while cluster.planClock.began == nil, step() {}
         cluster.begin(spell)
         onset = cluster.now
     }

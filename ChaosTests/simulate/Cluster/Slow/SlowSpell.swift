@@ -27,14 +27,15 @@ struct SlowSpell: Sendable, CustomStringConvertible {
     var began = WorldTime.start
     var ends: WorldTime?
 
-    init(nodesCount: Int, _ random: inout SeededRandom) {
-        quantity = random.choice(of: Self.quantities)
+    init(plan: FaultPlan, _ random: inout SeededRandom) {
+        let (nodesCount, planned): (Int, Int64) = (plan.nodes, plan.roundTripMilliseconds)
+        quantity = planned > 0 ? .roundTripMilliseconds : random.choice(of: Self.quantities)
         let drawn = quantity.draw(&random)
         // Few draws would come near the limit, where a time-out is most likely to be too short.
         let limit =
             quantity == .bytesPerSecond
             ? quantity.tolerated.lowerBound : quantity.tolerated.upperBound
-        value = random.chance(0.15) ? limit : drawn
+        value = planned > 0 ? planned : random.chance(0.15) ? limit : drawn
         let count = random.choice(of: [1, 1, nodesCount / 2 + 1, nodesCount, nodesCount])
         nodes = random.shuffled(Array(0..<nodesCount)).prefix(count).sorted()
         direction = random.choice(of: Direction.allCases)
@@ -151,10 +152,12 @@ extension SimulatedCluster {
         }
     }
 
-    /// Beside other faults: a spell at the start, and another one about every five seconds.
+    /// Beside other faults: a spell with the first ones, and another one about every five seconds.
     mutating func beginSpellByChance() {
-        guard now == .start || slow.random.chance(0.05) else { return }
-        var spell = SlowSpell(nodesCount: nodes.count, &slow.random)
+        guard planClock.allowsFaults,
+            now == .start || now == planClock.began || slow.random.chance(0.05)
+        else { return }
+        var spell = SlowSpell(plan: plan, &slow.random)
         let length = WideRange.faultMilliseconds.draw(&slow.random) * Nanoseconds.millisecond
         spell.ends = now.advanced(by: spell.rise + length)
         begin(spell)

@@ -40,6 +40,7 @@ extension CoordinationWorkload {
         case .confirming:
             cluster.count(.slowReads)
             endSlowRead(client)
+            trustLock(client, &cluster)
         }
         return true
     }
@@ -53,6 +54,8 @@ extension CoordinationWorkload {
         let rate: Int = clients[client].random.within(Self.bytesPerSecond)
         cluster.note("zkclient\(client + 1) reads \(rate) bytes a second")
         limitReading(of: client, to: rate, &cluster)
+        // It goes on reading old answers after its node has died, and so notices no silence.
+        locks.endTrust(of: client)
         let data: Bytes = Bytes([UInt8](repeating: 7, count: Self.largeBytes))
         send(
             .create(CreateRequest(path: Self.largeZnode, data: data, mode: .persistent)), client,

@@ -130,6 +130,13 @@ extension SimulatedCluster {
         if lane == .log, triggeredFaults.contains(.snapshotRecord), syncsSnapshotRecord(node) {
             return crashTwice(node)
         }
+        if lane == .log, let fault = triggeredFaults.firstIndex(of: .logWrite),
+            nodes[node].disk.canTear(fileStartingWith: "wal-")
+        {
+            triggeredFaults.remove(at: fault)
+            nodes[node].disk.losePower(.torn, random: &diskRandom)
+            return end(node, by: .powerLoss)
+        }
         if let failure = nodes[node].finishSync(index) {
             violations.append(
                 Violation("DiskIsUsedRightly", "n\(node + 1): \(failure.description)"))

@@ -165,8 +165,8 @@ extension SimulatedCluster {
 
     /// The configuration names more nodes. Those that run already read it one after the other, the
     /// new ones start at last and together.
-    mutating func growLater(_ allPlans: [NodePlan], firstCount: Int) {
-        nextPlans = allPlans
+    mutating func growLater() {
+        let firstCount: Int = plan.nodes - plan.lateNodes
         // The last restart must come before the end of the faults.
         let interval: Int64 = min(
             3 * Nanoseconds.second, plan.faultSeconds * Nanoseconds.second / Int64(firstCount + 2))

@@ -15,6 +15,8 @@ enum TriggeredFault: Hashable, Sendable {
     /// Kills the next node whose log names a new snapshot before that is durable, and cuts the
     /// power while the next process recovers.
     case snapshotRecord
+    /// Cuts the power of the next node that syncs several sectors of its log, and keeps only some.
+    case logWrite
 }
 
 /// Reads the votes, requests and replies in the nodes' messages.

@@ -22,6 +22,8 @@ public struct SimulatedCluster: Sendable {
     var network: VirtualNetwork
     var transcript: Transcript
     var violations: [Violation] = []
+    var tally: Tally = Tally()
+    var planClock: PlanClock
     /// Reused in every turn.
     private var directives: [NodeDirective] = []
     var deliveries: [Delivery] = []
@@ -93,6 +95,7 @@ public struct SimulatedCluster: Sendable {
     init(plans: [NodePlan], plan: FaultPlan, chance: Chance, detail: Transcript.Detail) {
         self.plans = plans
         self.plan = plan
+        planClock = PlanClock(faultSeconds: plan.faultSeconds)
         hasBrokenLink = plan.hasBrokenLink
         growth = GrowthLedger(founded: plans[0].groups)
         app = SimulatedApp(chance)
@@ -142,6 +145,15 @@ public struct SimulatedCluster: Sendable {
         guard hasBrokenLink else { return }
         network[from: .node(0), to: .node(1)].isBlocked = true
         network[from: .node(1), to: .node(0)].isBlocked = true
+    }
+
+    mutating func count(_ met: CheckedCase) { tally.count(met) }
+
+    /// A fault that must be over before the cluster heals may last until then.
+    var earliestEndOfFaults: WorldTime { planClock.earliestEnd(at: now) }
+
+    func planHasReached(_ nanoseconds: Int64) -> Bool {
+        planClock.ended != nil || planClock.elapsed(at: now).map { $0 >= nanoseconds } == true
     }
 
     // MARK: Events
@@ -387,6 +399,7 @@ public struct SimulatedCluster: Sendable {
             checkLeftLog(of: node)
         }
         overload.note(observation, of: NodeID(index: node), at: now)
+        if case .tornTailCut = observation { count(.tornLogs) }
         if case .fenced = observation { slow.fencedAt[node] = now }
         if case .peering(.lost) = observation { badDay?.lastLostLink = now }
         if case .raft(_, .diverged) = observation {
