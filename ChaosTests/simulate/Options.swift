@@ -6,7 +6,6 @@ struct Options {
     enum Mode {
         case run
         case table
-        case regressions
         case help
         case version
         case list
@@ -67,6 +66,8 @@ struct Options {
     var hasSeeds = false
     /// The folder for the history of the one seed.
     var into: String?
+    /// The file to which each search appends its counts.
+    var countsFile: String?
     /// Whether this process runs seeds for a supervisor.
     var isWorker = false
 
@@ -101,20 +102,22 @@ struct Options {
           --keep-going       continue after a failure
           --no-invariants    skip checkInvariants of state machines, history stores and tables, to
                              see what the other checkers make of a seed
-          --regressions      run every seed of ChaosTests/Regressions once; each has failed before
+          --counts FILE      append what the seeds have counted, as lines of a name and a number
+          --regressions      the same as all
           --plant FAULT      break a rule on purpose and print the seed that finds it
-          --planted-faults   do so for every planted fault and print a table; --seeds limits the
-                             search (default: 2,000 seeds for logs, 1,000 for clusters, and
-                             5,000 for a fault that needs a rare kind of slowness). Each regression
-                             must find the fault that it names. The rows also go to PlantedFaults.md
+          --planted-faults   do so for every planted fault and print a table. Its own checker must
+                             find each within 20 seeds of a cluster or 2,000 of a log; --seeds
+                             changes that
           --only NAME        with --planted-faults: only this fault; repeat it for several
-          --list             print the names of all plans, nemeses and planted faults
+          --list             print the names of all plans, nemeses, counts and planted faults
           --help             print this
           --version          print the version
 
         Planted faults need a build with ROOKERY_PLANTED_FAULTS=1 in its environment.
         Exit code: 0 if all seeds passed (with --plant: if the fault was found), 1 if not, 2 for a
-        wrong plan or command line.
+        wrong plan or command line, 3 if over a tenth of the seeds proved nothing. A seed proves
+        nothing if it misses a number of its plan's "expects", or acknowledges no message during the
+        faults.
 
         Examples: simulate power_cuts
                   simulate my.json5 --seeds 1..100
@@ -141,10 +144,11 @@ struct Options {
             case "--history": subject = .history
             case "--verbose": isVerbose = true
             case "--into": into = try Self.value(rest.popFirst(), argument)
+            case "--counts": countsFile = try Self.value(rest.popFirst(), argument)
             case "--once": isOnce = true
             case "--keep-going": keepsGoing = true
             case "--no-invariants": skipsInvariants = true
-            case "--regressions": mode = .regressions
+            case "--regressions": plans = ["all"]
             case "--plant":
                 let fault = try Self.fault(rest.popFirst(), argument)
                 planted = fault

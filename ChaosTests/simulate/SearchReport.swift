@@ -1,40 +1,34 @@
 import FaultTesting
 
-/// The faults and the checks of all seeds of a search, in the tables that `chaos` prints too.
+/// The faults and the counts of all seeds of a search, in tables like those of `chaos`.
 struct SearchReport {
     private var faults: [(nanoseconds: Int64, summary: String)] = []
     /// In the order in which the kinds first came.
     private var counts: [(kind: String, count: Int)] = []
-    /// The last finding of each checker, and the number of seeds that have exercised it.
-    private var checkers: [(finding: Finding, seedsCount: Int)] = []
+    private(set) var tally: Tally = Tally()
 
     /// What a worker prints for `take`.
     static func lines(of result: SeedReport, seed: UInt64) -> [String] {
         result.faults.map { "fault \(seed) \($1.kind) \($0.nanoseconds) \($1.summary)" }
-            + result.findings.map {
-                "finding \(seed) \($0.checker) \($0.isExercised ? 1 : 0) \($0.lookedAt)"
+            + Tally.names.filter { result.tally[$0] > 0 }.map {
+                "count \(seed) \($0) \(result.tally[$0])"
             }
     }
 
     /// - Returns: false if the line is none of `lines`.
     mutating func take(_ line: String) -> Bool {
         let words: [String] = line.split(separator: " ", maxSplits: 4).map(String.init)
-        guard words.count == 5, let number = Int64(words[3]) else { return false }
-        let (name, text): (String, String) = (words[2], words[4])
-        if words[0] == "fault" {
-            if faults.count <= ReportTable.singleFaultsMaximum { faults.append((number, text)) }
+        guard words.count >= 4, let number = Int64(words[3]) else { return false }
+        let name: String = words[2]
+        if words[0] == "fault", words.count == 5 {
+            if faults.count <= ReportTable.singleFaultsMaximum { faults.append((number, words[4])) }
             if let index = counts.firstIndex(where: { $0.kind == name }) {
                 counts[index].count += 1
             } else {
                 counts.append((name, 1))
             }
-        } else if words[0] == "finding" {
-            let finding: Finding = Finding(name, isExercised: number == 1, lookedAt: text)
-            if let index = checkers.firstIndex(where: { $0.finding.checker == name }) {
-                checkers[index] = (finding, checkers[index].seedsCount + Int(number))
-            } else {
-                checkers.append((finding, Int(number)))
-            }
+        } else if words[0] == "count" {
+            tally.count(name, Int(number))
         } else {
             return false
         }
@@ -44,26 +38,30 @@ struct SearchReport {
     /// Of failed seeds too.
     var faultsCount: Int { counts.reduce(0) { $0 + $1.count } }
 
-    /// The tables that have rows. A run of one log has neither.
+    /// The tables that have rows. A checker has a row if it has compared something or has failed.
     func tables(seedsCount: Int, violations: [Violation]) -> [ReportTable] {
-        let isSingle: Bool = seedsCount == 1
-        var findings: [Finding] = checkers.map { finding, count in
-            isSingle
-                ? finding
-                : Finding(finding.checker, isExercised: count > 0, lookedAt: count.counting("seed"))
+        var checkers: [String] = Tally.checkers.filter { tally[$0] > 0 }
+        for violation in violations where !checkers.contains(violation.checker) {
+            checkers.append(violation.checker)
         }
-        for violation in violations {
-            if !findings.contains(where: { $0.checker == violation.checker }) {
-                findings.append(Finding(violation.checker, isExercised: true, lookedAt: "the run"))
-            }
-            for index in findings.indices where findings[index].checker == violation.checker {
-                findings[index].violations.append(violation)
-            }
+        let findings: [Finding] = checkers.map { name in
+            Finding(
+                name, count: tally[name],
+                lookedAt: tally[name] > 0 ? tally[name].counting("case") : "the run",
+                violations.filter { $0.checker == name })
         }
-        let listsEach: Bool = isSingle && faults.count <= ReportTable.singleFaultsMaximum
+        let listsEach: Bool = seedsCount == 1 && faults.count <= ReportTable.singleFaultsMaximum
         return [listsEach ? singleFaults : faultsByKind, ReportTable(findings)].filter {
             !$0.rows.isEmpty
         }
+    }
+
+    /// The cases that the seeds have met, by the names that `expects` takes; nil without any.
+    var cases: String? {
+        let met: [String] = CheckedCase.allCases.filter { tally[$0] > 0 }.map {
+            "\($0.rawValue) \(tally[$0])"
+        }
+        return met.isEmpty ? nil : "Also counted: " + met.joined(separator: ", ")
     }
 
     private var singleFaults: ReportTable {

@@ -4,26 +4,22 @@ import FaultTesting
 struct SeedReport {
     let violations: [Violation]
     let traceHash: UInt64
-    /// Simulated nanoseconds, events, accepted writes, reads or displayed entries, faults,
-    /// elections and responses to ZooKeeper clients.
+    /// Simulated nanoseconds, events, acknowledged messages or writes, and faults.
     let numbers: String
     let tail: [String]
-    var growth: [GrowthCase] = []
-    var checked: [CheckedCase: Int] = [:]
     var faults: [(at: WorldTime, step: PlanStep)] = []
-    var findings: [Finding] = []
+    var tally: Tally = Tally()
+    /// The numbers that the plan expects, and that the run has not reached.
+    var misses: [String] = []
 
-    init(_ result: SimulationResult) {
-        growth = result.growth
-        checked = result.checked
-        (faults, findings) = (result.faults, result.allFindings)
+    init(_ result: SimulationResult, of plan: FaultPlan) {
+        (faults, tally, misses) = (result.faults, result.tally, plan.misses(in: result.tally))
         violations = result.violations
         traceHash = result.traceHash
         tail = result.tail
         numbers =
-            "\(result.simulated.nanoseconds) \(result.eventsCount) \(result.acceptedCount)"
-            + " \(result.shownCount) \(result.faultsCount) \(result.electionsCount)"
-            + " \(result.coordination.answersCount)"
+            "\(result.simulated.nanoseconds) \(result.eventsCount)"
+            + " \(result.tally[.acknowledgedMessages]) \(result.faults.count)"
     }
 
     init(_ result: RaftRunResult) {
@@ -32,7 +28,7 @@ struct SeedReport {
         tail = result.tail
         numbers =
             "\(result.simulated.nanoseconds) \(result.eventsCount) \(result.writesCount)"
-            + " \(result.readsCount) \(result.faultsCount) \(result.electionsCount) 0"
+            + " \(result.faultsCount)"
     }
 
     /// Log runs have no clock, so their time is 0.
@@ -40,8 +36,6 @@ struct SeedReport {
         violations = result.violations
         traceHash = result.traceHash
         tail = result.tail
-        numbers =
-            "0 \(result.stepsCount) \(result.writesCount) \(result.livesCount)"
-            + " \(result.faultsCount) 0 0"
+        numbers = "0 \(result.stepsCount) \(result.writesCount) \(result.faultsCount)"
     }
 }

@@ -1,5 +1,6 @@
 import FaultTesting
 import Glibc
+import Settings
 
 /// Distributes seeds over worker processes, one for each processor, and collects their reports.
 struct Supervisor {
@@ -8,16 +9,21 @@ struct Supervisor {
         let seed: UInt64
         var lines: [String]
 
-        /// The name of the checker, which is the text before the first colon, or a fixed text for a
-        /// failed invariant of the tested code.
-        var checker: String {
-            guard let line = lines.first else { return "" }
-            let name = line.split(separator: ":").first.map(String.init) ?? ""
-            return name.contains(" ") ? "an invariant in the code" : name
+        /// The checker of each violation, which is the text before the first colon, or a fixed text
+        /// for a failed invariant of the tested code.
+        var checkers: [String] {
+            lines.filter { !$0.hasPrefix(Supervisor.tailPrefix) }.map { line in
+                let name = line.split(separator: ":").first.map(String.init) ?? ""
+                return name.contains(" ") ? PlantedFault.invariant : name
+            }
         }
     }
 
-    static let processorsCount = UInt64(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
+    private static let tailPrefix: String = "  | "
+    /// So many seeds that prove nothing are named.
+    private static let namedMissesMaximum: Int = 5
+
+    private static let processorsCount = UInt64(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
 
     let options: Options
     private var workers: [WorkerProcess] = []
@@ -27,11 +33,9 @@ struct Supervisor {
     private var acceptedCount = 0
     private var faultsCount = 0
     private var eventsCount: Int64 = 0
-    /// How often the seeds that passed reached each case of growth, by its name; only for lookups.
-    private var reached: [String: Int] = [:]
-    /// The same for each `CheckedCase`.
-    private var checked: [String: Int] = [:]
-    private var tables: SearchReport = SearchReport()
+    /// The seeds that broke no rule, but missed a number that their plan expects.
+    private var misses: [(seed: UInt64, text: String)] = []
+    private(set) var tables: SearchReport = SearchReport()
     /// Those in the mixed plans that have passed.
     private var pairs: KeyPairs = KeyPairs()
     private let began: timespec
@@ -45,33 +49,31 @@ struct Supervisor {
         workersCount = 1 + min(Self.processorsCount - 1, furtherSeedsCount)
     }
 
-    /// - Returns: whether no seed failed.
-    mutating func run() throws(OptionsFailure) -> Bool {
-        try start()
-        while isRunning { try read(from: Self.awaitOutput(of: [self])) }
-        return findings.isEmpty
-    }
-
-    var isRunning: Bool { !workers.isEmpty }
-
-    mutating func start() throws(OptionsFailure) {
+    mutating func run() throws(OptionsFailure) -> Verdict.Outcome {
         for worker in 0..<workersCount {
             workers.append(
                 try WorkerProcess.start(
                     options, from: options.seeds.lowerBound + worker, stride: workersCount))
         }
+        while !workers.isEmpty { try read(from: awaitOutput()) }
+        return outcome
+    }
+
+    /// Some seeds of any plan are unlucky, so a search may have a tenth that prove nothing.
+    private var outcome: Verdict.Outcome {
+        !findings.isEmpty ? .violated : misses.count * 10 > seedsCount ? .provesNothing : .passed
     }
 
     /// Returns the descriptors of the workers that have written something or have ended.
-    static func awaitOutput(of supervisors: [Supervisor]) -> [Int32] {
-        var waits = supervisors.flatMap(\.workers).map {
+    private func awaitOutput() -> [Int32] {
+        var waits = workers.map {
             pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0)
         }
         poll(&waits, nfds_t(waits.count), -1)
         return waits.filter { $0.revents != 0 }.map(\.fd)
     }
 
-    mutating func read(from ready: [Int32]) throws(OptionsFailure) {
+    private mutating func read(from ready: [Int32]) throws(OptionsFailure) {
         for index in workers.indices.reversed() where ready.contains(workers[index].descriptor) {
             if let lines = workers[index].readLines() {
                 for line in lines { take(line, from: index) }
@@ -114,13 +116,9 @@ struct Supervisor {
             if options.subject == .mixed { pairs.add(MixedPlan.plan(seed: seed)) }
             workers[index].isSeedDone = true
             count(line.split(separator: " ").dropFirst(2).compactMap { Int64($0) })
-        case "reached": reached[String(words[words.count - 1]), default: 0] += 1
-        case "checked":
-            for pair in line.split(separator: " ").dropFirst(2).map({ $0.split(separator: "=") }) {
-                checked[String(pair[0]), default: 0] += Int(pair[1]) ?? 0
-            }
+        case "missed": misses.append((seed, String(words[words.count - 1])))
         case "bad": note(seed, words.count > 2 ? String(words[2]) : "")
-        case "tail": note(seed, "  | " + (words.count > 2 ? String(words[2]) : ""))
+        case "tail": note(seed, Self.tailPrefix + (words.count > 2 ? String(words[2]) : ""))
         case "end": workers[index].isSeedDone = true
         default: if !tables.take(line) { print(line) }
         }
@@ -135,12 +133,12 @@ struct Supervisor {
     }
 
     private mutating func count(_ numbers: [Int64]) {
-        guard numbers.count >= 5 else { return }
+        guard numbers.count >= 4 else { return }
         seedsCount += 1
         simulatedNanoseconds += numbers[0]
         eventsCount += numbers[1]
         acceptedCount += Int(numbers[2])
-        faultsCount += Int(numbers[4])
+        faultsCount += Int(numbers[3])
     }
 
     /// Handles the end of a worker, which has finished or trapped.
@@ -167,7 +165,7 @@ struct Supervisor {
     func report() {
         let all: Int = seedsCount + findings.count
         for table in tables.tables(seedsCount: all, violations: violations) { print(table.text) }
-        reportCoverage()
+        if let cases = tables.cases { print(cases + "\n") }
         for finding in findings {
             print("seed \(finding.seed) failed:")
             for line in finding.lines { print("  \(line)") }
@@ -176,7 +174,12 @@ struct Supervisor {
             }
             print("")
         }
-        if seedsCount > 1 { print(effort) }
+        if seedsCount > 1 {
+            for (seed, text) in misses.sorted(by: <).prefix(Self.namedMissesMaximum) {
+                print("Seed \(seed) proves nothing: it counted \(text).")
+            }
+            print(effort)
+        }
         if seedsCount > 1, options.subject == .mixed {
             print(
                 "Their plans contain \(pairs.count) of the \(pairs.completed.count) pairs of drawn"
@@ -198,43 +201,22 @@ struct Supervisor {
         let sentence: VerdictSentence = VerdictSentence(
             runs: all == 1 ? "a run" : "the runs of \(all.counting("seed"))",
             faultsCount: max(faultsCount, tables.faultsCount))
-        guard findings.isEmpty else { return sentence.failed(with: violations) }
-        let work: String = options.subject.hasCluster ? "acknowledged message" : "write"
-        return sentence.passed(with: acceptedCount.counting(work))
+        let share: String = "\(misses.count) of \(seedsCount) seeds proved nothing"
+        switch outcome {
+        case .violated: return sentence.failed(with: violations)
+        case .provesNothing where all == 1:
+            return "This run proves nothing: it counted \(misses[0].text)."
+        case .provesNothing: return "This search proves too little: \(share)."
+        case .passed where options.subject.hasCluster:
+            let work: String = acceptedCount.counting("acknowledged message")
+            return sentence.passed(with: work) + (all == 1 ? "" : " \(share).")
+        case .passed: return sentence.passed(with: acceptedCount.counting("write"))
+        }
     }
 
     /// The first one of each seed that failed.
     private var violations: [Violation] {
-        findings.map { Violation($0.checker, $0.lines.first ?? "") }
-    }
-
-    private func reportCoverage() {
-        // The counts show how much a search has covered, and say little about one seed.
-        guard seedsCount > 1 || options.isVerbose else { return }
-        var lines: [String] = []
-        if !reached.isEmpty {
-            let counts = GrowthCase.all.map { "\($0.name) \(reached[$0.name] ?? 0)" }
-            lines.append("Changes tested, and how often: " + counts.joined(separator: ", "))
-        }
-        let hasCorrespondents = CheckedCase.required.contains { checked[$0.rawValue] ?? 0 > 0 }
-        let hasBucket = checked[CheckedCase.bucketRequests.rawValue] ?? 0 > 0
-        let cases = CheckedCase.allCases.filter {
-            checked[$0.rawValue] ?? 0 > 0
-                || hasCorrespondents && CheckedCase.ofCorrespondents.contains($0)
-                || hasBucket && CheckedCase.ofBuckets.contains($0)
-        }.filter { !SimulationResult.casesInFindings.contains($0) }
-        if !cases.isEmpty {
-            let counts: [String] = cases.map { met in
-                let words: String =
-                    met == .shedMessages
-                    ? "messages refused under overload"
-                    : met.rawValue.map { $0.isUppercase ? " " + $0.lowercased() : "\($0)" }.joined()
-                return "\(words) \(checked[met.rawValue] ?? 0)"
-            }
-            lines.append("Also tested, and how often: " + counts.joined(separator: ", "))
-        }
-        guard !lines.isEmpty else { return }
-        print(lines.joined(separator: "\n") + "\n")
+        findings.map { Violation($0.checkers.first ?? "", $0.lines.first ?? "") }
     }
 
     private var effort: String {

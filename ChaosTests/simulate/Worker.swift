@@ -51,10 +51,8 @@ struct Worker {
             report("end \(seed)")
             return false
         }
-        for reached in result.growth { report("reached \(seed) \(reached.name)") }
-        if !result.checked.isEmpty {
-            let counts = CheckedCase.allCases.map { "\($0)=\(result.checked[$0] ?? 0)" }
-            report("checked \(seed) " + counts.joined(separator: " "))
+        if !result.misses.isEmpty {
+            report("missed \(seed) " + result.misses.joined(separator: ", "))
         }
         report("good \(seed) \(result.numbers) \(result.traceHash)")
         return true
@@ -96,7 +94,7 @@ struct Worker {
             let plan: FaultPlan = options.subject == .mixed ? MixedPlan.plan(seed: seed) : plan
             var simulation = Simulation(plan: plan, seed: seed, detail: detail)
             simulation.checksInvariants = options.checksInvariants
-            return SeedReport(simulation.run())
+            return SeedReport(simulation.run(), of: plan)
         }
     }
 

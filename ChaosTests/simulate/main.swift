@@ -25,11 +25,10 @@ enum Program {
         case .version: print("simulate \(Release.version)")
         case .list: try list()
         case .table: return try FaultTable(options).print()
-        case .regressions: return try regressions(options)
         case .run where options.isWorker:
             return Worker(options: options, plan: try PlanFiles.plan(options.plan)).run() ? 0 : 1
-        case .run where options.isSeries: return try searchEach(options)
-        case .run: return try search(options, isBrief: false)
+        case .run where options.isSeries: return try searchEach(options).rawValue
+        case .run: return try search(options, isBrief: false).rawValue
         }
         return 0
     }
@@ -41,24 +40,32 @@ enum Program {
             try PlanFiles.withLibrary { library throws(PlanFailure) in try library.introduction() })
         print("Without a plan, the simulator runs seed 1 of \"everything\":")
         fflush(nil)
-        return try search(Options([]), isBrief: true)
+        return try search(Options([]), isBrief: true).rawValue
     }
 
-    private static func searchEach(_ options: Options) throws(OptionsFailure) -> Int32 {
+    private static func searchEach(_ options: Options) throws(OptionsFailure) -> Verdict.Outcome {
         let names: [String] = options.plans == ["all"] ? try PlanFiles.names() : options.plans
         // A mistake in the last plan must not wait for the runs of the others.
         for name in names { _ = try PlanFiles.plan(name) }
-        var failed: [String] = []
+        var (failed, unproved): ([String], [String]) = ([], [])
         for name in names {
             var own: Options = options
             own.plan = name
-            if try search(own, isBrief: true) != 0 { failed.append(name) }
+            switch try search(own, isBrief: true) {
+            case .passed: break
+            case .violated: failed.append(name)
+            case .provesNothing: unproved.append(name)
+            }
             fflush(nil)
         }
-        let list: String = failed.isEmpty ? "" : ": " + failed.joined(separator: ", ")
-        let passedCount: Int = names.count - failed.count
-        print("\(passedCount.counting("plan")) passed, \(failed.count) failed\(list).")
-        return failed.isEmpty ? 0 : 1
+        let passedCount: Int = names.count - failed.count - unproved.count
+        var line: String = "\(passedCount.counting("plan")) passed, \(failed.count) failed"
+        if !failed.isEmpty { line += ": " + failed.joined(separator: ", ") }
+        if !unproved.isEmpty {
+            line += "; \(unproved.count) proved nothing: " + unproved.joined(separator: ", ")
+        }
+        print(line + ".")
+        return !failed.isEmpty ? .violated : unproved.isEmpty ? .passed : .provesNothing
     }
 
     /// Says what runs, since a search prints nothing until it ends.
@@ -76,54 +83,44 @@ enum Program {
     }
 
     /// - Parameter isBrief: whether a search that passes prints only its verdict.
-    private static func search(_ options: Options, isBrief: Bool) throws(OptionsFailure) -> Int32 {
+    private static func search(_ options: Options, isBrief: Bool) throws(OptionsFailure)
+        -> Verdict.Outcome
+    {
         let plan: FaultPlan =
             options.subject == .mixed
             ? MixedPlan.plan(seed: options.seeds.lowerBound) : try PlanFiles.plan(options.plan)
         if !isBrief { announce(plan, options) }
         if let folder = options.into { try HistoryFolder(path: folder).write(plan, options) }
         var supervisor = Supervisor(options)
-        let isGood = try supervisor.run()
-        if isBrief, isGood {
+        let outcome: Verdict.Outcome = try supervisor.run()
+        if let path = options.countsFile { try append(supervisor.tables.tally, to: path) }
+        if isBrief, outcome == .passed {
             print("\(plan.name): \(supervisor.sentence)")
         } else {
             if isBrief { announce(plan, options) }
             supervisor.report()
         }
-        guard let planted = options.planted else { return isGood ? 0 : 1 }
-        print("\(planted): \(isGood ? "not found" : "found")")
-        return isGood ? 1 : 0
+        guard let planted = options.planted else { return outcome }
+        print("\(planted): \(outcome == .violated ? "found" : "not found")")
+        return outcome == .violated ? .passed : .violated
+    }
+
+    private static func append(_ tally: Tally, to path: String) throws(OptionsFailure) {
+        let text: String = Tally.names.map { "\($0) \(tally[$0])\n" }.joined()
+        let descriptor: Int32 = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o666)
+        defer { if descriptor >= 0 { close(descriptor) } }
+        guard descriptor >= 0, write(descriptor, text, text.utf8.count) == text.utf8.count else {
+            throw OptionsFailure(
+                message: "cannot write \(path): \(String(cString: strerror(errno)))")
+        }
     }
 
     private static func list() throws(OptionsFailure) {
         print("\(FaultSuite.chaos.command) --list describes the plans and nemeses of both suites.")
         print("plans: " + (try PlanFiles.names()).joined(separator: " "))
         print("nemeses: " + NemesisKind.simulated.map(\.rawValue).joined(separator: " "))
+        print("counts: " + Tally.names.joined(separator: " "))
         print("planted faults: " + PlantedFault.allCases.map(\.rawValue).joined(separator: " "))
-    }
-
-    /// Runs one regression on each processor.
-    private static func regressions(_ options: Options) throws(OptionsFailure) -> Int32 {
-        var waiting = try PlanFiles.regressions()[...]
-        var running: [(file: String, supervisor: Supervisor)] = []
-        var isGood = true
-        while !waiting.isEmpty || !running.isEmpty {
-            while running.count < Supervisor.processorsCount, let next = waiting.popFirst() {
-                var supervisor = Supervisor(try next.run(with: options))
-                try supervisor.start()
-                running.append((next.file, supervisor))
-            }
-            let ready = Supervisor.awaitOutput(of: running.map(\.supervisor))
-            for index in running.indices { try running[index].supervisor.read(from: ready) }
-            for (file, supervisor) in running where !supervisor.isRunning {
-                let hasPassed = supervisor.findings.isEmpty
-                print("\(file): \(hasPassed ? "passes" : "fails again")")
-                if !hasPassed { supervisor.report() }
-                isGood = isGood && hasPassed
-            }
-            running.removeAll { !$0.supervisor.isRunning }
-        }
-        return isGood ? 0 : 1
     }
 }
 

@@ -98,9 +98,20 @@ class BothSuites(InOwnFolder):
     def test_the_simulator_sums_up_several_seeds_and_plans(self):
         plan = self.write("my.json5", SMALL | {"steps": [{"at": 4, "do": "pause"}]})
         output = self.say("simulate", plan, "--seeds", "1..2", "--once")
-        self.assertRegex(output, r"\npause +2\n(?s:.*)\nElectionSafety +ok +a term .* 2 seeds\n")
-        self.assertNotIn("notGreen", output)
+        self.assertRegex(output, r"\npause +2\n(?s:.*)\nElectionSafety +ok +a term .* \d+ cases\n")
+        self.assertIn("0 of 2 seeds proved nothing.", output)
         self.assertIn("2 plans passed, 0 failed.", self.say("simulate", plan, plan, "--once"))
+
+    def test_a_simulated_run_that_misses_what_its_plan_expects_proves_nothing(self):
+        steps = [{"at": 0, "do": "killAll", "seconds": 5}]
+        down = self.write("down.json5", SMALL | {"faultSeconds": 5, "steps": steps})
+        self.assertIn("acknowledgedMessages 0 of 1", self.say("simulate", down, "--once", status=3))
+        calm = self.write("my.json5", SMALL | {"nemeses": [], "expects": {"tornLogs": 2}})
+        output = self.say("simulate", calm, "--seeds", "1..2", "--once", status=3)
+        self.assertIn("Seed 2 proves nothing: it counted tornLogs 0 of 2.", output)
+        self.assertIn("2 of 2 seeds proved nothing", output)
+        output = self.say("simulate", down, calm, "--once", status=3)
+        self.assertIn("0 plans passed, 0 failed; 2 proved nothing", output)
 
     def test_a_step_without_keys_is_a_bad_day_in_the_simulator(self):
         steps = [{"at": 6, "do": "linksStick"}]

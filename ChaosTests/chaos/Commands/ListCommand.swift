@@ -31,6 +31,7 @@ enum ListCommand {
             ("steps", "faults at fixed times, such as { at: 5, do: \"pause\", on: 2, seconds: 3 }"),
             ("nemeses", "faults at random times; the ordinary ones in a plan without steps"),
             ("settings", "sections of a configuration file, with numbers"),
+            ("expects", "what a simulated run must count to prove anything; chaos ignores it"),
             (
                 "smallLimitsProbability: 0.5",
                 "the share of seeds with small history files, logs and queues"

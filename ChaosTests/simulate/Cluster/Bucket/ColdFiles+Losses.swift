@@ -120,6 +120,7 @@ extension ColdFiles {
             cluster.count(.prefixesOfOthers)
         }
         if isOwner { setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1) }
+        if random.chance(0.5) { try rewinding { $0.crashWhileStarting() } }
         try startAgain()
         try downloadAll()
         let wrong = cluster.currentParts.first { $0.bucket?.address != target }

@@ -1,5 +1,5 @@
 import Base
-import FaultTesting
+public import FaultTesting
 
 /// The clock by which the faults of a plan go.
 ///
@@ -13,18 +13,23 @@ import FaultTesting
 ///                               waiting, at most 5 s
 ///
 /// A wait ends one second after a newly sent message was acknowledged.
-struct PlanClock: Sendable {
+public struct PlanClock: Sendable {
     /// What the clock needs to know of the run.
-    struct Signs: Sendable {
+    public struct Signs: Sendable {
         /// All clients have logged in, and no script forbids faults.
         var isReady: Bool
         /// When the last random fault began.
         var lastFault: WorldTime?
         /// When the newest acknowledged message was sent.
         var lastServedSend: WorldTime?
+
+        public init(isReady: Bool, lastFault: WorldTime?, lastServedSend: WorldTime?) {
+            (self.isReady, self.lastFault) = (isReady, lastFault)
+            self.lastServedSend = lastServedSend
+        }
     }
 
-    enum Directive: Equatable, Sendable {
+    public enum Directive: Equatable, Sendable {
         case endFoundingFaults
         /// Random faults are due in these nanoseconds of the plan, which begin now.
         case beginBurst(Range<Int64>)
@@ -53,10 +58,10 @@ struct PlanClock: Sendable {
     /// When the first burst began.
     private(set) var began: WorldTime?
 
-    init(faultSeconds: Int64) { length = faultSeconds * Nanoseconds.second }
+    public init(faultSeconds: Int64) { length = faultSeconds * Nanoseconds.second }
 
     /// Call it at the start of the run.
-    mutating func allowFoundingFaults() { stage = .foundingWithFaults }
+    public mutating func allowFoundingFaults() { stage = .foundingWithFaults }
 
     /// Since when the run has waited for the log-ins without faults; nil if it does not wait.
     var awaitsLogInsSince: WorldTime? { if case .founding(let time) = stage { time } else { nil } }
@@ -88,7 +93,7 @@ struct PlanClock: Sendable {
     }
 
     /// Call it at regular intervals that divide a second.
-    mutating func advance(to now: WorldTime, _ signs: Signs) -> Directive? {
+    public mutating func advance(to now: WorldTime, _ signs: Signs) -> Directive? {
         switch stage {
         case .foundingWithFaults:
             guard now.nanoseconds >= Self.foundingFaultsLength else { return nil }
@@ -117,7 +122,7 @@ struct PlanClock: Sendable {
         }
     }
 
-    mutating func end(at now: WorldTime) {
+    public mutating func end(at now: WorldTime) {
         elapsedBefore = elapsed(at: now) ?? 0
         stage = .ended(at: now)
     }

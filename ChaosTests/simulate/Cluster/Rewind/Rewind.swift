@@ -99,7 +99,7 @@ struct Rewind: Caller {
     // MARK: The ways back
 
     private mutating func restore() throws(Violation) {
-        let monday = try backUp()
+        let (saved, monday) = (messages, try backUp())
         if cluster.plan.splits > 0, random.chance(0.5) { try splitAfter(monday) }
         try live(steps: 12)
         let (tuesday, lost) = (try backUp(), try remember())
@@ -107,9 +107,29 @@ struct Rewind: Caller {
         for node in cluster.nodes.indices {
             cluster.nodes[node].disk = try monday.disk(of: cluster.plans[node])
         }
+        if random.chance(0.7) { crashWhileStarting() }
         try startAll()
         try check(after: lost)
+        for message in saved where !(try isThere(message)) {
+            throw Violation("AcceptedIsNeverLost", "\(message.seq) of \(message.chat) is missing")
+        }
         try checkBackups(continuing: monday, not: tuesday)
+    }
+
+    /// The restored nodes start one after the other. Some are killed at one of their first writes,
+    /// and some lose power while the others elect leaders.
+    mutating func crashWhileStarting() {
+        for node in cluster.nodes.indices {
+            start(node, after: random.within(1...500 * Nanoseconds.millisecond))
+            if random.chance(0.5) { cluster.nodes[node].killAfterDirectives = random.below(30) }
+        }
+        for _ in 0..<4 {
+            pass(nanoseconds: random.within(1...Nanoseconds.second))
+            let node: Int = random.below(cluster.nodes.count)
+            if world.isUp(node) { cluster.count(.faultsInRestores) }
+            cluster.end(node, by: .powerLoss)
+        }
+        for node in cluster.nodes.indices { cluster.nodes[node].killAfterDirectives = nil }
     }
 
     private mutating func beginAnew() throws(Violation) {

@@ -7,6 +7,7 @@ import ClusterNode
 import FaultTesting
 import HistoryStorage
 import LogStorage
+import Raft
 import Replication
 import Settings
 
@@ -88,6 +89,9 @@ extension Rewind {
     /// Takes each group from its leader. One membership group is taken while nobody writes. Several
     /// are taken one after the other in the nodes' hold, while calls send notes between them.
     ///
+    /// In half of the backups a leader loses power, and with it its hold. Like `clusterctl`, this
+    /// then keeps the backup if its states fit together, and otherwise takes another one.
+    ///
     /// - Parameter isHeld: whether the caller has begun the hold, and will end it.
     mutating func backUp(isHeld: Bool = false) throws(Violation) -> SimulatedBackup {
         try settle()
@@ -98,34 +102,52 @@ extension Rewind {
             throw Violation("BackupsOpen", "a node routes by \(shares) and \(accounts)")
         }
         if isBusy, !isHeld { try askAll(.begin) }
+        let struck: ReplicaGroupID? =
+            !isHeld && random.chance(0.5) ? random.choice(of: layout.ids) : nil
         var captures = SortedMap<ReplicaGroupID, Capture>()
-        for id in layout.ids.filter(GroupNumbers.storesMessages) { captures[id] = try capture(id) }
-        for id in layout.ids.filter(GroupNumbers.storesAccounts) {
-            if isBusy, people.count >= 2 {
+        for id in layout.ids.filter(GroupNumbers.storesMessages)
+            + layout.ids.filter(GroupNumbers.storesAccounts)
+        {
+            if isBusy, GroupNumbers.storesAccounts(id), people.count >= 2 {
                 for _ in 0..<6 { send(friendlyRequest()) }
                 pass(nanoseconds: 100 * Nanoseconds.millisecond)
+            }
+            if id == struck, let leader = cluster.leaders(of: id).first?.node {
+                cluster.end(leader, by: .powerLoss)
+                cluster.count(.faultsInBackups)
             }
             captures[id] = try capture(id)
         }
         if isBusy, !isHeld {
-            try askAll(.end)
-            try settle()
+            // A node that has restarted knows no backup, and refuses its end.
+            if struck == nil { try askAll(.end) } else { _ = statuses(of: .end) }
         }
-        return try backup(of: layout, from: captures)
+        if struck != nil || isBusy && !isHeld { try settle() }
+        do throws(Violation) {
+            return try backup(of: layout, from: captures)
+        } catch {
+            guard struck != nil, error.checker == "BackupsFitTogether" else { throw error }
+            return try backUp()
+        }
     }
 
     mutating func askAll(_ step: BackupRequest.Step) throws(Violation) {
-        let request = Request(AdminRoutes.backup(BackupRequest(step, of: Self.backupNumber)))
-        let statuses = attempt(cluster.members.map { (request, $0) }).map { $0?.status ?? 0 }
+        let statuses: [Int] = statuses(of: step)
         guard statuses.contains(where: { $0 != 200 }) else { return }
         throw Violation("BackupsOpen", "the nodes answer \(step) with \(statuses)")
     }
 
-    /// The controller may be moving the group's leadership, or its last seal may have no run yet.
+    private mutating func statuses(of step: BackupRequest.Step) -> [Int] {
+        let request = Request(AdminRoutes.backup(BackupRequest(step, of: Self.backupNumber)))
+        return attempt(cluster.members.map { (request, $0) }).map { $0?.status ?? 0 }
+    }
+
+    /// The group may be electing a leader, or its last seal may have no run yet.
     private mutating func capture(_ id: ReplicaGroupID) throws(Violation) -> Capture {
-        for _ in 0..<20 {
+        for _ in 0..<200 {
             if let leader = cluster.nodes.first(where: { cluster.leads($0.index, id) }),
                 let process = leader.process.first, let captured = process.captured(id),
+                process.consensus(of: id).map({ $0.commitIndex == $0.lastIndex }) == true,
                 process.runs(of: id).map(\.name.last.number).max() ?? 0 >= captured.seal.number
             {
                 return Capture(
@@ -137,7 +159,7 @@ extension Rewind {
         throw Violation("BackupsOpen", "\(id) has no leader with a state")
     }
 
-    private func backup(
+    private mutating func backup(
         of layout: BackupGroups, from captures: SortedMap<ReplicaGroupID, Capture>
     ) throws(Violation) -> SimulatedBackup {
         var cut = CutCheck(of: layout)
@@ -156,6 +178,10 @@ extension Rewind {
             } catch {
                 throw Violation("BackupsOpen", "\(error)")
             }
+        }
+        cluster.tally.count("BackupsOpen")
+        if layout.ids.count(where: GroupNumbers.storesAccounts) > 1 {
+            cluster.tally.count("BackupsFitTogether")
         }
         guard cut.noteMismatches.isEmpty else {
             throw Violation("BackupsFitTogether", "notes passed the cut: \(cut.noteMismatches)")

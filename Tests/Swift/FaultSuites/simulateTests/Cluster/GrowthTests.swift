@@ -19,8 +19,8 @@ struct GrowthTests {
     func splits() {
         let result = Self.run { ($0.shards, $0.splits, $0.faultSeconds) = (1, 4, 25) }
         #expect(result.violations.isEmpty)
-        #expect(result.growth.count { $0 == .split } == 1)
-        #expect(result.growth.contains(.splitAgain))
+        #expect(result.tally[.messageSplits] == 1)
+        #expect(result.tally[.repeatedMessageSplits] > 0)
     }
 
     @Test(
@@ -31,7 +31,7 @@ struct GrowthTests {
             ($0.shards, $0.accountSplits, $0.acquaintances, $0.faultSeconds) = (1, 2, 4, 8)
         }
         #expect(result.violations.isEmpty, "\(result.violations)")
-        #expect(result.growth.count { $0 == .accountsSplit } == 1)
+        #expect(result.tally[.accountSplits] == 1)
     }
 
     @Test("a cluster serves without one of three zones", .needsOptimizer)
@@ -44,6 +44,6 @@ struct GrowthTests {
     func joins() {
         let result = Self.run { ($0.nodes, $0.lateNodes, $0.nodeChanges) = (5, 2, 1) }
         #expect(result.violations.isEmpty)
-        #expect(result.growth.count { $0 == .joined } == 2)
+        #expect(result.tally[.nodesJoined] == 2)
     }
 }

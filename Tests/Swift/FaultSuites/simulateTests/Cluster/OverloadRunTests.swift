@@ -22,8 +22,8 @@ struct OverloadRunTests {
     func shedding() {
         let result = Self.run { _ in }
         #expect(result.violations.isEmpty)
-        #expect(result.checked[.shedMessages] ?? 0 > 100)
-        #expect(result.checked[.overloadsSurvived] == 1)
+        #expect(result.tally[.shedMessages] > 100)
+        #expect(result.tally[.overloadsSurvived] == 1)
     }
 
     @Test("a run fails if its overload cannot begin", .needsOptimizer)

@@ -10,8 +10,7 @@ struct SimulationTests {
         _ seed: UInt64, _ change: (inout FaultPlan) -> Void = { _ in }
     ) -> SimulationResult {
         var plan = FaultPlan(name: "test")
-        // Clients need time after the groups' bootstrap to create accounts and chats.
-        plan.faultSeconds = 12
+        plan.faultSeconds = 8
         plan.clients = 3
         change(&plan)
         var simulation = Simulation(plan: plan, seed: seed)
@@ -31,11 +30,36 @@ struct SimulationTests {
         "no rule is violated with all faults", .needsOptimizer,
         arguments: 1...6 as ClosedRange<UInt64>)
     func faults(seed: UInt64) {
-        // Faults can keep a cluster from starting for many seconds.
-        let result = Self.run(seed) { $0.faultSeconds = 24 }
+        let result = Self.run(seed)
         #expect(result.violations.isEmpty)
-        #expect(result.faultsCount > 0)
-        #expect(result.acceptedCount > 0)
+        #expect(!result.faults.isEmpty)
+        #expect(result.tally[.acknowledgedMessages] > 0)
+    }
+
+    @Test("a run whose nodes are down throughout proves nothing", .needsOptimizer)
+    func allDown() {
+        var step = PlanStep(.killAll, atMilliseconds: 0)
+        step.milliseconds = 8_000
+        let result = Self.run(1) { $0.steps = [step] }
+        #expect(result.violations.isEmpty)
+        #expect(result.tally["AcceptedIsNeverLost"] > 0)
+        #expect(FaultPlan(name: "test").misses(in: result.tally) == ["acknowledgedMessages 0 of 1"])
+    }
+
+    @Test(
+        "a client that reads slowly does not trust its lock", .needsOptimizer,
+        arguments: 1...6 as ClosedRange<UInt64>)
+    func slowLockHolder(seed: UInt64) throws {
+        let text = """
+            { faultSeconds: 6, shards: 1, clients: 2, coordinationClients: 2, idleLocks: true,
+              operationIntervalMilliseconds: 300, smallLimitsProbability: 0,
+              steps: [{ at: 0, do: "slowReader" }, { at: 0, do: "slowReader" },
+                      { at: 1, do: "killAll", seconds: 0 }] }
+            """
+        let plan = try FaultPlan(name: "test", Array(text.utf8), file: "test.json5")
+        let result = Self.run(seed) { $0 = plan }
+        #expect(result.violations.isEmpty)
+        #expect(result.tally["LocksHaveOneHolder"] > 0)
     }
 
     @Test("without faults each group elects one leader", .needsOptimizer)
@@ -43,7 +67,7 @@ struct SimulationTests {
         let result = Self.run(1) { $0.nemeses = [] }
         #expect(result.violations.isEmpty)
         #expect(result.electionsCount == 4)
-        #expect(result.shownCount > result.acceptedCount)
+        #expect(result.tally["PushesAreWhole"] > result.tally[.acknowledgedMessages])
     }
 
     @Test(
@@ -90,7 +114,7 @@ struct SimulationTests {
             (plan.shards, plan.faultSeconds, plan.steps) = (1, 8, [step])
         }
         #expect(result.violations.isEmpty)
-        #expect(result.checked[effect] != nil)
+        #expect(result.tally[effect] > 0)
     }
 
     @Test(
@@ -121,7 +145,7 @@ struct SimulationTests {
             (plan.steps, plan.nemeses) = ([step], [])
         }
         #expect(result.violations.isEmpty)
-        #expect(result.checked[.undoneCommands] == 6)
+        #expect(result.tally[.undoneCommands] == 6)
     }
 
     @Test("clients stop waiting for a leader whose disk reads slowly", .needsOptimizer)
@@ -134,21 +158,21 @@ struct SimulationTests {
         let plan = try FaultPlan(name: "test", Array(text.utf8), file: "test.json5")
         let result = Self.run(1) { $0 = plan }
         #expect(result.violations.isEmpty)
-        #expect(result.checked[.slowDisksAvoided] == 1)
+        #expect(result.tally[.slowDisksAvoided] == 1)
     }
 
     @Test("clients read at a leader behind a refusing partition", .needsOptimizer)
     func deposedLeaders() {
         let result: SimulationResult = Self.run(1) { plan in
             (plan.shards, plan.operationIntervalMilliseconds) = (1, 100)
-            plan.steps = [3_000, 6_000, 9_000].map { (time: Int64) -> PlanStep in
+            plan.steps = [0, 3_000, 6_000].map { (time: Int64) -> PlanStep in
                 var step: PlanStep = PlanStep(.refusingPartition, atMilliseconds: time)
                 (step.on, step.milliseconds) = (.leader(of: ReplicaGroupID(100)), 1_000)
                 return step
             }
         }
         #expect(result.violations.isEmpty)
-        #expect(result.checked[.pagesAtDeposedLeaders] != nil)
+        #expect(result.tally[.pagesAtDeposedLeaders] > 0)
     }
 
     @Test("clusters of one node and of five work", .needsOptimizer)
