@@ -26,8 +26,6 @@ public struct RaftRun: Sendable {
 
     public init(seed: UInt64, detail: Transcript.Detail = .hashOnly) {
         var layout = RaftLayout(random: Chance(seed: seed).stream(.settings))
-        // The seed decides, and not a draw, which would change the run of every seed. No regression
-        // and no seed that finds a planted fault is a multiple of 6.
         if seed.isMultiple(of: 6), !layout.faults.isEmpty { layout.faults.append(.refusingLeader) }
         self.init(seed: seed, layout: layout, detail: detail)
     }

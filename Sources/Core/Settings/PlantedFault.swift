@@ -1,6 +1,6 @@
 /// A rule broken on purpose, to show that a suite notices. Code asks for one with `isPlanted`.
 ///
-/// `PlantedFaults.md` among the pages of `simulate` lists the rule and the checker of each.
+/// `PlantedFault+Search.swift` in the simulator lists the rule and the checker of each.
 public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     // MARK: Raft
 
