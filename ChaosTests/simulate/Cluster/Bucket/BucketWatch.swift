@@ -73,6 +73,7 @@ extension SimulatedCluster {
         case .write, .writeIfAbsent:
             if let part = request.writtenPart { bucketWatch.written.insert(part) }
         case .delete(let key):
+            tally.count("OnlyDoomedIsDeleted")
             guard let part = AttachmentPart(objectKey: key),
                 bucketWatch.doomed.contains(part) || hasEndedBeforeOff(part, on: node)
             else {
@@ -81,6 +82,7 @@ extension SimulatedCluster {
             }
             if bucketWatch.firstDeletions[part] == nil { bucketWatch.firstDeletions[part] = now }
         }
+        tally.count("OnlyOwnerChangesPrefix")
         guard bucket[request.address].owner != bucketWatch.life else { return }
         let text = "n\(node + 1) of the \(bucketWatch.life) cluster asks to \(request.text)"
         violations.append(Violation("OnlyOwnerChangesPrefix", text))
@@ -106,6 +108,7 @@ extension SimulatedCluster {
             for part in parts.cold where bucketWatch.cooled.insert(part).inserted {
                 count(.partsCooled)
             }
+            tally.count("ColdPartsAreInBucket", parts.cold.count)
             guard let part = missingObjects(of: parts).first else { continue }
             violations.append(Violation("ColdPartsAreInBucket", "\(part.file) has no object"))
         }
@@ -142,9 +145,11 @@ extension SimulatedCluster {
             count(.removalsWatched)
             let text = "n\(node + 1) removes \(part.file)"
             transcript.note(now, text)
+            tally.count("SnapshotKeepsParts")
             if needed.contains(part) { violations.append(Violation("SnapshotKeepsParts", text)) }
-            guard let parts = groups.first(where: { $0.has(part) }),
-                !bucket[parts.bucket?.address ?? ""].hasIntact(part), holders(of: part) == [node]
+            guard let parts = groups.first(where: { $0.has(part) }) else { continue }
+            tally.count("LastCopyStays")
+            guard !bucket[parts.bucket?.address ?? ""].hasIntact(part), holders(of: part) == [node]
             else { continue }
             violations.append(Violation("LastCopyStays", text + ", which the bucket lacks"))
         }

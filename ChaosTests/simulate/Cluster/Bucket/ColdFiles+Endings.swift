@@ -64,6 +64,7 @@ extension ColdFiles {
     /// A call gets a second attempt, because the controller may be moving a leadership.
     @discardableResult
     private mutating func expectSuccess(of request: Request) throws(Violation) -> HTTPResponse {
+        cluster.tally.count("BucketCostsOnlyColdFiles")
         var response: HTTPResponse?
         for _ in 0..<2 {
             let node = random.choice(of: cluster.members)
@@ -76,6 +77,7 @@ extension ColdFiles {
     }
 
     mutating func expectProblem(_ severity: ProblemCode.Severity? = nil) throws(Violation) {
+        cluster.tally.count("OperatorIsTold")
         try wait(seconds: 30) { caller in
             let standing = Standing(of: &caller.cluster)
             let found = standing.problems.filter { $0.code == ProblemCode.bucketFailing.rawValue }
@@ -92,6 +94,7 @@ extension ColdFiles {
         try delete(file)
         pass(seconds: 3)
         try expectProblem()
+        cluster.tally.count("OnlyOwnerChangesPrefix")
         guard prefix.owner == other else {
             throw Violation("OnlyOwnerChangesPrefix", "the cluster has written `owner` again")
         }
@@ -118,6 +121,7 @@ extension ColdFiles {
         for node in holders.dropFirst() { cluster.nodes[node].disk.perform(.remove(part.file)) }
         let other = try sendFile(by: 0)
         setBucketFaults([])
+        cluster.tally.count("LostFileCostsItself")
         try wait(seconds: Self.waitSeconds) {
             $0.hasBeenCold($0.files[other])
                 ? nil : Violation("LostFileCostsItself", "\(part.file) stops the copying")

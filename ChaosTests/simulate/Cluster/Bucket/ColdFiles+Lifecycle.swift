@@ -22,11 +22,13 @@ extension ColdFiles {
         }
         let sent = try [sendFile(by: 0), sendFile(by: 1)]
         pass(seconds: 5)
-        for file in sent.map({ files[$0] }) where hasBeenCold(file) {
+        for file in sent.map({ files[$0] }) {
             // Only a group that has lost something itself is certain to notice a silent rule.
             let group = cluster.growth.messageGroup(of: file.id.route)
             let hit = before.parts.map { cluster.growth.messageGroup(of: $0.attachment.route) }
             guard rule == .announcesExpiry || hit.contains(group) else { continue }
+            cluster.tally.count("DoubtKeepsFiles")
+            guard hasBeenCold(file) else { continue }
             throw Violation("DoubtKeepsFiles", "\(file.id.text) is cold although a rule \(rule)")
         }
         prefix.expiry = nil

@@ -71,6 +71,7 @@ extension ColdFiles {
         disturb()
         try repeatOrder(order, until: .off)
         setBucketFaults([.refuses])
+        cluster.tally.count("LastCopyStays")
         for part in cluster.currentParts.flatMap(\.local)
         where prefix.hasIntact(part) && cluster.holders(of: part).isEmpty {
             throw Violation("LastCopyStays", "`off` is done, and only the bucket has \(part.file)")
@@ -127,7 +128,9 @@ extension ColdFiles {
             return caller.lateChange ?? groups.compactMap(caller.unfinishedUpkeep).first
                 ?? caller.leftover(beside: groups)
         }
+        cluster.tally.count("OldFilesLeaveDisks", files.count)
         for file in files.indices where files[file].state == .ending {
+            cluster.tally.count("EndedFilesLeaveBucket")
             files[file].state = .ended
             guard hasBeenCold(files[file]) else { continue }
             let isErased = files[file].owner >= people.count

@@ -220,6 +220,7 @@ struct ColdFiles: Caller {
             if isCold { cluster.count(.coldDownloadsFailed) }
             return
         }
+        cluster.tally.count("FilesAreWhole")
         if response.status == 404, file.state != .living { return }
         guard response.status == 200, file.state != .ended else {
             let text = "the \(file.state) file \(file.id.text) gets \(response.status)"

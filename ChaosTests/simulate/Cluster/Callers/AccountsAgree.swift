@@ -102,6 +102,7 @@ extension Caller where World == Simulation {
                     friends: try read(.friends, token),
                     blocks: (try read(.blocks, token) as BlocksAnswer).blocks))
         }
+        cluster.tally.count("AccountsAgree", users.count)
         if let text = audit.contradiction { throw Violation("AccountsAgree", text) }
     }
 

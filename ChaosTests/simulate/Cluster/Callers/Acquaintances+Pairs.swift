@@ -52,6 +52,7 @@ extension Acquaintances {
         }
         // After an interruption of its stream, a node may repeat the last change.
         let count = zip(changes, changes.dropFirst()).count { $0 != $1 }
+        cluster.tally.count("UpdatesAreToldOnce", changes.count)
         guard let calls = callsCounts[pair], count > calls else { return }
         throw Violation(
             "UpdatesAreToldOnce",
@@ -93,6 +94,7 @@ extension Acquaintances {
     private mutating func expectRelation(_ exists: Bool, after request: Request) throws(Violation) {
         let theirs = (try read(.friends, by: 1) as FriendsAnswer).relation(to: people[0].user)
         let own = (try read(.friends, by: 0) as FriendsAnswer).relation(to: people[1].user)
+        cluster.tally.count("AnsweredIsInForce")
         guard (own != nil) != exists || theirs != own?.mirrored else { return }
         throw notInForce(
             request,
@@ -116,6 +118,7 @@ extension Acquaintances {
 
     private mutating func expectBlock(_ exists: Bool, after request: Request) throws(Violation) {
         let blocks = (try read(.blocks, by: 0) as BlocksAnswer).blocks
+        cluster.tally.count("AnsweredIsInForce")
         guard blocks.contains(people[1].user) != exists else { return }
         throw notInForce(request, "\(people[0].user) has blocked \(blocks)")
     }
@@ -131,6 +134,7 @@ extension Acquaintances {
         var isAnswered = false
         for case let response? in responses where response.status < 300 {
             let chat = try decode(response, ConversationAnswer.init(decoding:)).chat
+            if directs[pair] != nil { cluster.tally.count("KeysAreUnique") }
             if let known = directs.updateValue(chat, forKey: pair), known != chat {
                 throw Violation("KeysAreUnique", "\(pair) have \(known) and \(chat)")
             }
@@ -169,9 +173,9 @@ extension Acquaintances {
     private mutating func expect(
         _ chat: ChatID, isListed: Bool, for index: Int, after request: Request
     ) throws(Violation) {
-        guard let chats = try list(of: index).chats, chats.contains(chat) != isListed else {
-            return
-        }
+        guard let chats = try list(of: index).chats else { return }
+        cluster.tally.count("AnsweredIsInForce")
+        guard chats.contains(chat) != isListed else { return }
         throw notInForce(
             request, "the list of \(people[index].user) \(isListed ? "lacks" : "has") \(chat)")
     }

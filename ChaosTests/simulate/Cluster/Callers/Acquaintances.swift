@@ -112,6 +112,7 @@ struct Acquaintances: Caller {
         let statuses = attempt([(request, chooseNode()), (request, chooseNode())]).map {
             $0?.status
         }
+        cluster.tally.count("KeysAreUnique")
         if statuses == [201, 201] {
             throw Violation("KeysAreUnique", "two accounts get the name \(name)")
         }
@@ -165,6 +166,7 @@ struct Acquaintances: Caller {
         guard try call(value, by: 0).status < 300 else { return }
         let (_, changes, isReset) = try list(of: 0, continuing: true)
         let isTold = changes.contains { if case .data(key, _) = $0 { true } else { false } }
+        if !isReset { cluster.tally.count("CursorsMissNothing") }
         guard isTold || isReset else {
             throw Violation("CursorsMissNothing", "the list of \(user) lacks the change of \(key)")
         }

@@ -46,7 +46,9 @@ extension SimulatedCluster {
     mutating func checkRevokedTokens() {
         for probe in exchange(&revoked.probes, with: []) {
             let response = directCalls.removeValue(forKey: probe.connection)?.response
-            guard let response, response.status < 300 else { continue }
+            guard let response else { continue }
+            tally.count("RevokedTokensAreRefused")
+            guard response.status < 300 else { continue }
             violations.append(
                 Violation(
                     "RevokedTokensAreRefused",

@@ -28,10 +28,13 @@ enum BadDayChecks {
             day.hasCaughtUp = true
         }
         cluster.badDay = day
+        let isDue: Bool = (day.firstWait ?? cluster.now).advanced(by: timeout) < cluster.now
+        if isDue || day.kind == .readsHang { cluster.tally.count("SickNodeStepsBack") }
         if let what = failureToStepBack(day, cluster, workload) {
             let sick = "\(day.kind) on n\(day.node + 1)"
             cluster.violations.append(Violation("SickNodeStepsBack", "\(sick): \(what)"))
         }
+        if day.began.advanced(by: timeout) < cluster.now { cluster.tally.count("MajorityServes") }
         guard let (since, what) = workload.oldestRequest,
             max(since, day.began).advanced(by: timeout) < cluster.now
         else { return }
@@ -65,9 +68,10 @@ enum BadDayChecks {
     private static func checkInodes(of node: Int, _ cluster: inout SimulatedCluster) {
         let machine = cluster.nodes[node]
         guard machine.status == .running, machine.inbox.isEmpty, machine.capacityFiles != nil,
-            machine.startedAt.advanced(by: 2 * Nanoseconds.second) < cluster.now,
-            machine.process[0].spaceLevel == .ample
+            machine.startedAt.advanced(by: 2 * Nanoseconds.second) < cluster.now
         else { return }
+        cluster.tally.count("OperatorIsTold")
+        guard machine.process[0].spaceLevel == .ample else { return }
         cluster.violations.append(
             Violation("OperatorIsTold", "n\(node + 1) has no inodes, and calls its disk ample"))
     }
@@ -82,9 +86,10 @@ enum BadDayChecks {
     /// Call it when a node has told its leader that it has no space for entries.
     static func checkRefusal(of node: Int, _ cluster: inout SimulatedCluster) {
         guard cluster.badDay?.kind == .filesRefused, cluster.badDay?.node == node,
-            cluster.badDay?.wasFull == false,
-            cluster.nodes[node].process.first?.spaceLevel ?? .full != .full
+            cluster.badDay?.wasFull == false
         else { return }
+        cluster.tally.count("OperatorIsTold")
+        guard cluster.nodes[node].process.first?.spaceLevel ?? .full != .full else { return }
         cluster.violations.append(
             Violation("OperatorIsTold", "n\(node + 1) refuses entries, and reports no full disk"))
     }
@@ -100,9 +105,10 @@ enum BadDayChecks {
             cluster.badDay?.lastIndexes[group] = own.lastIndex
             guard let installed = own.snapshotPosition?.index, installed > before,
                 let leader = cluster.nodes.first(where: { cluster.leads($0.index, group) }),
-                let first = leader.process[0].consensus(of: group)?.firstIndex,
-                first > installed.next
+                let first = leader.process[0].consensus(of: group)?.firstIndex
             else { continue }
+            cluster.tally.count("ReplicasCatchUp")
+            guard first > installed.next else { continue }
             cluster.violations.append(
                 Violation(
                     "ReplicasCatchUp",
@@ -127,9 +133,11 @@ enum BadDayChecks {
         func fail(_ rule: String, _ what: String) {
             cluster.violations.append(Violation(rule, "\(day.kind) on \(sick): \(what); \(told)"))
         }
+        if day.kind == .fallBehind { cluster.tally.count("ReplicasCatchUp") }
         if day.kind == .fallBehind, !day.hasCaughtUp {
             fail("ReplicasCatchUp", "it is still behind:" + cluster.unfinished)
         }
+        cluster.tally.count("OperatorIsTold")
         let stalled = problems.filter { $0.code == ProblemCode.diskStalled.rawValue }
         if stalled.contains(where: { $0.node != sick }) {
             fail("OperatorIsTold", "another node")
@@ -142,6 +150,7 @@ enum BadDayChecks {
         guard let wait = day.firstWait, wait.advanced(by: timeout) < cluster.now,
             day.kind != .linksStick
         else { return }
+        cluster.tally.count("OperatorIsTold")
         if day.kind == .largeFramesLost {
             let isTold = problems.contains { $0.what.contains("large packets are lost") }
             return isTold ? () : fail("OperatorIsTold", "no word of large packets")

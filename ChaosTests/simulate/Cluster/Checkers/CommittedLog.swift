@@ -65,19 +65,23 @@ struct CommittedLog: Sendable {
     }
 
     /// Checks that a new leader's log contains all entries that earlier leaders committed.
-    func check(leader node: Int, _ trail: ReplicaTrail, into violations: inout [Violation]) {
+    ///
+    /// - Returns: whether there was an entry to compare.
+    func check(leader node: Int, _ trail: ReplicaTrail, into violations: inout [Violation]) -> Bool
+    {
         var offset = entries.count - 1
         while offset >= 0, entries[offset].seenIn >= trail.term { offset -= 1 }
-        guard offset >= 0 else { return }
+        guard offset >= 0 else { return false }
         let index = base.advanced(by: offset + 1)
-        if index <= trail.base { return }
+        if index <= trail.base { return false }
         guard let mark = trail.mark(at: index), mark.prefix == entries[offset].prefix else {
             violations.append(
                 Violation(
                     "LeaderCompleteness",
                     "n\(node + 1) leads \(group) in \(trail.term) without the committed \(index)"))
-            return
+            return true
         }
+        return true
     }
 
     /// Whether a log with this hash up to `index` contains the committed entry there.

@@ -12,12 +12,17 @@ import ZooKeeperWire
 /// the tree, and the leaders' decisions.
 struct CoordinationChecker: Sendable {
     private(set) var model = CoordinationModel()
-    private var streams = StreamsAreWhole()
+    private(set) var streams = StreamsAreWhole()
     var expiries: SessionsEndInTime
     var harms: HarmLedger
     var wrongPasswords = WrongPasswordsAreRejected()
     /// The highest zxid reported to any client. No later read may show an older state.
     var highestReported = Zxid.zero
+    /// The committed entries that the model has followed, and the commands among them.
+    private(set) var entriesCount: Int = 0
+    private(set) var commandsCount: Int = 0
+    /// How often a node's tree was compared with the model.
+    private(set) var treesCount: Int = 0
     /// Whether the run has ZooKeeper clients.
     private let isEnabled: Bool
 
@@ -54,6 +59,7 @@ struct CoordinationChecker: Sendable {
             return
         }
         for entry in raft.entries(from: first, through: raft.commitIndex) {
+            entriesCount += 1
             do throws(DecodeFailure) {
                 guard entry.kind == .command else {
                     if entry.kind == .rules {
@@ -63,6 +69,7 @@ struct CoordinationChecker: Sendable {
                     }
                     continue
                 }
+                commandsCount += 1
                 let command = try CoordinationCommand(
                     decoding: CommandEnvelope.unwrap(entry.payload).command)
                 model.apply(command, at: entry.index)
@@ -87,10 +94,11 @@ struct CoordinationChecker: Sendable {
     }
 
     /// Checks one node's whole tree.
-    func sweep(
+    mutating func sweep(
         _ instance: NodeInstance, on node: Int, into violations: inout [Violation]
     ) {
         guard isEnabled else { return }
+        treesCount += 1
         instance.withCoordination { _, machine in
             EphemeralsLiveWithSession.check(machine, model, on: node, into: &violations)
         }

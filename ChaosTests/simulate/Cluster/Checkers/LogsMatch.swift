@@ -14,6 +14,7 @@ struct LogsMatch: Sendable {
     private var first = IndexTable<(term: Term, prefix: UInt64)>()
     /// The hashes up to entries of other terms, which are rare. Only for lookups.
     private var others: [Position: UInt64] = [:]
+    private(set) var comparisonsCount: Int = 0
 
     init(group: ReplicaGroupID) { self.group = group }
 
@@ -27,6 +28,7 @@ struct LogsMatch: Sendable {
         prefix: UInt64, at index: LogIndex, _ term: Term, on node: Int,
         into violations: inout [Violation]
     ) {
+        if first[index] != nil { comparisonsCount += 1 }
         let entry = first.keepFirst((term, prefix), at: index)
         guard let known = entry.term == term ? entry.prefix : self.prefix(index, term) else {
             others[Position(index: index, term: term)] = prefix

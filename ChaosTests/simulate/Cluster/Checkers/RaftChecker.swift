@@ -13,6 +13,14 @@ public struct RaftChecker: Sendable {
     private var logs = SortedMap<ReplicaGroupID, LogsMatch>()
     private var states = SortedMap<ReplicaGroupID, StateMachineSafety>()
     var votes = VotesOnce()
+    /// How often a replica was seen with a changed state, and with a higher commit index.
+    private(set) var changesCount: Int = 0
+    private(set) var commitsCount: Int = 0
+    /// How often a leader was seen with new entries, and with a higher commit index.
+    private(set) var leaderAppendsCount: Int = 0
+    private(set) var leaderCommitsCount: Int = 0
+    /// The new leaders whose logs had to contain an entry that was committed earlier.
+    private(set) var checkedLeadersCount: Int = 0
 
     public init(nodes: Int) {
         trails = Array(repeating: SortedMap(), count: nodes)
@@ -24,6 +32,9 @@ public struct RaftChecker: Sendable {
         for (group, log) in committed { commits[group] = log.last }
         return commits
     }
+
+    var comparedEntriesCount: Int { logs.values.reduce(0) { $0 + $1.comparisonsCount } }
+    var comparedStatesCount: Int { states.values.reduce(0) { $0 + $1.comparisonsCount } }
 
     public mutating func processStarted(node: Int) {
         for group in trails[node].keys {
@@ -73,6 +84,7 @@ public struct RaftChecker: Sendable {
         guard var trail = trails[node][group] else { return false }
         trails[node][group] = nil
         defer { trails[node][group] = trail }
+        changesCount += 1
         checkOrder(replica, trail, on: node, into: &violations)
         let firstNew = trail.follow(replica) { prefix(group, $0, $1) }
         if let firstNew {
@@ -106,10 +118,13 @@ public struct RaftChecker: Sendable {
         if isNewLeaderTerm {
             let leader = RaftMember(node: NodeID(UInt16(node + 1)), replica: replica.replicaID)
             elections.note(leader: leader, of: group, in: replica.term, into: &violations)
-            committed[group]?.check(leader: node, trail, into: &violations)
+            if committed[group]?.check(leader: node, trail, into: &violations) == true {
+                checkedLeadersCount += 1
+            }
         }
         var isFirst = false
         if replica.commitIndex > trail.commit {
+            commitsCount += 1
             checkOwnTerm(replica, isNewLeaderTerm: isNewLeaderTerm, on: node, into: &violations)
             let before = trail.commit
             let (commit, seen) = (replica.commitIndex, trail)
@@ -145,13 +160,15 @@ public struct RaftChecker: Sendable {
     }
 
     /// A leader only appends to its log.
-    private func checkAppendOnly(
+    private mutating func checkAppendOnly(
         _ firstNew: LogIndex, _ replica: some ObservedReplica, _ trail: ReplicaTrail, on node: Int,
         into violations: inout [Violation]
     ) {
-        guard trail.role == .leader, replica.role == .leader, trail.term == replica.term,
-            let mark = trail.mark(at: firstNew), mark.term != replica.term
-        else { return }
+        guard trail.role == .leader, replica.role == .leader, trail.term == replica.term else {
+            return
+        }
+        leaderAppendsCount += 1
+        guard let mark = trail.mark(at: firstNew), mark.term != replica.term else { return }
         violations.append(
             Violation(
                 "LeaderAppendOnly",
@@ -160,13 +177,13 @@ public struct RaftChecker: Sendable {
 
     /// A leader commits only entries of its own term by counting replicas. Earlier entries are
     /// committed with them (Raft §5.4.2, Figure 8).
-    private func checkOwnTerm(
+    private mutating func checkOwnTerm(
         _ replica: some ObservedReplica, isNewLeaderTerm: Bool, on node: Int,
         into violations: inout [Violation]
     ) {
-        guard replica.role == .leader, !isNewLeaderTerm,
-            let term = replica.term(at: replica.commitIndex), term != replica.term
-        else { return }
+        guard replica.role == .leader, !isNewLeaderTerm else { return }
+        leaderCommitsCount += 1
+        guard let term = replica.term(at: replica.commitIndex), term != replica.term else { return }
         violations.append(
             Violation(
                 "OwnTermIsCounted",

@@ -16,8 +16,10 @@ struct RepliesAreUnambiguous: Sendable {
 
     /// The sending process of each. Only for lookups.
     private var unanswered: [Request: UInt32] = [:]
+    private(set) var requestsCount: Int = 0
 
     mutating func sent(_ request: Request, by process: UInt32, into violations: inout [Violation]) {
+        requestsCount += 1
         guard unanswered.updateValue(process, forKey: request) ?? process != process else { return }
         violations.append(
             Violation(

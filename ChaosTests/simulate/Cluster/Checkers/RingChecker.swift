@@ -17,6 +17,9 @@ struct RingChecker: Sendable {
     private var registered: [NodeID] = []
     private(set) var fencesCount = 0
     private var fenced: [Bool]
+    /// How often a node was seen with a new ring, and how often while it was fenced.
+    private(set) var ringsCount: Int = 0
+    private(set) var fencedTurnsCount: Int = 0
 
     init(nodes: Int) {
         followed = Array(repeating: nil, count: nodes)
@@ -42,6 +45,7 @@ struct RingChecker: Sendable {
     ) {
         let before = followed[node]
         guard before != ring.epoch else { return }
+        ringsCount += 1
         followed[node] = ring.epoch
         if let before, ring.epoch < before {
             violations.append(
@@ -72,6 +76,7 @@ struct RingChecker: Sendable {
         if instance.isFenced, !fenced[node] { fencesCount += 1 }
         fenced[node] = instance.isFenced
         if instance.isFenced {
+            fencedTurnsCount += 1
             guard instance.sessionsCount > 0 else { return }
             violations.append(
                 Violation(

@@ -36,6 +36,7 @@ struct SessionsEndInTime: Sendable {
     private var connections: [Endpoint: CoordinationSessionID] = [:]
     /// The longest tick that any node has had.
     private var tickNanoseconds: Int64
+    private(set) var expiriesCount: Int = 0
 
     init(nodes: Int, tick: Duration) {
         leaderTerms = Array(repeating: nil, count: nodes)
@@ -127,7 +128,7 @@ struct SessionsEndInTime: Sendable {
         leaderTerms[node]?.arrived.removeAll(keepingCapacity: true)
     }
 
-    private func check(
+    private mutating func check(
         _ entry: LogEntry, _ leaderTerm: LeaderTerm, _ observation: Observation,
         _ model: CoordinationModel,
         into violations: inout [Violation]
@@ -140,6 +141,7 @@ struct SessionsEndInTime: Sendable {
                 guard let session = model.sessions[one.session], session.end == nil,
                     session.attachment == one.attachment
                 else { continue }
+                expiriesCount += 1
                 check(
                     one.session, session.timeoutMilliseconds, leaderTerm, observation,
                     into: &violations)

@@ -5,12 +5,14 @@ import FaultTesting
 struct StateMachineSafety: Sendable {
     private let group: ReplicaGroupID
     private var digests = IndexTable<UInt64>()
+    private(set) var comparisonsCount: Int = 0
 
     init(group: ReplicaGroupID) { self.group = group }
 
     mutating func note(
         digest: UInt64, at applied: LogIndex, on node: Int, into violations: inout [Violation]
     ) {
+        if digests[applied] != nil { comparisonsCount += 1 }
         guard digests.keepFirst(digest, at: applied) != digest else { return }
         violations.append(
             Violation("StateMachineSafety", "\(group) on n\(node + 1) differs at \(applied)"))

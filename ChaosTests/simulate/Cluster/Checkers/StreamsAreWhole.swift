@@ -7,6 +7,7 @@ import ZooKeeperWire
 public struct StreamsAreWhole: Sendable {
     /// Number of each connection's last command; only for lookups.
     private var last: [CoordinationOwner: Int32] = [:]
+    private(set) var commandsCount: Int = 0
 
     public init() {}
 
@@ -20,6 +21,7 @@ public struct StreamsAreWhole: Sendable {
             .publishConfiguration:
             return
         }
+        commandsCount += 1
         let before = last[requester.owner] ?? 0
         last[requester.owner] = requester.xid.rawValue
         if requester.xid.rawValue != before + 1 {

@@ -16,6 +16,8 @@ public struct VotesOnce: Sendable {
 
     public init() {}
 
+    var votesCount: Int { candidates.count }
+
     /// Reads a message between two nodes. Messages also show votes that a restarted process has
     /// forgotten. Only the node of the candidate counts here, as in Raft's stored vote.
     public mutating func note(

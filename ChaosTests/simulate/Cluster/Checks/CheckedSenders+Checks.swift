@@ -10,6 +10,7 @@ extension CheckedSenders {
         for chat in chats {
             let stored = posts.map { sent[$0] }.filter { $0.chat == chat && $0.seq != nil }
             for (earlier, later) in zip(stored, stored.dropFirst()) {
+                cluster.tally.count("AcceptedIsInOrder")
                 guard earlier.seq ?? .zero < later.seq ?? .zero else {
                     throw Violation(
                         "AcceptedIsInOrder", "\(later.text) has overtaken \(earlier.text)")
@@ -26,9 +27,11 @@ extension CheckedSenders {
         let request = Request(.post(post.draft, to: post.chat, send: 0))
         let response = try call(request, as: people[post.sender])
         let receipt = try decode(response, SendReceipt.init(decoding:))
+        cluster.tally.count("AcceptedIsThereOnce")
         guard post.fate == .stored(at: receipt.seq, isChanged: receipt.isChanged) else {
             throw Violation("AcceptedIsThereOnce", "\(post.text) was \(post.fate), then \(receipt)")
         }
+        if post.attemptsCount <= 1 { cluster.tally.count("RepeatsAreNotChecked") }
         // An earlier attempt may still be on its way to the app.
         guard post.attemptsCount > 1 || cluster.app.answers[post.text]?.count == askedCount else {
             throw Violation("RepeatsAreNotChecked", "the app has seen the repeat of \(post.text)")
@@ -40,6 +43,7 @@ extension CheckedSenders {
         let entries = try log(of: chat)
         for post in sent where post.chat == chat {
             let found = entries.filter { $0.clientID == post.draft.clientID }
+            cluster.tally.count("AcceptedIsThereOnce")
             guard found.count <= 1, post.seq == nil || post.seq == found.first?.seq else {
                 throw Violation(
                     "AcceptedIsThereOnce",
@@ -79,6 +83,7 @@ extension CheckedSenders {
         let match = allowed.first {
             entry.edited != nil || (entry.text, entry.isChanged) == (Bytes($0.text), $0.isChanged)
         }
+        cluster.tally.count("RefusedIsNeverPublished")
         guard let match else {
             throw Violation(
                 "RefusedIsNeverPublished",
@@ -93,7 +98,5 @@ extension CheckedSenders {
         if post.isEdit { count(.checkedEdits) }
     }
 
-    private mutating func count(_ reached: CheckedCase) {
-        cluster.safety.counts[reached, default: 0] += 1
-    }
+    private mutating func count(_ reached: CheckedCase) { cluster.count(reached) }
 }

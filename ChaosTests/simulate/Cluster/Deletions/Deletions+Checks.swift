@@ -14,6 +14,7 @@ extension Deletions {
     mutating func probe(_ chat: Chat, callsCount: Int) throws(Violation) {
         for (request, party) in random.shuffled(calls(for: chat)).prefix(callsCount) {
             let response = try ask(request, by: party).response
+            cluster.tally.count(Self.servedLate)
             guard response.status == 404 else {
                 let answer = "\(response.status) \(response.body.text ?? "")"
                 throw Violation(
@@ -80,6 +81,7 @@ extension Deletions {
         // A fault that began before their end may still have taken the session's node.
         guard response.status != 404 else { return }
         let frames = try parse(response)["frames"]?.array ?? []
+        cluster.tally.count("DeletionIsTold")
         guard
             frames.contains(where: {
                 $0["chat"]?.string == chat.id.digits && $0["change"] == "removed"
@@ -99,6 +101,7 @@ extension Deletions {
         }
         // This also shows that the search of the disks finds what is there.
         let stored = places { _ in true }
+        cluster.tally.count("NothingIsDestroyedEarly", chat.contents.count)
         for marker in chat.contents where !served.contains(marker) || stored[marker] == nil {
             let place = served.contains(marker) ? "disk" : "answer"
             throw Violation("NothingIsDestroyedEarly", "no \(place) has \(marker) of \(chat.id)")
@@ -109,6 +112,7 @@ extension Deletions {
         for _ in 0..<60 where deleted.contains(where: { leavesCount(of: $0) == 0 }) {
             pass(seconds: 1)
         }
+        cluster.tally.count("DeletionIsTold", deleted.count)
         if let chat = deleted.first(where: { leavesCount(of: $0) != 1 }) {
             let text = "the hook has got \(leavesCount(of: chat)) deletions of \(chat.id)"
             throw Violation("DeletionIsTold", text)
@@ -140,6 +144,7 @@ extension Deletions {
 
     private mutating func awaitPurge(in isWanted: (String) -> Bool) throws(Violation) {
         let contents = deleted.flatMap(\.contents)
+        cluster.tally.count("DeletedLeavesDisks", contents.count)
         var seconds: Int64 = 0
         while true {
             let places = places(in: isWanted)

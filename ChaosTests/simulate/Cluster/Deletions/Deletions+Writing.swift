@@ -21,6 +21,7 @@ extension Deletions {
             Request("POST", "/v1/chats", .object(body)), by: creator)
         var chat = Chat(
             id: try decode(response, ConversationAnswer.init(decoding:)).chat, kind: kind)
+        if !deleted.isEmpty { cluster.tally.count("IdsAreGivenOnce") }
         guard !deleted.contains(where: { $0.id == chat.id }) else {
             throw Violation("IdsAreGivenOnce", "a new chat has the id of the deleted \(chat.id)")
         }

@@ -26,6 +26,7 @@ extension SimulatedCluster {
         }
         checkSuccessors(on: node)
         tryRevokedTokens(on: node)
+        if nodes[node].startedGone { comparisons.turnsOfGoneNodes += 1 }
         if nodes[node].startedGone, nodes[node].process.readFirst({ $0.isReadyForClients }) == true
         {
             violations.append(Violation("GoneStaysOut", "n\(node + 1) is gone, and serves again"))
@@ -58,6 +59,7 @@ extension SimulatedCluster {
             growth.read(tree, at: applied, into: &violations)
         }
         if growth.assignments.values.map(\.voters) != voters { growth.votersChangedAt = now }
+        comparisons.tables += 1
         for (id, state) in growth.roster where state != before[id] {
             switch state {
             case .active: if before[id] == nil, !plans[id.index].seeds.isEmpty { noteJoin(of: id) }
@@ -70,27 +72,33 @@ extension SimulatedCluster {
     }
 
     private mutating func noteJoin(of id: NodeID) {
+        tally.count("NodesJoinOrEnd")
         count(.nodesJoined)
         aim.joiner = id.index
     }
 
     private mutating func checkSuccessors(on node: Int) {
         var wrong: [String] = []
+        var successorsCount: Int = 0
         let raft = raft
         nodes[node].forEachReplica { replica in
-            guard GroupNumbers.isSuccessor(replica.group), replica.lastIndex > .zero,
+            guard GroupNumbers.isSuccessor(replica.group), replica.lastIndex > .zero else { return }
+            successorsCount += 1
+            guard
                 replica.firstIndex <= raft.committedLog(of: replica.group)?.base
                     ?? replica.lastIndex
             else { return }
             wrong.append("the log of \(replica.group) begins at \(replica.firstIndex)")
         }
+        comparisons.successors += successorsCount
         violations += wrong.map { Violation("SuccessorsContinue", "on n\(node + 1) \($0)") }
     }
 
     mutating func checkRemoval(of replica: ReplicaID, in group: ReplicaGroupID, on node: Int) {
         let member = RaftMember(node: NodeID(index: node), replica: replica)
-        guard !isRestored, growth.ends[group] != nil,
-            growth.assignments[group]?.voters.contains(member.node) == true,
+        guard !isRestored, growth.ends[group] != nil else { return }
+        tally.count("ParentsStay")
+        guard growth.assignments[group]?.voters.contains(member.node) == true,
             configurations[group]?.configuration.isVoter(member) == true
         else { return }
         violations.append(
@@ -99,9 +107,11 @@ extension SimulatedCluster {
 
     /// Call it once a second.
     mutating func checkShards(on node: Int) {
-        guard !plan.grows, let process = nodes[node].process.first, process.isReadyForClients,
-            process.partitions.shardsCount != plan.shards
-        else { return }
+        guard !plan.grows, let process = nodes[node].process.first, process.isReadyForClients else {
+            return
+        }
+        tally.count("ShardsStay")
+        guard process.partitions.shardsCount != plan.shards else { return }
         violations.append(
             Violation(
                 "ShardsStay", "n\(node + 1) serves with \(process.partitions.shardsCount) shards"))
@@ -132,6 +142,7 @@ extension SimulatedCluster {
 
     mutating func turnedAway(_ node: Int, _ refusal: NodeRefusal) {
         transcript.note(now, "n\(node + 1) is turned away: \(refusal)")
+        tally.count("GoneStaysOut")
         if growth.state(of: node) != .gone {
             violations.append(Violation("GoneStaysOut", "n\(node + 1) is not gone: \(refusal)"))
         }

@@ -24,9 +24,10 @@ extension SimulatedCluster {
         else { return }
         let command = try MessageCommand(decoding: routed.payload)
         guard case .post = command, let chat = command.chat,
-            let owner = nodes[request.sender].process.readFirst({ $0.partitions.group(of: chat) }),
-            owner < request.group
+            let owner = nodes[request.sender].process.readFirst({ $0.partitions.group(of: chat) })
         else { return }
+        comparisons.postsToSuccessors += 1
+        guard owner < request.group else { return }
         violations.append(
             Violation(
                 "ParentAnswersFirst",
@@ -34,7 +35,9 @@ extension SimulatedCluster {
     }
 
     mutating func checkAnswer(_ result: RequestResult, to request: RepliesAreUnambiguous.Request) {
-        guard growth.lateRequests.remove(request) != nil, case .done = result else { return }
+        guard growth.lateRequests.remove(request) != nil else { return }
+        tally.count("EndedGroupsRefuse")
+        guard case .done = result else { return }
         violations.append(
             Violation(
                 "EndedGroupsRefuse",

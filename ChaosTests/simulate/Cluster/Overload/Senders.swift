@@ -128,9 +128,12 @@ struct Senders: Caller {
         }
         guard let finding = GoodputReturns.finding(in: record(of: overload)) else { return }
         world.note("\(finding.checker) saw \(finding.lookedAt)")
+        cluster.tally.count(finding.checker, finding.count)
         cluster.violations +=
             finding.violations + finding.doubts.map { Violation(finding.checker, $0) }
         if world.plan.hasOnlyOverloads {
+            cluster.tally.count("LoadDeposesNoLeader")
+            cluster.tally.count("LoadFencesNoNode")
             let disturbances: [Violation] = cluster.overload.disturbances
             cluster.violations += disturbances
         }

@@ -49,6 +49,7 @@ extension Phones {
         for user in users.indices {
             try checkNewPushes(for: user)
             guard let bounds = badgeBounds(of: user, counting: counted[user]) else { continue }
+            cluster.tally.count("BadgesAreTrue")
             cluster.count(bounds.isExact ? .exactBadges : .boundedBadges)
         }
         try checkReceipts(of: random.below(chats.count))
@@ -123,6 +124,7 @@ extension Phones {
                 }
                 continue
             }
+            cluster.tally.count("PhonesRing")
             guard let message = chat.messages.first(where: { $0.seq == push.seq }),
                 message.concerns[user] != .never
             else { throw Violation("PhonesRing", "\(push.id) does not concern its user") }
@@ -153,6 +155,7 @@ extension Phones {
             return chats[chat].head > seq && row?.settings.isArchived == false
         }
         let counts = counted.map { unread(in: $0, for: user).count }
+        cluster.tally.count("BadgesAreTrue")
         guard page.unreadTotal == UInt64(counts.reduce(0, +)) else {
             let rows = page.chats.map { "\($0.chat): \($0.counts)" }
             throw Violation(
@@ -204,6 +207,7 @@ extension Phones {
         let thread = random.chance(0.5) ? chat.messages.last { $0.thread != nil }?.thread : nil
         let target = chat.path + "/receipts" + (thread.map { "?thread=\($0.rawValue)" } ?? "")
         let answer: ReceiptsAnswer = try ask(Request("GET", target), by: viewer)
+        cluster.tally.count("ReceiptsAreTrue", answer.receipts.count)
         for receipt in answer.receipts {
             guard let user = users.firstIndex(where: { $0.phone.user == receipt.user }),
                 let member = chat.members[user], let read = receipt.read

@@ -68,6 +68,13 @@ public enum RevocationsHold {
 
     /// - Parameter calmFrom: from then on, the run has no fault other than a lagging link.
     public static func violations(in record: RevocationRecord, calmFrom: WorldTime) -> [Violation] {
+        var tally: Tally = Tally()
+        return violations(in: record, calmFrom: calmFrom, countingIn: &tally)
+    }
+
+    static func violations(
+        in record: RevocationRecord, calmFrom: WorldTime, countingIn tally: inout Tally
+    ) -> [Violation] {
         guard let first = record.attempts.first, let last = record.attempts.last else { return [] }
         let call: String = "\(record.way) got \(record.attempts)"
         var found: [Violation] = []
@@ -75,6 +82,8 @@ public enum RevocationsHold {
             let began: WorldTime = probe.times.lowerBound
             let isRevoked: Bool = record.confirmation != nil && began >= last.times.upperBound
             let isValid: Bool = probe.times.upperBound <= first.times.lowerBound
+            if isRevoked, probe.status != nil { tally.count("RevokedTokensAreRefused") }
+            if probe.mustBeServed, isRevoked || isValid { tally.count("SoundNodesServe") }
             if isRevoked, probe.isAccepted {
                 found.append(Violation("RevokedTokensAreRefused", "\(call), and then \(probe)"))
             } else if probe.mustBeServed,
@@ -84,6 +93,7 @@ public enum RevocationsHold {
             }
         }
         let deadline: WorldTime = deadline(after: first.times.lowerBound, calmFrom: calmFrom)
+        tally.count("RevocationsEnd")
         if last.times.upperBound > deadline {
             found.append(Violation("RevocationsEnd", "\(call), but had to end by \(deadline)"))
         }

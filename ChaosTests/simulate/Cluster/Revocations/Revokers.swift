@@ -87,8 +87,9 @@ struct Revokers: Caller {
         for way in RevocationRecord.Way.allCases {
             var reported: [String] = []
             for record in records where record.way == way {
-                for violation in RevocationsHold.violations(in: record, calmFrom: calmFrom)
-                where !reported.contains(violation.checker) {
+                let found: [Violation] = RevocationsHold.violations(
+                    in: record, calmFrom: calmFrom, countingIn: &cluster.tally)
+                for violation in found where !reported.contains(violation.checker) {
                     reported.append(violation.checker)
                     cluster.violations.append(violation)
                 }

@@ -86,6 +86,7 @@ extension Rewind {
         }
         stop(victims)
         cluster.transcript.note(cluster.now, "of \(groups) and others, \(served) have a majority")
+        cluster.tally.count("MajorityServes", requests.count)
         do throws(Violation) {
             for request in requests { _ = try call(request, as: users[0]) }
         } catch {
@@ -109,6 +110,7 @@ extension Rewind {
         for _ in 0..<20 where cluster.nodes[node].process.readFirst({ $0.acceptsClients }) != true {
             pass(seconds: 1)
         }
+        cluster.tally.count("TokensWaitForTheirList")
         guard let response = attempt([(request, node)])[0], response.isDefinite else { return }
         throw Violation(
             "TokensWaitForTheirList",

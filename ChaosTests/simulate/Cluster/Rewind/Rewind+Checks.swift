@@ -49,6 +49,7 @@ extension Rewind {
         chats = []
         try live(steps: 30)
         for new in (hasOwner ? others : people).map(\.session) {
+            cluster.tally.count("IdsAreGivenOnce")
             let sessions = old.people.map(\.session)
             guard sessions.contains(where: { $0.user == new.user || $0.device == new.device })
             else { continue }
@@ -80,6 +81,7 @@ extension Rewind {
         let began = cluster.now
         let response = try call(Request(AdminRoutes.voidTokens()))
         _ = try decode(response) { $0 }
+        cluster.tally.count("VoidTokensAreRefused", people.count)
         if let person = try checkTokens(of: people[...]).first {
             throw Violation("VoidTokensAreRefused", "the token of \(person.name) still works")
         }
@@ -94,6 +96,7 @@ extension Rewind {
         let before = cluster.survey().groups
         stop(Array(cluster.nodes.indices))
         try startAll()
+        cluster.tally.count("SettledChangesRest", before.count { $0.kind == .messages })
         // Each new leader adds an entry.
         for (old, new) in zip(before, cluster.survey().groups)
         where new.kind == .messages && old.last.distance(to: new.last) > 5 {
@@ -131,6 +134,7 @@ extension Rewind {
         continuing earlier: SimulatedBackup?, not other: SimulatedBackup
     ) throws(Violation) {
         let backup = try backUp()
+        cluster.tally.count("BackupsKeepTheirHistory")
         if let earlier, !backup.continues(earlier) {
             throw Violation("BackupsKeepTheirHistory", "the restored backup is not continued")
         }
@@ -141,10 +145,11 @@ extension Rewind {
 
     /// The clients of the run's first part are still connected. A membership group concerns only
     /// its own users.
-    func expectNoSession(
+    mutating func expectNoSession(
         from time: WorldTime, _ what: String, of group: ReplicaGroupID? = nil,
         rule: String = "StaleCursorsAreReset"
     ) throws(Violation) {
+        cluster.tally.count(rule)
         for client in world.workload.clients(connectedBefore: time) {
             if let group, GroupNumbers.storesAccounts(group),
                 world.workload.user(of: client).map(membershipGroup(of:)) != group
@@ -167,6 +172,7 @@ extension Rewind {
         var living: [Person] = []
         for person in old {
             let response = try call(Request(.ownUser), as: person)
+            cluster.tally.count("TokensOpenTheirAccount")
             if response.status == 401 || response.status == 404 { continue }
             let account = response.body.text ?? ""
             guard account.contains("\"\(person.name)\"") else {
@@ -179,6 +185,7 @@ extension Rewind {
 
     private mutating func expectReset(of cursor: Bytes) throws(Violation) {
         let response = try call(Request(.chats(cursor: cursor, limit: 100)), as: people[0])
+        cluster.tally.count("StaleCursorsAreReset")
         guard !(try decode(response, ConversationPage.init(decoding:)).isReset) else { return }
         throw Violation("StaleCursorsAreReset", "a cursor from before the loss gets no reset")
     }
@@ -192,6 +199,7 @@ extension Rewind {
                 adds ? .add(user, to: chat, change: 0) : .remove(user, from: chat, change: 0)
             let status = try call(Request(change), as: people[0]).status
             let reads = try call(Request(.read(chat, after: nil)), as: person).status == 200
+            cluster.tally.count("GroupsAgreeOnChats")
             guard reads != (adds && status < 300) else { continue }
             throw Violation(
                 "GroupsAgreeOnChats",

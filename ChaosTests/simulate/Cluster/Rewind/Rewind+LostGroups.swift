@@ -37,6 +37,7 @@ extension Rewind {
             start(last, after: Nanoseconds.second)
         }
         pass(seconds: 12)
+        cluster.tally.count("LostGroupsWait")
         if let leader = cluster.nodes.indices.first(where: { cluster.leads($0, group) }) {
             throw Violation("LostGroupsWait", "n\(leader + 1) leads \(group) without an order")
         }
@@ -49,6 +50,7 @@ extension Rewind {
         for message in saved where !(try isThere(message)) {
             throw Violation("AcceptedIsNeverLost", "\(message.seq) of \(message.chat) is missing")
         }
+        if backup != nil { cluster.tally.count("BackupsKeepTheirHistory") }
         guard let backup, !(try backUp().continues(backup)) else { return }
         throw Violation("BackupsKeepTheirHistory", "the backup of \(group) is not continued")
     }

@@ -16,6 +16,7 @@ extension Rewind {
     /// A backup from after a split continues one from before it.
     mutating func splitAfter(_ earlier: SimulatedBackup) throws(Violation) {
         try split(random.choice(of: cluster.growth.servingGroups))
+        cluster.tally.count("BackupsKeepTheirHistory")
         guard !(try backUp().continues(earlier)) else { return }
         throw Violation("BackupsKeepTheirHistory", "a split breaks the history of backups")
     }

@@ -33,6 +33,7 @@ struct DeadNode: Caller {
         stop([dead.index])
         let seconds = cluster.plan.replicaGraceSeconds + cluster.plan.healSeconds
         for (group, assignment) in tables.assignments where assignment.voters.contains(dead) {
+            cluster.tally.count("ChangesEnd")
             try wait(seconds: seconds) { part in
                 let voters = part.cluster.voters(of: group) ?? []
                 let isReplaced =

@@ -34,6 +34,7 @@ struct DomainLoss: Caller {
         cluster.transcript.note(cluster.now, "\(domain) is lost")
         cluster.count(lost.count > 1 ? .severalNodesLost : .oneNodeLost)
         stop(lost.map(\.index))
+        cluster.tally.count("GreenSurvives")
         try wait(seconds: Self.secondsMaximum) { loss in
             loss.obstacle.map { Violation("GreenSurvives", "without \(domain), \($0)") }
         }
@@ -85,6 +86,7 @@ struct DomainLoss: Caller {
     private mutating func use(_ row: ConversationHead, as person: Person) throws(Violation) {
         let read = try call(Request(.read(row.chat, after: row.head)), as: person)
         let head = try decode(read, EntryPage.init(decoding:)).head
+        cluster.tally.count("GreenSurvives")
         guard head >= row.head else {
             throw Violation(
                 "GreenSurvives", "\(row.chat) has gone back from \(row.head) to \(head)")

@@ -40,6 +40,7 @@ struct EmptyFounder: Caller {
         replaceDisks(of: [0])
         pass(seconds: 4)
         cluster.network.changeLinks { _, _, link in link.isBlocked = false }
+        cluster.tally.count("NodesJoinOrEnd")
         try wait(seconds: 15) { caller in
             guard !caller.standsAside() else { return nil }
             let summary = Standing(of: &caller.cluster).summary
@@ -58,6 +59,7 @@ struct EmptyFounder: Caller {
             }
             stop(strays)
             replaceDisks(of: [0] + strays)
+            cluster.tally.count("NodesJoinOrEnd")
             try wait(seconds: cluster.plan.healSeconds) { caller in
                 caller.hasJoined || caller.standsAside() ? nil : notFound
             }

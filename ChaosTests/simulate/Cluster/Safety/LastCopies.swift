@@ -64,6 +64,7 @@ struct LastCopies: Caller {
         }
         try awaitRepair()
         if change == .keeperRemoved {
+            cluster.tally.count("ChangesEnd")
             try wait(seconds: Self.waitSeconds) {
                 $0.cluster.growth.state(of: keeper) == .gone
                     ? nil : Violation("ChangesEnd", "n\(keeper + 1) is still leaving")
@@ -150,12 +151,14 @@ struct LastCopies: Caller {
         case .keeperReplaced, .logLost: break
         }
         let grace: Duration = cluster.plans[keeper].settings.controller.replicaGrace
+        cluster.tally.count("LostFileCostsItself")
         try wait(seconds: grace.components.seconds + Self.waitSeconds) {
             $0.cluster.voters(of: group)?.contains(id) == false
                 ? nil : Violation("LostFileCostsItself", "\(group) still has \(id)")
         }
         guard change == .keeperRemoved else { return }
         pass(seconds: 6)
+        cluster.tally.count("LastCopyStays")
         try expectNoLastCopyIsGone()
     }
 
@@ -166,6 +169,7 @@ struct LastCopies: Caller {
         scrub(nodes)
         pass(seconds: 1)
         let probe = Request(AdminRoutes.readiness(ReadinessQuery(wholeReplicas: true)))
+        cluster.tally.count("LostFileCostsItself")
         try wait(seconds: 10) { caller in
             caller.attempt(nodes.map { (probe, $0) }).allSatisfy { $0?.status == 200 }
                 ? nil : Violation("LostFileCostsItself", "a voter does not pass the probe")
@@ -184,6 +188,7 @@ struct LastCopies: Caller {
     private mutating func awaitRepair() throws(Violation) {
         // The first offers meet leaders that may not know of the damage.
         var nextScrub = cluster.now.advanced(by: 6 * Nanoseconds.second)
+        cluster.tally.count("LastCopyReturns")
         try wait(seconds: Self.waitSeconds) { caller in
             let nodes = caller.cluster.nodes.indices.filter {
                 caller.cluster.growth.state(of: $0) != .gone

@@ -97,6 +97,7 @@ struct LostDisks: Caller {
 
     private mutating func expectOutage(of group: ReplicaGroupID) throws(Violation) {
         pass(seconds: Self.outageSeconds)
+        cluster.tally.count("NothingBeginsAnew")
         guard let leader = cluster.nodes.indices.first(where: { cluster.leads($0, group) }) else {
             return
         }
@@ -113,6 +114,7 @@ struct LostDisks: Caller {
         replaceDisks(of: voters)
         try expectOutage(of: group)
         let standing = Standing(of: &cluster)
+        cluster.tally.count("OperatorIsTold")
         guard standing.has(.groupLost), standing.tellsOfOutage(of: group) else {
             throw Violation("OperatorIsTold", "\(group) is lost: \(standing.summary)")
         }
@@ -157,6 +159,7 @@ struct LostDisks: Caller {
     ) throws(Violation) {
         try expectOutage(of: group)
         let standing = Standing(of: &cluster)
+        cluster.tally.count("OperatorIsTold", nodes.count)
         for node in nodes where !standing.has(.replicaDamaged, on: NodeID(index: node)) {
             throw Violation(
                 "OperatorIsTold", "n\(node + 1) holds its log back: \(standing.summary)")
@@ -165,6 +168,7 @@ struct LostDisks: Caller {
         stop(nodes + [witness])
         for node in nodes { start(node, after: 1) }
         pass(seconds: 4)
+        cluster.tally.count("MajorityKeepsLogs", nodes.count)
         for node in nodes where cluster.nodes[node].process.first?.takesPart != false {
             throw Violation("MajorityKeepsLogs", "n\(node + 1) uses its log without the witness")
         }
@@ -187,6 +191,7 @@ struct LostDisks: Caller {
         if random.chance(0.5) {
             start(witness, after: 1)
             pass(seconds: 8)
+            cluster.tally.count("OneHistory")
             if let violation = cluster.secondHistory { throw violation }
             try expect(later)
         }

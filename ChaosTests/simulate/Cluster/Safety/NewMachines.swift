@@ -45,6 +45,7 @@ struct NewMachines: Caller {
     private mutating func awaitProbe(of node: Int) throws(Violation) {
         let probe = Request(AdminRoutes.readiness(ReadinessQuery(wholeReplicas: true)))
         var hasServed = false
+        cluster.tally.count("ProbePasses")
         try wait(seconds: cluster.plan.healSeconds) { tool in
             if tool.attempt([(probe, node)])[0]?.status == 200 { return nil }
             hasServed =

@@ -90,14 +90,17 @@ struct OtherLife: Caller {
             pass(seconds: 8)
         }
         let standing = Standing(of: &cluster)
+        cluster.tally.count("LivesStayApart")
         guard cluster.currentTables()?.records[id]?.host != Self.strangeHost,
             cluster.nodes[stranger].process.first?.isReadyForClients != true,
             cluster.members.allSatisfy({ cluster.nodes[$0].verdict == nil })
         else { throw Violation("LivesStayApart", "\(id) has an effect:" + cluster.unfinished) }
+        cluster.tally.count("OperatorIsTold")
         guard standing.has(.otherCluster) else {
             throw Violation("OperatorIsTold", "\(id) is of another cluster: \(standing.summary)")
         }
         guard hasSeeds else { return }
+        cluster.tally.count("NodesJoinOrEnd")
         guard case .otherClusterID = cluster.nodes[stranger].refusal else {
             throw Violation("NodesJoinOrEnd", "\(id) does not end:" + cluster.unfinished)
         }
@@ -134,6 +137,7 @@ struct OtherLife: Caller {
         try rest()
         try expect(keepsake)
         let ids = cluster.survey().reports.map(\.node.clusterID)
+        cluster.tally.count("NodesJoinOrEnd")
         guard ids[0]?.life != nil, ids.allSatisfy({ $0 == oldID ?? ids[0] }) else {
             throw Violation("NodesJoinOrEnd", "the nodes have the ids \(ids)")
         }

@@ -80,6 +80,7 @@ struct SecondCluster: Caller {
         restart(Array(initial.dropFirst()))
         pass(seconds: 3)
         restart([0])
+        cluster.tally.count("NodesJoinOrEnd")
         try wait(seconds: 30) {
             $0.cluster.nodes[0].process.first?.isReadyForClients == true
                 ? nil : Violation("NodesJoinOrEnd", "n1 does not return with --keep-log")
@@ -101,6 +102,7 @@ struct SecondCluster: Caller {
         let nodes: [NodeID] =
             needsAll ? initial.map(NodeID.init(index:)) : tree?.voters ?? []
         let neededCount: Int = needsAll ? nodes.count : nodes.count / 2 + 1
+        cluster.tally.count("OlderClusterWins")
         try wait(seconds: 30) { caller in
             if let node = caller.joined.first(where: { caller.cluster.nodes[$0].refusal != nil }) {
                 return Violation("OlderClusterWins", "n\(node + 1) has the data, and has ended")

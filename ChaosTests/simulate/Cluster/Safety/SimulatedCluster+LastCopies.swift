@@ -17,6 +17,7 @@ extension SimulatedCluster {
             return
         }
         count(.removalsWatched)
+        tally.count("LastCopyStays")
         guard isLastCopy(file, on: node) else { return }
         violations.append(Violation("LastCopyStays", "n\(node + 1) removes the last \(file)"))
     }

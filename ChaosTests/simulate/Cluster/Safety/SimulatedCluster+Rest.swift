@@ -23,11 +23,13 @@ extension SimulatedCluster {
         guard let tables = currentTables() else {
             return Violation("GreenSurvives", "g0 has no leader")
         }
-        if plan.disturbsPlacement,
-            let found = unendedChange(standing, tables) ?? unmendedPlacement(standing, tables)
-        {
-            return found
+        if plan.disturbsPlacement {
+            tally.count("ChangesEnd")
+            if let found = unendedChange(standing, tables) { return found }
+            tally.count("PlacementMends")
+            if let found = unmendedPlacement(standing, tables) { return found }
         }
+        tally.count("GreenSurvives")
         return wrongStatus(standing, tables).map {
             Violation("GreenSurvives", "\($0); \(standing.summary)")
         }
@@ -37,6 +39,7 @@ extension SimulatedCluster {
     mutating func currentTables() -> GrowthLedger? {
         guard let leader = nodes.indices.first(where: { leads($0, GroupNumbers.coordination) })
         else { return nil }
+        comparisons.tables += 1
         var tables = GrowthLedger(founded: growth.founded)
         nodes[leader].process.first?.withCoordination { raft, tree in
             tables.read(tree, at: raft.appliedIndex, into: &violations)
@@ -126,6 +129,7 @@ extension Caller where World == Simulation {
 
     /// Waits until all nodes serve, and the rules above hold.
     mutating func rest() throws(Violation) {
+        cluster.tally.count("NodesJoinOrEnd")
         try wait(seconds: cluster.plan.healSeconds) {
             guard $0.cluster.isSound else {
                 return Violation("NodesJoinOrEnd", "a node is not ready")

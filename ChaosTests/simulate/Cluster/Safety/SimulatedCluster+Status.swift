@@ -36,6 +36,7 @@ extension SimulatedCluster {
         // `clusterctl` has the places from the roster, which learns of a move when the node starts.
         guard isRosterCurrent else { return }
         count(standing.redundancy.isComplete && standing.mustNotFail.isEmpty ? .green : .notGreen)
+        tally.count("GreenSurvives")
         for (domain, lost) in standing.leftOut where lost.contains(where: standing.running.contains)
         {
             guard let group = standing.groups(needing: lost).first else { continue }
@@ -79,6 +80,7 @@ extension SimulatedCluster {
                 nodes.allSatisfy({ $0.status == .running || $0.stoppedAt <= since })
             else { continue }
             count(.outagesTold)
+            tally.count("OperatorIsTold")
             guard !standing.tellsOfOutage(of: group) else { continue }
             violations.append(
                 Violation("OperatorIsTold", "\(group) has had no leader: \(standing.summary)"))
@@ -97,6 +99,7 @@ extension SimulatedCluster {
             let newest = replicas.max { ($0.term, $0.lastIndex) < ($1.term, $1.lastIndex) }
             let voters = newest?.configuration.voters ?? []
             let left = voters.filter { safety.leftReplicas[group]?.contains($0) == true }
+            tally.count("MajorityKeepsLogs")
             guard 2 * left.count > voters.count else { continue }
             violations.append(
                 Violation("MajorityKeepsLogs", "\(left) of \(voters) have left \(group)"))
@@ -116,9 +119,10 @@ extension SimulatedCluster {
     mutating func checkLives(sending frame: Bytes, from node: Int, over connection: ConnectionID) {
         guard isRestored, let end = network.otherEnd(than: endpoint(node, connection)),
             case .node(let other) = end.place, isCurrentProcess(other, end.processNumber),
-            nodes[node].isOfOtherLife != nodes[other].isOfOtherLife,
-            let section = sections(in: frame).first
+            nodes[node].isOfOtherLife != nodes[other].isOfOtherLife
         else { return }
+        tally.count("LivesStayApart")
+        guard let section = sections(in: frame).first else { return }
         violations.append(
             Violation("LivesStayApart", "n\(node + 1) sends \(section.kind) to n\(other + 1)"))
     }

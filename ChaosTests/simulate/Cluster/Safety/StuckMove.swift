@@ -62,6 +62,7 @@ struct StuckMove: Caller {
         let allowed =
             seconds(for: obstacle) - (cluster.now.nanoseconds - began.nanoseconds)
             / Nanoseconds.second
+        cluster.tally.count("ChangesEnd")
         try wait(seconds: allowed + Self.slackSeconds) { $0.unended(group, to: others[0]) }
         cluster.count(assigned(group).contains(others[0]) ? .movesEnded : .movesTakenBack)
         for node in cluster.nodes.indices { heal(node) }
@@ -121,6 +122,7 @@ struct StuckMove: Caller {
             !assigned(moving).contains(victim),
             cluster.voters(of: moving)?.contains(victim) == false
         else { return }
+        cluster.tally.count("ChangesEnd")
         // A later controller has never seen the victim, and waits for `firstSightGrace`.
         try wait(seconds: settings.replicaGrace.components.seconds + 2) { move in
             move.controller != firstController

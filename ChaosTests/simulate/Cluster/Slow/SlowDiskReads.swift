@@ -74,6 +74,7 @@ extension SimulatedCluster {
         slowReadLog.listings.append(FaultLog.Listing(times: now...now, problems))
         let record: RunRecord = RunRecord(plan: plan, history: history, log: slowReadLog)
         guard let finding = SlowReadsAreAvoided.finding(in: record) else { return }
+        tally.count(finding.checker, finding.count)
         violations += finding.violations
         if finding.isExercised { count(.slowDisksAvoided) }
     }

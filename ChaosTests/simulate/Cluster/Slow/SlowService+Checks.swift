@@ -38,6 +38,7 @@ extension SlowService {
         while cluster.now < end {
             let (failure, time) = try sendEverywhere(through: sound)
             if let failure { throw violation("MajorityServes", failure) }
+            if loneNode != nil { cluster.tally.count("SickNodeStepsBack") }
             if let loneNode, cluster.leaders.contains(loneNode) {
                 throw violation("SickNodeStepsBack", "it leads a group")
             }
@@ -50,6 +51,7 @@ extension SlowService {
         let ring = cluster.nodes[sound[0]].process[0].ring
         let isSettled = loneNode.map { ring.nodes.contains(NodeID(index: $0)) } ?? false
         let moves = cluster.raft.elections.electionsCount - elections
+        cluster.tally.count("ElectionsAreRare")
         if moves > (isSettled ? 0 : cluster.growth.groups.count) {
             throw violation("ElectionsAreRare", "there were \(moves) elections in 12 s")
         }
@@ -76,6 +78,7 @@ extension SlowService {
             if let failure = try sendEverywhere(through: servers).failure {
                 failures.append(failure)
             }
+            if isEvidentlyLone { cluster.tally.count("SickNodeStepsBack") }
             if isEvidentlyLone, cluster.leaders.contains(spell.nodes[0]) {
                 throw violation("SickNodeStepsBack", "it leads a group")
             }
@@ -88,6 +91,7 @@ extension SlowService {
         }
         if spell.nodes.count == 1, let onset { try expectNoFence(of: sound, since: onset) }
         if isEvidentlyLone, isTolerated {
+            cluster.tally.count("OperatorIsTold")
             try expectProblem(on: spell.nodes[0], in: Standing(of: &cluster))
         }
     }
@@ -103,9 +107,11 @@ extension SlowService {
         // A slower link may close, and the two nodes then take a detour.
         guard let spell, isEvident, spell.value < 4_000 else { return }
         let standing = Standing(of: &cluster)
+        if spell.value > 1_000 { cluster.tally.count("SickNodeStepsBack") }
         if spell.value > 1_000, spell.nodes.contains(leader(of: GroupNumbers.coordination) ?? -1) {
             throw violation("SickNodeStepsBack", "a node of the slow link still leads g0")
         }
+        cluster.tally.count("OperatorIsTold")
         if !standing.problems.contains(where: { $0.code == code.rawValue && !$0.isPending }) {
             throw violation("OperatorIsTold", "no problem names the link: \(standing.summary)")
         }
@@ -157,6 +163,7 @@ extension SlowService {
 
     private mutating func checkProblems(at node: Int) throws(Violation) {
         let standing = Standing(of: &cluster)
+        cluster.tally.count("OperatorIsTold")
         for slow in spell?.nodes ?? [] where isEvident { try expectProblem(on: slow, in: standing) }
         if isEvident, standing.has(.clockOff), !standing.has(.linkBroken) {
             throw violation("OperatorIsTold", "a sound clock is blamed: \(standing.summary)")
@@ -190,6 +197,7 @@ extension SlowService {
         guard isEvident, cluster.growth.groups.contains(where: { leader(of: $0.id) == nil }) else {
             return
         }
+        cluster.tally.count("OperatorIsTold")
         for problem in Standing(of: &cluster).problems where !problem.isPending {
             guard problem.todo.contains("recover") else { continue }
             throw violation("OperatorIsTold", "\(problem.what): \(problem.todo)")

@@ -113,6 +113,7 @@ struct SlowService: Caller {
             world.workload.finishOperations()
             pass(seconds: 5)
             cluster.endSpells()
+            cluster.tally.count("OperatorIsTold")
             try wait(seconds: 25) {
                 Standing(of: &$0.cluster).has(.diskSlow)
                     ? Violation("OperatorIsTold", "a disk stays slow") : nil
@@ -136,6 +137,7 @@ struct SlowService: Caller {
         let began = cluster.now
         let answers = Array(zip(requests.map(\.node), attempt(requests)))
         let time = cluster.now.nanoseconds - began.nanoseconds
+        cluster.tally.count("MajorityServes", answers.count)
         // A paused process cannot answer.
         if let (node, _) = answers.first(where: { $1 == nil }),
             spell?.quantity != .pauseMilliseconds
@@ -174,6 +176,7 @@ struct SlowService: Caller {
         else { return }
         let order = Request(AdminRoutes.changeGroup(group, GroupChange(.transfer, target)))
         let answer = attempt([(order, leader)])[0]
+        cluster.tally.count("ChangesEnd")
         // With longer syncs, the transfer may outlast the answer's time-out.
         if answer?.status ?? 500 >= 300, spell?.value ?? 0 <= 1_000 {
             throw violation("ChangesEnd", "a transfer gets \(answer?.body.text ?? "no answer")")
@@ -249,6 +252,7 @@ struct SlowService: Caller {
             try expectOneElection(after: term)
         }
         try awaitService(leftOut.contains(node) ? "GreenSurvives" : "MajorityServes")
+        cluster.tally.count("GreenSurvives")
         try wait(seconds: Self.outageSecondsMaximum) {
             let ring = $0.cluster.nodes[$0.servers[0]].process[0].ring
             guard ring.nodes.contains(NodeID(index: node)) else { return nil }
@@ -264,6 +268,7 @@ struct SlowService: Caller {
         let isEmpty = spell?.nodes.count != 1 && isSteady && random.chance(0.5)
         if isEmpty { replaceDisks(of: [node]) } else { start(node, after: 1) }
         pass(seconds: 1)
+        cluster.tally.count("ChangesEnd")
         let deadline = cluster.now.advanced(by: 3 * Self.outageSecondsMaximum * Nanoseconds.second)
         while try sendEverywhere(through: servers).failure != nil
             || Standing(of: &cluster).has(.replicaBehind)

@@ -35,6 +35,7 @@ extension Readers {
             try check(row, of: chat, in: view(of: reader, during: answer.times))
         }
         let times = page.chats.compactMap(\.active)
+        cluster.tally.count("ListsAreWhole")
         guard times == times.sorted(by: >) else {
             throw Violation("ListsAreWhole", "\(people[reader].user) gets the order \(times)")
         }
@@ -79,6 +80,7 @@ extension Readers {
         _ row: ConversationHead, of chat: Int, in view: CountedChat.View
     ) throws(Violation) {
         if row.head > chats[chat].head { try catchUp(with: chat) }
+        cluster.tally.count("CountsAreExact")
         let known = chats[chat]
         func require(_ holds: Bool, _ problem: @autoclosure () -> String) throws(Violation) {
             if !holds { throw wrong("\(row.counts), but \(problem())", in: chat, for: view.reader) }
@@ -154,6 +156,7 @@ extension Readers {
 
     private mutating func checkThreads(of reader: Int) throws(Violation) {
         let (rows, view) = try threads(of: reader)
+        cluster.tally.count("ListsAreWhole")
         guard rows.map(\.active) == rows.map(\.active).sorted(by: >) else {
             throw Violation("ListsAreWhole", "\(people[reader].user) gets the threads \(rows)")
         }

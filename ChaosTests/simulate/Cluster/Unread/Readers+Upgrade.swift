@@ -59,6 +59,7 @@ extension Readers {
         }
         guard !blocks[reader].contains(.yes) else { return }
         for (old, new) in zip(before, after) {
+            cluster.tally.count("CountsAreExact")
             guard (old.read, old.unread) == (new.read, new.unread), new.repliesUnread == 0 else {
                 throw Violation(
                     "CountsAreExact",

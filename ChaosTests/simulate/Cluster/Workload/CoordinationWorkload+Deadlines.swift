@@ -19,6 +19,7 @@ extension CoordinationWorkload {
                 awaited: Self.awaited(by: client, cluster.coordination),
                 timeout: Self.timeout(of: client))
             let excusedUntil: WorldTime = max(soundSince, client.sleepsUntil)
+            cluster.tally.count("AnswersArriveInTime", state.awaited.count)
             deadlines.check(
                 state, excusedUntil: excusedUntil, at: cluster.now, into: &cluster.violations)
         }

@@ -134,6 +134,7 @@ extension CoordinationWorkload {
     private mutating func expired(_ client: Int, _ cluster: inout SimulatedCluster) {
         if let session = clients[client].session?.session {
             counts.expiriesCount += 1
+            cluster.tally.count("SessionsEndInTime")
             if let known = cluster.coordination.model.sessions[session], known.end == nil {
                 cluster.violations.append(
                     Violation("SessionsEndInTime", "\(session) was reported expired but is active"))
@@ -171,6 +172,7 @@ extension CoordinationWorkload {
             "zkclient\(client + 1) \(header.xid) \(request.operation) at \(header.zxid)"
                 + " \(header.error.map { "\($0)" } ?? "")")
         let model = cluster.coordination.model
+        if !clients[client].watches.isEmpty { cluster.comparisons.answersToWatchers += 1 }
         clients[client].watches.check(
             asOf: header.zxid, from: client, model, into: &cluster.violations)
         guard request.operation != .setWatches else { return }
@@ -248,6 +250,7 @@ extension CoordinationWorkload {
         clients[client].wrongPasswordDecoder.append(bytes)
         do throws(ZooKeeperStreamFailure) {
             guard let output = try clients[client].wrongPasswordDecoder.next() else { return }
+            cluster.tally.count("WrongPasswordsAreRejected")
             if case .connected(let response) = output, response.timeoutMilliseconds > 0 {
                 cluster.violations.append(
                     Violation(

@@ -57,9 +57,9 @@ extension SimulatedCluster {
         for node in nodes {
             guard let process = node.process.first else { continue }
             for group in process.groups {
-                guard let rules = process.rules(of: group), rules.limits != process.limits else {
-                    continue
-                }
+                guard let rules = process.rules(of: group) else { continue }
+                tally.count("SettingsAreFollowed")
+                guard rules.limits != process.limits else { continue }
                 violations.append(
                     Violation(
                         "SettingsAreFollowed",
@@ -73,9 +73,11 @@ extension SimulatedCluster {
     mutating func checkClientTimes() {
         let right = VirtualClock.wall(at: now).milliseconds + wallOffsetMilliseconds
         for node in nodes {
-            guard let told = node.process.first?.clientTime(at: node.clock.moment(at: now)),
-                abs(told.milliseconds - right) > 1_000
-            else { continue }
+            guard let told = node.process.first?.clientTime(at: node.clock.moment(at: now)) else {
+                continue
+            }
+            tally.count("TimeIsAgreed")
+            guard abs(told.milliseconds - right) > 1_000 else { continue }
             violations.append(
                 Violation(
                     "TimeIsAgreed",
@@ -108,6 +110,7 @@ extension SimulatedCluster {
                 }
                 return replicas > voters.count / 2
             }
+            tally.count("CommittedIsDurable")
             if !isHeld {
                 violations.append(
                     Violation(

@@ -47,6 +47,7 @@ extension SimulatedCluster {
         for node in nodes.indices {
             guard let instance = nodes[node].process.first else { continue }
             coordination.checkEnd(instance, on: node, into: &violations)
+            tally.count("RefusalsAreForgotten")
             guard instance.refusedProposersCount > 0 else { continue }
             violations.append(
                 Violation("RefusalsAreForgotten", "n\(node + 1) remembers closed connections"))

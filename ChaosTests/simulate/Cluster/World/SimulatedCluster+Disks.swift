@@ -9,6 +9,9 @@ extension SimulatedCluster {
     mutating func enqueue(_ list: [StorageDirective], _ lane: StorageLane, _ node: Int) {
         if refusesHistory(list, on: node) { return refuseSpace(list, lane, node) }
         if plan.usesBucket { checkRemovedParts(in: list, on: node) }
+        if lane == .log, nodes[node].capacityBytes != nil || nodes[node].capacityFiles != nil {
+            comparisons.logWritesToSmallDisks += 1
+        }
         // Earlier directives of the list may still wait for a sync.
         var freed = 0
         for directive in list {
@@ -32,6 +35,7 @@ extension SimulatedCluster {
     }
 
     private mutating func proceed(_ lane: StorageLane, _ node: Int) {
+        comparisons.diskOperations += 1
         var completed: [StorageToken] = []
         let failure = nodes[node].proceed(lane.number, completed: &completed)
         for token in completed { notify(node, .storageCompleted(token)) }

@@ -55,6 +55,7 @@ extension SimulatedCluster {
         let hasTerms = nodes[node].process.allSatisfy { process in
             process.groups.contains { process.consensus(of: $0)?.term != .zero }
         }
+        tally.count("LogIsLeftForAReason")
         if !nodes[node].isRolledBack, hasTerms {
             violations.append(
                 Violation("LogIsLeftForAReason", "n\(node + 1) leaves a log that is whole"))

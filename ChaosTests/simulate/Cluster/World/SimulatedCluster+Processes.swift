@@ -38,6 +38,7 @@ extension SimulatedCluster {
         let seed = processRandom.next()
         let incarnation = Incarnation(seed >> 8)
         let moment = nodes[node].clock.moment(at: now)
+        tally.count("NodeStarts")
         do throws(NodeStartFailure) {
             let instance = try NodeInstance.start(
                 plans[node],
@@ -81,6 +82,7 @@ extension SimulatedCluster {
         }
         nodes[node].status = .refused
         let text = "\(failure)"
+        tally.count("DamageIsNamed")
         if !text.contains(damage.file.text) {
             violations.append(
                 Violation(
@@ -96,6 +98,7 @@ extension SimulatedCluster {
     private mutating func checkNoDamageReport(_ node: Int, _ directives: [NodeDirective]) {
         // A node killed before it recorded its first report repeats it.
         guard !nodes[node].hasLostData else { return }
+        tally.count("DamageIsReal")
         for directive in directives {
             guard case .observe(.damaged(let report)) = directive else { continue }
             violations.append(
@@ -113,6 +116,7 @@ extension SimulatedCluster {
             default: false
             }
         }
+        tally.count("DamageIsNoticed")
         guard !isReported else {
             nodes[node].damage = nil
             return noteLostData(node)

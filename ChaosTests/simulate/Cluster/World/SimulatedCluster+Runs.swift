@@ -59,6 +59,7 @@ extension SimulatedCluster {
         for (name, bytes) in nodes[node].disk.contents(where: { RunName($0) != nil })
         where runs.rareFiles[name] == nil && (node != runs.victim || !runs.harmed.contains(name)) {
             let hash = XXH64.hash(bytes)
+            if runs.hashes[name] != nil { tally.count("RunsAreEqual") }
             if runs.hashes[name, default: hash] != hash {
                 violations.append(
                     Violation("RunsAreEqual", "n\(node + 1) has other bytes in \(name)"))
@@ -96,6 +97,8 @@ extension SimulatedCluster {
                 Violation("PartsCoverSnapshot", "n\(node + 1) starts without \(part.file)"))
         }
         for group in process.groups where node != runs.victim {
+            tally.count("PartsCoverSnapshot", process.parts(of: group).count)
+            tally.count("RunsCoverSnapshot", process.runs(of: group).count)
             guard let hole = process.missingSeals(of: group).first else { continue }
             violations.append(
                 Violation("RunsCoverSnapshot", "n\(node + 1) starts \(group) without seals \(hole)")

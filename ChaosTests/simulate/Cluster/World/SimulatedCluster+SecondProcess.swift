@@ -52,6 +52,7 @@ extension SimulatedCluster {
 
     /// The operator notices the mistake.
     mutating func endSecondProcess() {
+        if second != nil { tally.count("OneProcessTakesPart") }
         if second?.hasSaidWhy == false { reportSecond("has not said why it is turned away") }
         removeSecondProcess()
     }
@@ -72,6 +73,7 @@ extension SimulatedCluster {
         else {
             return
         }
+        tally.count("OneProcessTakesPart")
         if sections(in: frame).contains(where: { $0.kind == .consensus }) {
             reportSecond("takes part beside the first")
         }

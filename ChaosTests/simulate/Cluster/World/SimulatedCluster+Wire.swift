@@ -28,6 +28,7 @@ extension SimulatedCluster {
         checkLives(sending: frame, from: node, over: connection)
         nodes[node].sent.frames += 1
         nodes[node].sent.bytes += frame.count
+        comparisons.frames += 1
         var hasVoted = false
         do throws(DecodeFailure) {
             for section in sections(in: frame) {

@@ -23,6 +23,7 @@ public struct SimulatedCluster: Sendable {
     var transcript: Transcript
     var violations: [Violation] = []
     var tally: Tally = Tally()
+    var comparisons: FrequentComparisons = FrequentComparisons()
     var planClock: PlanClock
     /// Reused in every turn.
     private var directives: [NodeDirective] = []
@@ -319,6 +320,7 @@ public struct SimulatedCluster: Sendable {
             return
         }
         if nodes[node].idleTurns == 0 { nodes[node].idleSince = now }
+        comparisons.idleTurns += 1
         nodes[node].idleTurns += 1
         guard nodes[node].idleTurns > Self.idleTurnsMaximum else { return }
         let span = now.nanoseconds - nodes[node].idleSince.nanoseconds
@@ -434,6 +436,8 @@ public struct SimulatedCluster: Sendable {
 
     private mutating func halted(_ node: Int, _ reason: String) {
         transcript.note(now, "n\(node + 1) halts: \(reason)")
+        tally.count("NodesEndForAReason")
+        if nodes[node].isDiskBroken { tally.count("FailedSyncEndsProcess") }
         if !nodes[node].isDiskBroken {
             violations.append(
                 Violation("NodesEndForAReason", "n\(node + 1) halts without cause: \(reason)"))
