@@ -339,6 +339,7 @@ public struct Simulation: Sendable {
         case .restored:
             if passed >= 12 * Nanoseconds.second { workload.finishOperations() }
             guard passed >= 16 * Nanoseconds.second else { return }
+            cluster.tally.count("OneHistory")
             if let violation = cluster.secondHistory { cluster.violations.append(violation) }
             enter(.done)
         case .done: return

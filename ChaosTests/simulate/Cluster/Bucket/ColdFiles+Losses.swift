@@ -73,6 +73,7 @@ extension ColdFiles {
     {
         let step = BackupRequest(.run(part.file.text, offset: 0), of: Rewind.backupNumber)
         var bytes = Bytes()
+        cluster.tally.count("BackupsOpen")
         try wait(seconds: 10) { caller in
             let node = caller.leader(of: group) ?? 0
             let response = caller.attempt([(Request(AdminRoutes.backup(step)), node)])[0]

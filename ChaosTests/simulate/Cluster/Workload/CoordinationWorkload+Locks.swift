@@ -37,6 +37,7 @@ extension CoordinationWorkload {
         guard clients[client].ownsLock else { return }
         let lock: ZnodePath = Self.lock(of: client)
         cluster.transcript.note(cluster.now, "zkclient\(client + 1) trusts \(lock)")
+        cluster.tally.count("LocksHaveOneHolder")
         locks.beginTrust(of: client, in: lock, into: &cluster.violations)
     }
 

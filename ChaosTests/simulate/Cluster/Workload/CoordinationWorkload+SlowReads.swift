@@ -64,6 +64,7 @@ extension CoordinationWorkload {
             send(.getData(ReadRequest(path: Self.largeZnode)), client, &cluster)
         }
         clients[client].slowRead = .reading
+        cluster.tally.count("BusySessionsLive")
         busySessions.beginReading(client, at: cluster.now)
     }
 
