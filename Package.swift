@@ -379,8 +379,19 @@ let tested: [Module] = built.filter { $0.hasTests && isWanted($0.name) }
 
 /// Builds with faults to plant, for `simulate --plant`; keep them in a folder of their own
 /// (`--scratch-path .build-planted`).
-let planted: [SwiftSetting] =
-    Context.environment["ROOKERY_PLANTED_FAULTS"] == nil ? [] : [.define("PLANTED_FAULTS")]
+let plantsFaults = Context.environment["ROOKERY_PLANTED_FAULTS"] != nil
+let planted: [SwiftSetting] = plantsFaults ? [.define("PLANTED_FAULTS")] : []
+
+/// The build with planted faults also counts which code runs, for `scripts/test reach`. Only pure
+/// modules are reported. But all modules need counters, because a module without them drops those
+/// of the functions that it inlines.
+func coverage(of module: Module) -> [SwiftSetting] {
+    // Each module that inlines a function describes its counters again. Without the last flag, a
+    // process adds the earlier counts of a shared profile once for each description.
+    let counters: [String] = ["-profile-generate", "-Xllvm", "-profile-correlate=binary"]
+    let mapping: [String] = module.kind == .pure ? ["-profile-coverage-mapping"] : []
+    return plantsFaults ? [.unsafeFlags(counters + mapping)] : []
+}
 
 let portable: [SwiftSetting] = isPortable ? [.define("PORTABLE")] : []
 
@@ -423,10 +434,14 @@ func target(_ module: Module) -> Target {
         case .size: small
         case .none: unoptimized
         }
-    let settings = common + flags
+    let settings = common + flags + coverage(of: module)
     if module.name == "CSystem" {
+        // Every program has this module, so it brings the library that writes the counters.
+        let counters: [LinkerSetting] = plantsFaults ? [.unsafeFlags(["-profile-generate"])] : []
         return .target(
-            name: module.name, path: module.path, linkerSettings: [.linkedLibrary("crypt")])
+            name: module.name, path: module.path,
+            cSettings: plantsFaults ? [.define("PLANTED_FAULTS")] : nil,
+            linkerSettings: [.linkedLibrary("crypt")] + counters)
     }
     let plugins = module.plugins.map { Target.PluginUsage.plugin(name: $0) }
     return module.isProgram
