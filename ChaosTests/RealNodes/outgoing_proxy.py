@@ -117,7 +117,7 @@ class Tinyproxy(unittest.TestCase):
 def main():
     if sys.argv[1:2] == ["--in-namespace"]:
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-        unittest.main(argv=sys.argv[1:])
+        unittest.main(argv=sys.argv[1:], verbosity=2)
     elif missing := [name for name in ["tinyproxy", "ip", "unshare"] if not shutil.which(name)]:
         print(f"skipped: needs {', '.join(missing)}")
     elif subprocess.run([*UNSHARE, "true"], check=False).returncode != 0:

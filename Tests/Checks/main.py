@@ -9,15 +9,18 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Collection
 
 import catalog
 import runner
+from reports import Tests
 from results import (
     Result,
     commits_since,
     current_revision,
     last_of_each_unit,
     read_results,
+    read_tests,
     save_result,
     table_path,
 )
@@ -70,20 +73,28 @@ def expected_seconds(units: list[Unit]) -> dict[str, float]:
 
 
 def run(
-    required: list[Unit], optional: list[Unit], deadline: Deadline, *, saves_results: bool = True
+    required: list[Unit],
+    optional: list[Unit],
+    deadline: Deadline,
+    *,
+    saves_results: bool = True,
+    unskippable: Collection[Unit] = (),
 ) -> int:
     """Returns the exit status. A run with required units ends at its first failure."""
     schedule = Schedule(required, optional, deadline, PROCESSORS_COUNT)
     names: dict[Outcome, list[str]] = {outcome: [] for outcome in Outcome}
     cpu_seconds = 0
     with contextlib.closing(runner.run(schedule, BEGAN)) as ended:
-        for unit, result in ended:
+        for unit, result, tests in ended:
             if saves_results:
-                save_result(result)
+                save_result(result, tests)
             cpu_seconds += result.cpu_seconds
             if not isinstance(unit, Preparation) or result.outcome is not Outcome.PASSED:
                 names[result.outcome].append(unit.name)
             if required and result.outcome is Outcome.FAILED:
+                return 1
+            if unit in unskippable and result.outcome is Outcome.SKIPPED:
+                print(f"{unit.name}: FAILED, because CI requires it and it was skipped")
                 return 1
     print(f"\nthe run took {runner.wall_and_cpu(time.monotonic() - BEGAN, cpu_seconds)}")
     print_names("stopped at the deadline", [unit.name for unit in schedule.running])
@@ -110,7 +121,9 @@ def run_ci() -> int:
     required = [unit for unit in units if unit.tier is Tier.REQUIRED]
     further = [unit for unit in units if unit.tier is Tier.FURTHER]
     deadline = Deadline(CI_MINUTES * 60, expected_seconds(further), is_strict=True)
-    return run(required, further, deadline)
+    full_versions = {unit.full_version for unit in required if unit.full_version}
+    preparations = {need for unit in required for need in unit.needs}
+    return run(required, further, deadline, unskippable={*required, *full_versions, *preparations})
 
 
 def run_gate(module: str = "") -> int:
@@ -147,7 +160,7 @@ def long_parser(parts: list[catalog.Part]) -> argparse.ArgumentParser:
     add("--minutes", type=minutes, metavar="N", help="start no unit that should end after that")
     add("--since", metavar="COMMIT", help="a pass on this commit or a later one counts too")
     add("--again", action="store_true", help="also run the units that have passed")
-    add("--list", action="store_true", help="only print the results; fail unless all have passed")
+    add("--list", action="store_true", help="only print the results; fail unless each unit and test passed")
     return parser
 
 
@@ -203,9 +216,24 @@ def resume(
     scope = f"since {options.since}" if options.since else "on this commit"
     print(f"{len(units) - len(due)} of {len(units)} units have passed {scope}")
     if options.list:
-        return 1 if due else 0
+        unpassed = unpassed_tests(units, counted)
+        if unpassed:
+            print("tests that no unit has passed:", *unpassed, sep="\n    ")
+        return 1 if due or unpassed else 0
     due = sorted(units if options.again else due, key=lambda unit: urgency(last.get(unit.name)))
     return run([], due, Deadline(seconds, expected_seconds(due)))
+
+
+def unpassed_tests(units: list[Unit], counted: dict[str, Result]) -> list[str]:
+    """A line for each test that one of the units has skipped, unless any unit has passed it."""
+    tests = {name: read_tests(result) for name, result in counted.items()}
+    everywhere = Tests({name for one in tests.values() for name in one.passed})
+    return sorted(
+        f"{name}, in {unit.name}: {reason}"
+        for unit in units
+        for name, reason in tests.get(unit.name, Tests()).skipped.items()
+        if not everywhere.has_passed(name)
+    )
 
 
 def describe(last: Result | None) -> str:

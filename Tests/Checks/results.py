@@ -2,6 +2,7 @@
 
 import fcntl
 import hashlib
+import json
 import os
 import subprocess
 import sys
@@ -9,6 +10,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, fields
 from pathlib import Path
 
+from reports import Tests
 from units import Outcome
 
 
@@ -33,6 +35,21 @@ RESULTS_PER_UNIT_MAXIMUM = 20
 def table_path() -> Path:
     state = os.environ.get("XDG_STATE_HOME") or Path.home() / ".local/state"
     return Path(state, "rookery/checks.tsv")
+
+
+def tests_path(result: Result) -> Path:
+    """Thousands of names would not fit into the table, so each result has a file for them."""
+    return table_path().with_name("tests") / result.unit / f"{result.ended_at}.json"
+
+
+def read_tests(result: Result) -> Tests:
+    try:
+        passed, skipped = json.loads(tests_path(result).read_bytes())
+        return Tests(set(passed), dict(skipped))
+    except (OSError, TypeError, ValueError) as error:
+        print(f"cannot read the tests of {result.unit}: {error}", file=sys.stderr)
+        lost = {"some tests": "their names are lost"}
+        return Tests(skipped=lost if result.skipped_tests_count else {})
 
 
 def read_results() -> list[Result]:
@@ -61,16 +78,18 @@ def last_of_each_unit(results: Iterable[Result]) -> dict[str, Result]:
     return {result.unit: result for result in results}
 
 
-def save_result(result: Result) -> None:
+def save_result(result: Result, tests: Tests) -> None:
     table = table_path()
     try:
-        table.parent.mkdir(parents=True, exist_ok=True)
+        tests_path(result).parent.mkdir(parents=True, exist_ok=True)
+        tests_path(result).write_text(json.dumps([sorted(tests.passed), tests.skipped]))
         with table.with_suffix(".lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             results = [*read_results(), result]
             own = [one for one in results if one.unit == result.unit]
             for outdated in own[:-RESULTS_PER_UNIT_MAXIMUM]:
                 results.remove(outdated)
+                tests_path(outdated).unlink(missing_ok=True)
             rows = ["\t".join(map(str, vars(one).values())) for one in results]
             table.with_suffix(".new").write_text("\n".join([HEADER, *rows, ""]), "utf-8")
             table.with_suffix(".new").replace(table)

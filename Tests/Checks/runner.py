@@ -3,12 +3,14 @@
 import datetime
 import os
 import re
+import shutil
 import signal
 import subprocess
 import time
 from collections.abc import Generator
 from pathlib import Path
 
+from reports import Tests, reported_tests, skipped_steps
 from results import Result, current_revision
 from schedule import Schedule
 from units import Outcome, Preparation, Sharing, Unit
@@ -37,11 +39,17 @@ class RunningUnit:
         name = unit.name.replace("/", "-")
         self.unit, self._began = unit, time.monotonic()
         self._log, self._report = LOGS / f"{name}.log", LOGS / f"{name}.report"
+        self._reports = (LOGS / f"{name}.tests").absolute()
+        # Known when the unit has ended without a failure.
+        self.tests = Tests()
         command = ["bash", "-c", f"source Tests/Checks/steps.sh; {unit.command}"]
         if unit.sharing is Sharing.BACKGROUND:
             # "nice" would not do: as root, SwiftPM resets it for its compilers.
             command = ["chrt", "--idle", "0", *command]
-        LOGS.mkdir(parents=True, exist_ok=True)
+        command = ["env", f"ROOKERY_REPORTS={self._reports}", *command]
+        if self._reports.exists():
+            shutil.rmtree(self._reports)
+        self._reports.mkdir(parents=True)
         with self._report.open("w") as report:
             self._process = subprocess.Popen(
                 ["bash", "-c", AS_PART, "bash", name, *command], stdout=report, stderr=report
@@ -58,26 +66,28 @@ class RunningUnit:
         self._process.returncode = os.waitstatus_to_exitcode(status)
         seconds, cpu_seconds = time.monotonic() - self._began, usage.ru_utime + usage.ru_stime
         log = self._log.read_text(errors="replace")
-        outcome = Outcome.SKIPPED if SKIPPED_UNIT.search(log[-4096:]) else Outcome.PASSED
-        # Swift Testing's lines begin with a symbol. The tests that it skips run in other units.
-        lines = (line for line in log.splitlines() if line[:1].isascii())
-        skips = [line for line in lines if SKIPPED_TEST.search(line)]
         if status != 0:
             outcome = Outcome.FAILED
             print(self._report.read_text(errors="replace"), end="")
         else:
+            self.tests = reported_tests(log, self._reports)
+            has_only_skips = self.tests.skipped and not self.tests.passed
+            is_skipped = has_only_skips or SKIPPED_UNIT.search(log[-4096:])
+            outcome = Outcome.SKIPPED if is_skipped else Outcome.PASSED
+            self.tests.skipped |= skipped_steps(log)
             is_done = isinstance(self.unit, Preparation) and outcome is Outcome.PASSED
             word = "done" if is_done else outcome
             print(f"{self.unit.name}: {word} in {wall_and_cpu(seconds, cpu_seconds)}")
-            for line in skips:
-                print(f"    {line}")
+            for line in log.splitlines():
+                # Swift Testing's lines begin with a symbol. A quick run has too many of them.
+                if line[:1].isascii() and SKIPPED_TEST.search(line):
+                    print(f"    {line}")
         self._report.unlink()
         end = datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds")
         # After an edit during the run, nobody knows which version a unit has seen.
         tested = revision if revision == current_revision() else ""
-        return Result(
-            self.unit.name, tested, outcome, end, round(seconds), round(cpu_seconds), len(skips)
-        )
+        numbers = round(seconds), round(cpu_seconds), len(self.tests.skipped)
+        return Result(self.unit.name, tested, outcome, end, *numbers)
 
     def stop(self) -> None:
         self._process.terminate()
@@ -89,7 +99,7 @@ def wall_and_cpu(seconds: float, cpu_seconds: float) -> str:
     return f"{duration(seconds)} (CPU {duration(cpu_seconds)})"
 
 
-def run(schedule: Schedule, began: float) -> Generator[tuple[Unit, Result], None, None]:
+def run(schedule: Schedule, began: float) -> Generator[tuple[Unit, Result, Tests], None, None]:
     """Yields each unit that ends. Closing the generator stops the units that still run.
 
     `began` is the value of `time.monotonic` from which the deadline counts.
@@ -109,7 +119,7 @@ def run(schedule: Schedule, began: float) -> Generator[tuple[Unit, Result], None
                 if result := one.poll(revision):
                     running.remove(one)
                     schedule.finish(one.unit, result.outcome)
-                    yield one.unit, result
+                    yield one.unit, result, one.tests
     finally:
         for one in running:
             one.stop()

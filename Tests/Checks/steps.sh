@@ -26,7 +26,8 @@ test_manual() { python3 -B -m unittest discover --verbose --start-directory Test
 
 run_swift_tests() {
     PYTHONPATH="$PWD/.build/python${PYTHONPATH:+:$PYTHONPATH}" \
-        .build/release/RookeryPackageTests.xctest --testing-library swift-testing "$@"
+        .build/release/RookeryPackageTests.xctest --testing-library swift-testing \
+        ${ROOKERY_REPORTS:+--xunit-output "$ROOKERY_REPORTS/swift.xml"} "$@"
 }
 
 # $2 is "quick" or "full"; see Tests/Swift/TestSupport/Workload.swift.

@@ -191,6 +191,107 @@ class Resuming(Checkout):
         self.assertEqual(self.calls("arm64", "openapi"), ["arm64"])
 
 
+class SkippedTests(Checkout):
+    SAMPLE = """
+import os, unittest
+if os.environ["LACKS"] == "package":
+    raise unittest.SkipTest("needs a package")
+
+class Sample(unittest.TestCase):
+    def test_plain(self):
+        print("some output")
+
+    def test_rare(self):
+        "A docstring moves the outcome to the next line."
+        with self.subTest("fish"):
+            if os.environ["LACKS"] == "tool":
+                self.skipTest("needs a tool")
+"""
+    # As Swift Testing writes it: without escapes in names.
+    SWIFT_PASS = '<testcase classname="RaftTests.Votes" name="`a "tie"`()" time="0.1" />'
+    SWIFT_SKIP = """<testcase classname="RaftTests.Votes" name="`a "tie"`()" >
+      <skipped>too slow</skipped>
+    </testcase>"""
+
+    def setUp(self):
+        super().setUp()
+        shutil.copy(ROOT / "scripts/parts/test-nodes", self.root / "scripts/parts")
+        (self.root / "Tests/Nodes").mkdir()
+        (self.root / "Tests/Nodes/test_sample.py").write_text(self.SAMPLE)
+        self.commit()
+
+    def run_sample(self, part, lacks):
+        self.behave(part, f"LACKS={lacks} scripts/test nodes sample")
+        return self.long(part, "--again")
+
+    def run_swift(self, part, *cases):
+        (self.outside / "report").write_text("\n".join(cases))
+        self.behave(part, 'cp ../report "$ROOKERY_REPORTS/swift.xml"')
+        return self.long(part, "--again")
+
+    def assert_listed(self, part, *lines):
+        result = self.long(part, "--list")
+        listed = result.stdout.partition("tests that no unit has passed:\n")[2].splitlines()
+        self.assertEqual([line.strip() for line in listed], list(lines))
+        self.assertEqual(result.returncode, 1 if lines else 0)
+
+    def test_a_skipped_test_is_named_until_another_unit_passes_it(self):
+        self.assertIn("1 passed", self.run_sample("arm64", "tool").stdout)
+        self.run_sample("portable", "tool")
+        self.assert_listed("arm64", "test_sample.Sample.test_rare, in arm64: needs a tool")
+        self.run_sample("openapi", "nothing")
+        self.assert_listed("arm64")
+
+    def test_a_pass_on_an_earlier_commit_does_not_count(self):
+        self.run_sample("openapi", "nothing")
+        self.commit()
+        self.run_sample("arm64", "tool")
+        self.assert_listed("arm64", "test_sample.Sample.test_rare, in arm64: needs a tool")
+        self.assertEqual(self.long("arm64", "--list", "--since", "HEAD~").returncode, 0)
+
+    def test_a_skipped_file_is_named_until_a_test_of_it_passes(self):
+        other = "echo 'test_a (other.A.test_a) ... ok'"
+        self.behave("arm64", f"LACKS=package scripts/test nodes sample; {other}")
+        self.long("arm64")
+        self.assert_listed("arm64", "test_sample, in arm64: needs a package")
+        self.run_sample("openapi", "nothing")
+        self.assert_listed("arm64")
+
+    def test_swift_tests_count_too(self):
+        self.assertIn("skipped: arm64\n", self.run_swift("arm64", self.SWIFT_SKIP).stdout)
+        self.run_swift("arm64", self.SWIFT_PASS.replace("Votes", "Reads"), self.SWIFT_SKIP)
+        self.assert_listed("arm64", 'RaftTests.Votes/`a "tie"`(), in arm64: too slow')
+        self.run_swift("openapi", self.SWIFT_PASS)
+        self.assert_listed("arm64")
+
+    def test_a_step_that_a_script_skips_is_named_until_the_script_does_it(self):
+        self.behave("arm64", "echo 'caddy    skipped: it is not installed'; echo the rest passed")
+        self.assertIn("1 passed", self.long("arm64").stdout)
+        self.assert_listed("arm64", "caddy, in arm64: it is not installed")
+        self.behave("arm64", "true")
+        self.long("arm64", "--again")
+        self.assert_listed("arm64")
+
+    def test_lost_names_do_not_hide_a_skipped_test(self):
+        self.run_sample("arm64", "tool")
+        shutil.rmtree(self.table.with_name("tests"))
+        self.assert_listed("arm64", "some tests, in arm64: their names are lost")
+
+    def test_ci_fails_only_if_a_required_unit_or_its_preparation_is_skipped(self):
+        catalog = self.root / "Tests/Checks/catalog.py"
+        catalog.write_text(catalog.read_text() + """
+def ci_parts(rotation):
+    needs = (Preparation("portable", "scripts/test portable"),)
+    further = Unit("openapi", "scripts/test openapi", tier=FURTHER)
+    return [required("arm64", "", "scripts/test arm64", needs, SHARED), Part("", "", [further])]
+""")
+        for part, status in ("openapi", 0), ("arm64", 1), ("portable", 1):
+            self.behave(part, "echo 'skipped: no tool'")
+            result = self.run_script("--ci")
+            self.assertEqual(result.returncode, status, result.stdout)
+            self.assertEqual(f"{part}: FAILED, because CI requires it" in result.stdout, status)
+
+
 class Parts(Checkout):
     def test_a_part_gets_the_arguments_and_the_folder_of_its_caller_and_sets_the_status(self):
         self.stand_in("parts/test-install", 'echo "$(pwd -P)|$1|$2"; exit 3')
