@@ -20,9 +20,9 @@ PLAIN = Preparation("build/plain", "swift build && swift build --build-tests")
 PORTABLE = Preparation("build/portable", "scripts/build --portable")
 DEBIAN = Preparation("build/debian-package", "need dpkg-shlibdeps; debian_package")
 REWRITTEN = Preparation("build/rewritten", "build_rewritten_node", (RELEASE,))
-FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5 = (
+FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6 = (
     Preparation(f"build/{commit}", f"build_earlier_release {commit}")
-    for commit in ["f2280241", "94d21d99", "3137a75d", "b5b12212"]
+    for commit in ["f2280241", "94d21d99", "3137a75d", "b5b12212", "4b6ee93e"]
 )
 NODES = (RELEASE, PACKAGES)
 
@@ -285,8 +285,10 @@ def upgrade_units() -> Iterator[Unit]:
     needs = (*NODES, FORMAT_2, FORMAT_3, FORMAT_4)
     for name, command in commands.items():
         yield Unit(f"earlier-releases/{name}", f"use_built_releases; {command}", needs)
-    command = 'ROOKERY_LAST_RELEASE="$releases/b5b12212/.build/release" scripts/test nodes upgrade'
-    yield Unit("earlier-releases/upgrade-from-0.7", command, (*NODES, FORMAT_5))
+    for version, build in {"0.7": FORMAT_5, "0.8": FORMAT_6}.items():
+        programs = f"$releases/{build.name.removeprefix('build/')}/.build/release"
+        command = f'ROOKERY_LAST_RELEASE="{programs}" scripts/test nodes upgrade'
+        yield Unit(f"earlier-releases/upgrade-from-{version}", command, (*NODES, build))
 
 
 def load_parts() -> Iterator[Part]:

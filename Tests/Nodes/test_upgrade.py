@@ -1,6 +1,6 @@
-"""A cluster of release 0.6 or 0.7 is upgraded node by node.
+"""A cluster of release 0.6, 0.7 or 0.8 is upgraded node by node.
 
-ROOKERY_LAST_RELEASE names a folder with the programs of commit 3137a75d or b5b12212.
+ROOKERY_LAST_RELEASE names a folder with the programs of commit 3137a75d, b5b12212 or 4b6ee93e.
 """
 
 import os
@@ -15,7 +15,7 @@ LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE", "")
 OLD, NEW = pathlib.Path(LAST_RELEASE).resolve(), nodes.PROGRAMS
 
 
-@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.6 or 0.7")
+@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.6 or later")
 class Upgrade(unittest.TestCase):
     def setUp(self) -> None:
         cluster = self.cluster = self.enterContext(places.Cluster([{}] * 3, shards=1))
@@ -49,6 +49,12 @@ class Upgrade(unittest.TestCase):
         earlier, newest = cluster.order("upgrade")["format"], f"format {NEWEST_FORMAT}"
         self.install(NEW, 0, 1, 2)
         self.install(OLD, 0)
+        if earlier == NEWEST_FORMAT:
+            # There is nothing to finish, so the way back stays open.
+            self.assertEqual(cluster.order("upgrade", "finish")["format"], earlier)
+            self.install(OLD, 1, 2)
+            self.assertEqual(cluster.order("status", "--wait", 60)["cluster_id"], cluster_id)
+            return
         self.assert_refused(NEW, "upgrade", "finish", reason=f"n1 is not able to read {newest}")
         cluster.order("backup", cluster.folder / "before")
         self.install(NEW, 0)
