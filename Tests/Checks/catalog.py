@@ -63,7 +63,7 @@ def ci_parts(rotation: int) -> list[Part]:
         Part("nodes", "each file of Tests/Nodes", node_units(rotation)),
         Part("swift", "each module's Swift tests", swift_units()),
         Part("chromium", "all checks of the web client", chromium_units(rotation)),
-        Part("seeds", "the regressions, and some seeds of each plan", seed_units()),
+        Part("seeds", "some seeds of each plan", seed_units()),
     ]
 
 
