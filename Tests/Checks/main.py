@@ -160,7 +160,7 @@ def long_parser(parts: list[catalog.Part]) -> argparse.ArgumentParser:
     add("--minutes", type=minutes, metavar="N", help="start no unit that should end after that")
     add("--since", metavar="COMMIT", help="a pass on this commit or a later one counts too")
     add("--again", action="store_true", help="also run the units that have passed")
-    add("--list", action="store_true", help="only print the results; fail unless each unit and test passed")
+    add("--list", action="store_true", help="only print results; fail if a unit or test is left")
     return parser
 
 
