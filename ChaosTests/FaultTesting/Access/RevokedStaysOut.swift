@@ -29,7 +29,7 @@ struct RevokedStaysOut {
         checker.checkSends()
         checker.checkReadings()
         return Finding(
-            name, isExercised: checker.answersCount > 0,
+            name, count: checker.answersCount,
             lookedAt: "\(checker.answersCount) answers, of which \(checker.refusalsCount) had to be"
                 + " refusals", checker.violations)
     }

@@ -15,6 +15,7 @@ extension AccountsStaySafe {
             }
             // Every request for a claimed key waits. Callers end with one request for each key.
             guard let last = requests.last, history.isCalm(during: last) else { continue }
+            count(Self.rule)
             if last.status == nil { report(Self.rule, "the claim of \(key) stays open", [last]) }
             if last.isAccepted, requests.contains(where: { $0.status == 403 }) {
                 count(.keysAfterRefusal)
@@ -32,6 +33,7 @@ extension AccountsStaySafe {
         }
         for (index, one) in signs.enumerated() {
             for other in signs[..<index] where other.user != one.user {
+                count(Self.rule)
                 guard mayRelease(after: other, before: one) || mayRelease(after: one, before: other)
                 else { return report(Self.rule, "two accounts have \(key)", [other, one]) }
                 if one.action == .take(key), other.action == one.action { count(.keysPassedOn) }
@@ -49,6 +51,7 @@ extension AccountsStaySafe {
                     $0.user == rival.user && rival.precedes($0) && $0.precedes(refused)
                 }
         }
+        count(Self.rule)
         if rivals.isEmpty { report(Self.rule, "a key without an account is taken", [refused]) }
         guard rivals.contains(where: { $0.times.overlaps(refused.times) }) else { return }
         if case .identity? = refused.wantedKey {

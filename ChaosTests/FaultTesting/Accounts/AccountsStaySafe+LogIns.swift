@@ -63,11 +63,13 @@ extension AccountsStaySafe {
         for call in account.calls
         where call.logIn == life.id && call.action != .logIn && call.status != nil {
             if let end = life.end(before: call) {
+                count(Self.rule)
                 count(call.action == .refresh ? .endedRefreshes : .endedCalls)
                 if call.status != 401 {
                     report(Self.rule, "an ended log-in is served", [life.opening, end, call])
                 }
             } else if life.surelyLives(during: call), [.use, .refresh].contains(call.action) {
+                count(Self.rule)
                 count(.livingCalls)
                 if !call.isAccepted {
                     report(Self.rule, "a living log-in is refused", [life.opening, call])
@@ -99,6 +101,7 @@ extension AccountsStaySafe {
                 hadFrames = hadFrames || hasFrame
                 continue
             }
+            count(Self.rule)
             if post.isAccepted, hadFrames { count(.endedSockets) }
             if post.isAccepted, !tokens.isEmpty { count(.endedPushTokens) }
             guard hasFrame || hasPush else { continue }
@@ -118,6 +121,7 @@ extension AccountsStaySafe {
                 report(Self.rule, "a living log-in is not listed", [life.opening, list])
             }
         }
+        count(Self.rule)
         let knownCount = lives.count { list.listed.contains($0.id) }
         if list.listed.count - knownCount > strangersMaximum {
             report(Self.rule, "the list \(list.listed) has more than was opened", [list])

@@ -6,8 +6,9 @@ import Base
 /// A call with an unknown outcome excuses what it could explain, and proves nothing.
 public struct AccountsStaySafe: Sendable {
     public private(set) var violations: [Violation] = []
-    /// How often each situation has happened in which a rule could have been broken.
-    public private(set) var checked: [CheckedCase: Int] = [:]
+    /// How often each situation has happened in which a rule could have been broken, and how much
+    /// each rule has compared.
+    public private(set) var tally: Tally = Tally()
 
     public init(_ history: AccountHistory) {
         var accounts = SortedMap<UserID, AccountHistory>()
@@ -30,9 +31,11 @@ public struct AccountsStaySafe: Sendable {
     }
 
     /// The situations that no call has reached so far.
-    public var missing: [CheckedCase] { CheckedCase.ofAccounts.filter { checked[$0] == nil } }
+    public var missing: [CheckedCase] { CheckedCase.ofAccounts.filter { tally[$0] == 0 } }
 
-    mutating func count(_ reached: CheckedCase) { checked[reached, default: 0] += 1 }
+    mutating func count(_ reached: CheckedCase) { tally.count(reached) }
+
+    mutating func count(_ rule: String) { tally.count(rule) }
 
     mutating func report(_ rule: String, _ text: String, _ calls: [AccountCall]) {
         let sentences = calls.map(\.description)
@@ -47,6 +50,7 @@ public struct AccountsStaySafe: Sendable {
         let rule = "TokenIsNoProof"
         let unproven = account.calls.filter { $0.needsProof && !account.mayHaveProof($0) }
         for call in unproven where call.status != nil {
+            count(rule)
             if call.isAccepted { report(rule, "a call without proof is accepted", [call]) }
             if call.status == 403 { count(.thievesRefused) }
         }
@@ -57,6 +61,7 @@ public struct AccountsStaySafe: Sendable {
             if unproven.contains(where: { $0.action.setsAddress && $0.invoked < delivery.time }) {
                 count(.mailsAfterTheft)
             }
+            count(rule)
             guard !proven.contains(where: { $0.action == entry }) else { continue }
             report(
                 rule, "a code of \(delivery.user) goes to \(address)",
@@ -65,8 +70,9 @@ public struct AccountsStaySafe: Sendable {
         // An account without a password was created by its identity.
         guard account.calls.contains(where: { $0.password != nil }) else { return }
         for call in account.calls {
-            guard let key = call.heldKey, !proven.contains(where: { $0.action == .take(key) })
-            else { continue }
+            guard let key = call.heldKey else { continue }
+            count(rule)
+            if proven.contains(where: { $0.action == .take(key) }) { continue }
             report(rule, "the account has \(key), which nobody with proof has added", [call])
         }
     }
@@ -80,6 +86,7 @@ public struct AccountsStaySafe: Sendable {
             let uses = account.calls.filter { $0.secrets.contains(secret) && $0.status != nil }
             let accepted = uses.filter(\.isAccepted)
             guard let first = accepted.first else { continue }
+            if uses.count > 1 { count(rule) }
             if uses.count(where: { $0.times.overlaps(first.times) }) > 1 { count(race) }
             if uses.contains(where: first.precedes) { count(.usedCodesTried) }
             // A repeated ID token may get the log-in that it has opened.
@@ -95,6 +102,7 @@ public struct AccountsStaySafe: Sendable {
             where use.secrets.contains(.mailedCode(code)) && use.status != nil {
                 let end = later.first { $0.precedes(use) && $0.endsCode(of: use, sentTo: address) }
                 guard let end else { continue }
+                count(rule)
                 count(.endedCodesTried)
                 if use.isAccepted { report(rule, "an ended code works", [end, use]) }
             }

@@ -3,9 +3,11 @@ import ChatWire
 
 /// Every accepted message is in its chat's log, unchanged and at the acknowledged position.
 enum AcceptedIsNeverLost {
+    /// - Returns: the number of acknowledged messages and changes that it looked for.
     static func check(
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
-    ) {
+    ) -> Int {
+        var count: Int = 0
         // Nobody can read a chat to its end after all members have left. Only for lookups.
         let readable = Dictionary(
             grouping: history.finalReadings.filter { $0.entries != nil }, by: \.chat)
@@ -20,6 +22,7 @@ enum AcceptedIsNeverLost {
         for send in history.sends {
             guard case .accepted(let seq, let ord, _) = send.outcome, readable[send.chat] != nil
             else { continue }
+            count += 1
             guard let entry = logs[send.chat]?.entries[seq] else {
                 report("'\(send.text.prefix(24))' is missing", send.chat, seq, Evidence(send))
                 continue
@@ -36,11 +39,14 @@ enum AcceptedIsNeverLost {
             }
         }
         for change in history.changes {
-            guard let seq = change.seq, let chat = change.chat, readable[chat] != nil,
-                !shows(logs[chat]?.entries[seq], change.kind)
-            else { continue }
+            guard let seq = change.seq, let chat = change.chat, readable[chat] != nil else {
+                continue
+            }
+            count += 1
+            if shows(logs[chat]?.entries[seq], change.kind) { continue }
             report("is not \(change.kind)", chat, seq, Evidence(change))
         }
+        return count
     }
 
     private static func shows(_ entry: EntryFrame?, _ change: History.Change.Kind) -> Bool {

@@ -17,8 +17,10 @@ enum BlockedUsersAreSilent {
         let completed: WorldTime
     }
 
-    static func check(_ history: History, into violations: inout [Violation]) {
-        guard !history.blocks.isEmpty else { return }
+    /// - Returns: the number of answered blocks that it searched for a forbidden approach.
+    static func check(_ history: History, into violations: inout [Violation]) -> Int {
+        var count: Int = 0
+        guard !history.blocks.isEmpty else { return 0 }
         let approaches = approaches(in: history)
         // Only for lookups.
         var ends: [Pair: WorldTime] = [:]
@@ -33,9 +35,10 @@ enum BlockedUsersAreSilent {
         for (block, ended) in spans.reversed() {
             let pair = Pair(blocker: block.by, blocked: block.user)
             if !block.isBlocked, block.isUncertain { uncertain.insert(pair) }
-            guard block.isBlocked, let began = block.completed, !uncertain.contains(pair),
-                let all = approaches[pair]
+            guard block.isBlocked, let began = block.completed, !uncertain.contains(pair)
             else { continue }
+            count += 1
+            guard let all = approaches[pair] else { continue }
             for approach in all[all.indices.lowerBound(where: { all[$0].invoked <= began })...] {
                 if let ended, approach.invoked >= ended { break }
                 if let ended, approach.completed >= ended { continue }
@@ -43,6 +46,7 @@ enum BlockedUsersAreSilent {
                 report("\(block.user) \(verb) \(approach.chat)", block, &violations)
             }
         }
+        return count
     }
 
     /// What a block of each pair forbids, in the order in which it began. Only for lookups.

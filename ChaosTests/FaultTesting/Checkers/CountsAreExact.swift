@@ -47,9 +47,11 @@ enum CountsAreExact {
     /// A little under the time limit of a request, because clocks drift.
     private static let lookUpNanoseconds: Int64 = 9_000_000_000
 
+    /// - Returns: the number of counts that it compared with a log.
     static func check(
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
-    ) {
+    ) -> Int {
+        var count: Int = 0
         var judge = Judge(
             history: history, blocks: BlockRegisters(history),
             sends: Dictionary(grouping: history.sends, by: \.id))
@@ -62,10 +64,12 @@ enum CountsAreExact {
             guard let log = logs[told.chat], log.firstGap == nil,
                 log.entries.count >= told.heads.upperBound
             else { continue }
+            count += 1
             if !told.heads.contains(where: { explains(told, at: $0, of: log, judge) }) {
                 violations.append(Violation("CountsAreExact", "\(told)"))
             }
         }
+        return count
     }
 
     /// Whether the counts are right for the log up to `head`.

@@ -3,11 +3,14 @@ import ChatWire
 
 /// All devices, pages and pushes show the same entry at the same position.
 enum DigestsAgree {
+    /// - Returns: the number of entries that it compared with an earlier sighting.
     static func check(
         _ history: History, logs: inout SortedMap<ChatID, ChatLog>,
         into violations: inout [Violation]
-    ) {
+    ) -> Int {
+        var count: Int = 0
         func add(_ entry: EntryFrame, _ sighting: Sighting, by client: Int) {
+            if logs[entry.chat]?.sightings[entry.seq] != nil { count += 1 }
             guard
                 let difference = logs[entry.chat, default: ChatLog(chat: entry.chat)]
                     .add(entry, from: sighting)
@@ -31,5 +34,6 @@ enum DigestsAgree {
             add(showing.entry, .showing(offset), by: showing.client)
         }
         for index in logs.keys { logs.update(index) { $0.settle() } }
+        return count
     }
 }

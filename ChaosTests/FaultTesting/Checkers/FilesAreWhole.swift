@@ -22,13 +22,16 @@ public enum FilesAreWhole {
         var refusedUsers: [UserID] = []
     }
 
-    static func check(_ history: History, into violations: inout [Violation]) {
+    /// - Returns: the number of refused downloads that it judged. The clients compare the others.
+    static func check(_ history: History, into violations: inout [Violation]) -> Int {
+        var count: Int = 0
         // Only for lookups.
         lazy var readings = Dictionary(grouping: history.finalReadings, by: \.chat)
         for file in history.files where file.wasSentInTime {
             guard let seq = file.send.flatMap({ history.sends[$0].acceptedAt }) else { continue }
             for reading in readings[file.chat] ?? [] where file.refusedUsers.contains(reading.user)
             {
+                count += 1
                 guard let entry = reading.entries?.first(where: { $0.seq == seq }), !entry.isDeleted
                 else { continue }
                 if history.mayHaveRetention, entry.isExpired { continue }
@@ -37,5 +40,6 @@ public enum FilesAreWhole {
                         "FilesAreWhole", "\(reading.user) reads \(file.chat):\(seq), not its file"))
             }
         }
+        return count
     }
 }

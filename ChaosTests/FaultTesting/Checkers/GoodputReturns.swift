@@ -24,7 +24,7 @@ public enum GoodputReturns {
     public static func finding(in record: RunRecord) -> Finding? {
         let ends = overloadEnds(in: record)
         guard !ends.isEmpty else { return nil }
-        var finding = Finding(name, isExercised: false, lookedAt: "\(ends.count) overloads")
+        var finding = Finding(name, count: 0, lookedAt: "\(ends.count) overloads")
         var delays: [Int64] = []
         for end in ends {
             switch judge(record, after: end) {
@@ -38,7 +38,7 @@ public enum GoodputReturns {
                 finding.doubts.append("too few messages were sent after an overload to judge it")
             }
         }
-        finding.isExercised = !delays.isEmpty || !finding.violations.isEmpty
+        finding.count = delays.count + finding.violations.count
         if let longest = delays.max() { finding.lookedAt += ", back within \(longest) ms" }
         return finding
     }

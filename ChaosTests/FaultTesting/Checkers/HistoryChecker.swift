@@ -5,42 +5,56 @@ import ChatWire
 public enum HistoryChecker {
     private typealias Logs = SortedMap<ChatID, ChatLog>
 
+    /// A finding, and how much the history offered its checker: the numbers in `lookedAt`. The
+    /// checker may have compared less, for example no message of a chat that all have left.
+    private typealias Row = (finding: Finding, offeredCount: Int)
+
     /// For the simulator, in which a search that gives up is a violation. It reports the violations
     /// of the running cluster itself.
     ///
     /// - Parameter stepsMaximum: bounds the search for an order of one chat's operations.
-    /// - Returns: what each checker has looked at.
+    /// - Returns: a finding for each checker, which counts only what it has compared.
     @discardableResult
     public static func check(
         _ history: History, stepsMaximum: Int = 5_000_000, into violations: inout [Violation]
     ) -> [Finding] {
-        let (ofChats, ofCalls) = (afterwards(history, stepsMaximum), Verdict.ofCalls(history))
+        let ofChats: [Finding] = afterwards(history, stepsMaximum).map(\.finding)
+        let ofCalls: [Finding] = Verdict.ofCalls(history)
         for finding in ofChats {
             violations += finding.violations + finding.doubts.map { Violation(finding.checker, $0) }
         }
         violations += ofCalls.flatMap(\.violations)
-        return ofChats + live(history) + ofCalls
+        let repeats: Finding = Finding("RepeatsGetFirstAnswer", count: 0, lookedAt: "repeats")
+        var findings: [Finding] = ofChats + live(history).map(\.finding) + [repeats] + ofCalls
+        for index in findings.indices {
+            findings[index].count += history.comparedLive[findings[index].checker]
+        }
+        return findings
     }
 
-    /// One finding for each checker, also for those that ran while the history grew.
+    /// One finding for each checker, also for those that ran while the history grew. A report
+    /// of `chaos` shows `lookedAt`, so these findings count what that text counts.
     public static func findings(in history: History, stepsMaximum: Int = 5_000_000) -> [Finding] {
-        var findings =
-            afterwards(history, stepsMaximum) + live(history)
-            + CorrespondentsRecord.findings(in: history)
+        var findings: [Finding] = (afterwards(history, stepsMaximum) + live(history)).map { row in
+            var finding: Finding = row.finding
+            finding.count = row.offeredCount
+            return finding
+        }
+        findings += CorrespondentsRecord.findings(in: history)
         for violation in history.violations {
             if let known = findings.firstIndex(where: { $0.checker == violation.checker }) {
                 findings[known].violations.append(violation)
             } else {
                 findings.append(
                     Finding(
-                        violation.checker, isExercised: true, lookedAt: "the running cluster",
+                        violation.checker, count: 1, lookedAt: "the running cluster",
                         [violation]))
             }
         }
         return findings
     }
 
-    private static func afterwards(_ history: History, _ stepsMaximum: Int) -> [Finding] {
+    private static func afterwards(_ history: History, _ stepsMaximum: Int) -> [Row] {
         var logs = Logs()
         let pages = history.readings + history.finalReadings
         let seen = pages.reduce(history.showings.count) { $0 + ($1.entries?.count ?? 0) }
@@ -49,6 +63,7 @@ public enum HistoryChecker {
         }
         let accepted = history.sends.count { $0.acceptedAt != nil }
         let entries = logs.values.reduce(0) { $0 + $1.entries.count }
+        let order: Finding = Linearizable.finding(history, logs: logs, stepsMaximum: stepsMaximum)
         return [
             digests,
             run("AcceptedIsNeverLost", accepted, "accepted messages") {
@@ -61,12 +76,12 @@ public enum HistoryChecker {
                 SequenceIsGapless.check(history, logs: logs, into: &$0)
             },
         ] + ofUsers(history, logs) + [
-            Linearizable.finding(history, logs: logs, stepsMaximum: stepsMaximum),
+            (order, order.count),
             orderIsReal(history, acceptedCount: accepted),
         ] + ofContents(history, logs) + ofDeliveries(history)
     }
 
-    private static func ofUsers(_ history: History, _ logs: Logs) -> [Finding] {
+    private static func ofUsers(_ history: History, _ logs: Logs) -> [Row] {
         let removals = history.changes.count {
             if case .remove = $0.kind { $0.seq != nil } else { false }
         }
@@ -83,23 +98,23 @@ public enum HistoryChecker {
         ]
     }
 
-    private static func orderIsReal(_ history: History, acceptedCount: Int) -> Finding {
+    private static func orderIsReal(_ history: History, acceptedCount: Int) -> Row {
         let readCount = (history.readings + history.finalReadings).count { $0.entries != nil }
-        var finding = run("OrderIsReal", acceptedCount, "accepted messages, \(readCount) reads") {
+        var row: Row = run("OrderIsReal", acceptedCount, "accepted messages, \(readCount) reads") {
             OrderIsReal.check(history, into: &$0)
         }
-        finding.isExercised = acceptedCount + readCount > 0
-        return finding
+        row.offeredCount += readCount
+        return row
     }
 
-    private static func ofContents(_ history: History, _ logs: Logs) -> [Finding] {
+    private static func ofContents(_ history: History, _ logs: Logs) -> [Row] {
         var current = run(
             "MessagesAreCurrent", history.amendments.count,
             "edits, deletions or reactions, \(history.pages.count) pages"
         ) {
             MessagesAreCurrent.check(history, logs: logs, into: &$0)
         }
-        current.isExercised = !history.amendments.isEmpty || !history.pages.isEmpty
+        current.offeredCount += history.pages.count
         let creations = history.changes.count { $0.attemptsCount == 1 }
         return [
             run("CountsAreExact", history.counts.count, "counts") {
@@ -118,7 +133,7 @@ public enum HistoryChecker {
         ]
     }
 
-    private static func ofDeliveries(_ history: History) -> [Finding] {
+    private static func ofDeliveries(_ history: History) -> [Row] {
         [
             run("PushesBeginAtWelcome", history.firstPushes.count, "new connections") {
                 PushesBeginAtWelcome.check(history, into: &$0)
@@ -133,47 +148,45 @@ public enum HistoryChecker {
     }
 
     /// The checkers that the clients apply to each answer. Their violations are in the history.
-    private static func live(_ history: History) -> [Finding] {
-        let answers = "\(history.attempts.count { $0.status != nil }) answers"
-        let hasAnswers = history.attempts.contains { $0.status != nil }
-        let messages = "\(history.sends.count) messages"
-        let clients = Set(history.attempts.lazy.map(\.client)).count
-        var completion = Finding(
-            "WorkCompletes", isExercised: history.sends.count + history.changes.count > 0,
-            lookedAt: "\(history.sends.count + history.changes.count) writes")
-        if !history.isReadToEnd { completion.doubts = ["the clients did not read everything"] }
+    /// Those with a count of 0 here count in `History.comparedLive`.
+    private static func live(_ history: History) -> [Row] {
+        func row(_ checker: String, _ count: Int, _ things: String) -> Row {
+            (Finding(checker, count: count, lookedAt: "\(count) \(things)"), count)
+        }
+        let answers: Int = history.attempts.count { $0.status != nil }
+        let messages: String = "\(history.sends.count) messages"
+        let clients: Int = Set(history.attempts.lazy.map(\.client)).count
+        let logins: String = "the logins of \(clients) clients"
+        var completion: Row = row(
+            "WorkCompletes", history.sends.count + history.changes.count, "writes")
+        if !history.isReadToEnd {
+            completion.finding.doubts = ["the clients did not read everything"]
+        }
         return [
-            Finding(
-                "PushesAreWhole", isExercised: !history.showings.isEmpty,
-                lookedAt: "\(history.showings.count) entries delivered live"),
-            Finding(
-                "AnswersAreWellFormed", isExercised: hasAnswers,
-                lookedAt: "\(answers), and all frames"),
-            Finding("NothingIsRefusedWrongly", isExercised: hasAnswers, lookedAt: answers),
-            Finding(
-                "DuplicatesAreRepeats", isExercised: !history.sends.isEmpty, lookedAt: messages),
-            Finding("RightClocksMayWrite", isExercised: !history.sends.isEmpty, lookedAt: messages),
-            Finding(
-                "NamesAreUnique", isExercised: clients > 0,
-                lookedAt: "the logins of \(clients) clients"),
-            Finding(
-                "RevokedTokensAreRefused", isExercised: history.probesCount > 0,
-                lookedAt: "\(history.probesCount) requests"),
+            row("PushesAreWhole", history.showings.count, "entries delivered live"),
+            row("AnswersAreWellFormed", answers, "answers, and all frames"),
+            row("NothingIsRefusedWrongly", answers, "answers"),
+            (Finding("DuplicatesAreRepeats", count: 0, lookedAt: messages), history.sends.count),
+            (Finding("RightClocksMayWrite", count: 0, lookedAt: messages), history.sends.count),
+            (Finding("NamesAreUnique", count: 0, lookedAt: logins), clients),
+            row("RevokedTokensAreRefused", history.probesCount, "requests"),
             completion,
         ]
     }
 
-    /// - Parameter history: for a checker that would take what is not read yet for lost.
+    /// - Parameters:
+    ///   - history: for a checker that would take what is not read yet for lost.
+    ///   - check: returns how many things it compared.
     private static func run(
-        _ checker: String, _ count: Int, _ things: String, atEndOf history: History? = nil,
-        _ check: (inout [Violation]) -> Void
-    ) -> Finding {
+        _ checker: String, _ offeredCount: Int, _ things: String, atEndOf history: History? = nil,
+        _ check: (inout [Violation]) -> Int
+    ) -> Row {
         guard history?.isReadToEnd ?? true else {
-            return Finding(
-                checker, isExercised: false, lookedAt: "nothing, since the run ended early")
+            return (Finding(checker, count: 0, lookedAt: "nothing, since the run ended early"), 0)
         }
-        var finding = Finding(checker, isExercised: count > 0, lookedAt: "\(count) \(things)")
-        check(&finding.violations)
-        return finding
+        var violations: [Violation] = []
+        let count: Int = check(&violations)
+        let lookedAt: String = "\(offeredCount) \(things)"
+        return (Finding(checker, count: count, lookedAt: lookedAt, violations), offeredCount)
     }
 }

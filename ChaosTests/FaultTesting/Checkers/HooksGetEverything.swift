@@ -4,12 +4,15 @@ import ChatWire
 /// A hook gets each entry at least once and in order. A member who is away is notified of the last
 /// message of each chat, unless it is muted or was a request.
 enum HooksGetEverything {
-    static func check(_ history: History, into violations: inout [Violation]) {
+    /// - Returns: the number of events and accepted messages that it compared.
+    static func check(_ history: History, into violations: inout [Violation]) -> Int {
+        var count: Int = 0
         let hook = history.hook
-        guard let since = hook.since else { return }
+        guard let since = hook.since else { return 0 }
         func report(_ what: String) { violations.append(Violation("HooksGetEverything", what)) }
         var received = SortedMap<ChatID, ClosedRange<SequenceNumber>>()
         for event in hook.accepted where event.user == nil {
+            count += 1
             let known = received[event.chat] ?? event.seq...event.seq
             var next = known.upperBound.next
             while hook.imported[event.chat]?.contains(next) == true { next = next.next }
@@ -27,6 +30,7 @@ enum HooksGetEverything {
             by: \.chat)
         for send in history.sends where send.invoked > since {
             guard let seq = send.acceptedAt else { continue }
+            count += 1
             if received[send.chat]?.contains(seq) != true {
                 report("\(send.chat):\(seq) never came")
             }
@@ -43,5 +47,6 @@ enum HooksGetEverything {
                 report("\(away.user) was not notified of \(send.chat):\(seq)")
             }
         }
+        return count
     }
 }

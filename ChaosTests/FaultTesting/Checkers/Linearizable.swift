@@ -26,7 +26,7 @@ enum Linearizable {
         -> Finding
     {
         let (seen, requests) = (seenTimes(in: history), requests(in: history))
-        var finding = Finding("Linearizable", isExercised: false, lookedAt: "")
+        var finding = Finding("Linearizable", count: 0, lookedAt: "")
         var (operationsCount, chatsCount) = (0, 0)
         // `SequenceIsGapless` reports the logs with gaps.
         for log in logs.values where log.firstGap == nil {
@@ -50,7 +50,7 @@ enum Linearizable {
                     violation(operations[stuck], after: explained.map { operations[$0] }, log.chat))
             }
         }
-        finding.isExercised = operationsCount > 0
+        finding.count = operationsCount
         finding.lookedAt = "\(operationsCount) operations of \(chatsCount) chats"
         return finding
     }

@@ -4,7 +4,9 @@ import ChatWire
 /// At the end, each user's chat list has exactly the chats that the user can read, each with its
 /// last entry, the most recently active first.
 enum ListsAreWhole {
-    static func check(_ history: History, into violations: inout [Violation]) {
+    /// - Returns: the number of lists that have a chat, or should have one.
+    static func check(_ history: History, into violations: inout [Violation]) -> Int {
+        var count: Int = 0
         let hasUnanswered = history.changes.contains { $0.chat == nil }
         let answered = Set(history.changes.lazy.compactMap(\.chat))
         /// Whether the chat may come from a creation without an answer. No client writes in it.
@@ -22,6 +24,7 @@ enum ListsAreWhole {
             for row in list.rows where !isUnanswered(row.chat, at: row.head) {
                 listed[row.chat] = row.head
             }
+            if !list.rows.isEmpty || !expected.isEmpty { count += 1 }
             if listed != expected {
                 violations.append(
                     Violation("ListsAreWhole", "\(list.user) sees \(listed), expected \(expected)"))
@@ -32,5 +35,6 @@ enum ListsAreWhole {
                     Violation("ListsAreWhole", "\(list.user) sees chats in the order of \(times)"))
             }
         }
+        return count
     }
 }

@@ -74,9 +74,11 @@ enum MessagesAreCurrent {
         }
     }
 
+    /// - Returns: the number of amendments and shown entries that it compared with a log.
     static func check(
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
-    ) {
+    ) -> Int {
+        var count: Int = 0
         // Both are only for lookups.
         var known: [ChatID: Versions] = [:]
         let requests = Dictionary(grouping: history.amendments, by: \.draft.clientID)
@@ -90,6 +92,7 @@ enum MessagesAreCurrent {
         var problems: [String?] = []
         for request in history.amendments {
             let chat = versions(of: request.chat, through: request.answeredAt ?? .zero)
+            if chat != nil { count += 1 }
             problems.append(chat.flatMap { problem(with: request, in: $0) })
         }
         for (user, page) in history.pages {
@@ -97,6 +100,7 @@ enum MessagesAreCurrent {
                 guard let chat = versions(of: entry.chat, through: page.head) else { continue }
                 // The correspondents, who have set the retention, check when messages expire.
                 if history.mayHaveRetention, entry.isExpired, entry.text == nil { continue }
+                count += 1
                 let model = chat.model(of: entry.target ?? entry.seq, through: page.head)
                 let edit = model.edit?.id.flatMap { requests[$0]?.first }
                 let own = history.hasEarlierNodes && entry.kind == .edit && !entry.isDeleted
@@ -109,7 +113,10 @@ enum MessagesAreCurrent {
         }
         for showing in history.showings where showing.entry.kind == .edit {
             let entry = showing.entry
-            guard !entry.isDeleted, let chat = versions(of: entry.chat, through: entry.seq),
+            guard !entry.isDeleted, let chat = versions(of: entry.chat, through: entry.seq)
+            else { continue }
+            count += 1
+            guard
                 !chat.edits(from: entry).contains(where: {
                     requests[$0]?.first.map { $0.draft.text == entry.text } ?? true
                 })
@@ -117,6 +124,7 @@ enum MessagesAreCurrent {
             problems.append("\(showing.user) is shown another text at \(entry.chat):\(entry.seq)")
         }
         violations += problems.compactMap { $0.map { Violation("MessagesAreCurrent", $0) } }
+        return count
     }
 
     private static func problem(with request: Request, in chat: Versions) -> String? {

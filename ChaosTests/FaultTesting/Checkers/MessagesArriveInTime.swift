@@ -9,7 +9,9 @@ enum MessagesArriveInTime {
         let chat: ChatID
     }
 
-    static func check(_ history: History, into violations: inout [Violation]) {
+    /// - Returns: the number of deliveries that were due.
+    static func check(_ history: History, into violations: inout [Violation]) -> Int {
+        var count: Int = 0
         // Both are only for lookups.
         let members = Set(
             history.finalReadings.lazy.filter { $0.entries != nil }
@@ -24,13 +26,16 @@ enum MessagesArriveInTime {
             let latest = completed.advanced(by: history.pushDelayMaximum)
             for (client, connectedAt) in history.connectedSince where connectedAt < send.invoked {
                 let listener = Listener(client: client, chat: send.chat)
+                guard members.contains(listener) else { continue }
+                count += 1
                 let isTold = heard[listener]?[before: latest.advanced(by: 1)].map { $0 >= seq }
-                guard members.contains(listener), isTold != true else { continue }
+                guard isTold != true else { continue }
                 violations.append(
                     Violation(
                         "MessagesArriveInTime",
                         "client\(client + 1) heard nothing of \(send.chat):\(seq) by \(latest)"))
             }
         }
+        return count
     }
 }

@@ -4,9 +4,11 @@ import ChatWire
 /// A message is stored once, however often it was sent. It is not stored at all if it was refused
 /// and no earlier attempt had an unknown outcome.
 enum NoDuplicate {
+    /// - Returns: the number of entries with a client's id.
     static func check(
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
-    ) {
+    ) -> Int {
+        var count: Int = 0
         // Only for lookups.
         lazy var sends = Dictionary(grouping: history.sends, by: \.id)
         // A router of an earlier release passes on the refusal of its own repeat. Only for lookups.
@@ -18,6 +20,7 @@ enum NoDuplicate {
             // Only for lookups.
             var seen: [ClientMessageID: SequenceNumber] = [:]
             for (seq, entry) in log.entries {
+                if entry.clientID != nil { count += 1 }
                 if let send = entry.clientID.flatMap({ refused[$0] }) {
                     let sighting: Evidence? = log.sightings[seq]?.evidence(of: seq, in: history)
                     violations.append(
@@ -35,5 +38,6 @@ enum NoDuplicate {
                         showing: [sends[id]?.first.map { Evidence($0) }] + both))
             }
         }
+        return count
     }
 }

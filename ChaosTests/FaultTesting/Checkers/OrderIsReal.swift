@@ -13,7 +13,9 @@ enum OrderIsReal {
         static func < (left: Accepted, right: Accepted) -> Bool { left.seq < right.seq }
     }
 
-    static func check(_ history: History, into violations: inout [Violation]) {
+    /// - Returns: the number of sends and reads that began after an acknowledgement in their chat.
+    static func check(_ history: History, into violations: inout [Violation]) -> Int {
+        var count: Int = 0
         // Only for lookups.
         var answers: [ChatID: [(key: WorldTime, value: Accepted)]] = [:]
         for (offset, send) in history.sends.enumerated() {
@@ -31,15 +33,18 @@ enum OrderIsReal {
         }
         for send in history.sends {
             guard let seq = send.acceptedAt,
-                let first = acknowledged[send.chat]?[before: send.invoked], seq <= first.seq
+                let first = acknowledged[send.chat]?[before: send.invoked]
             else { continue }
+            count += 1
+            guard seq <= first.seq else { continue }
             report("send of \(send.chat):\(seq)", Evidence(send), after: first)
         }
         for reading in history.readings + history.finalReadings where reading.entries != nil {
-            guard let first = acknowledged[reading.chat]?[before: reading.invoked],
-                reading.head < first.seq
-            else { continue }
+            guard let first = acknowledged[reading.chat]?[before: reading.invoked] else { continue }
+            count += 1
+            guard reading.head < first.seq else { continue }
             report("page of \(reading.chat):\(reading.head)", Evidence(reading), after: first)
         }
+        return count
     }
 }

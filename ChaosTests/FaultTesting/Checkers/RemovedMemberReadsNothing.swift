@@ -25,12 +25,18 @@ enum RemovedMemberReadsNothing {
         }
     }
 
+    /// - Returns: the number of entries, pages and sends that it compared with a chat's members.
     static func check(
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
-    ) {
-        for log in logs.values { checkSenders(log, into: &violations) }
+    ) -> Int {
+        var count: Int = 0
+        for log in logs.values {
+            count += log.entries.values.count { $0.clientID != nil }
+            checkSenders(log, into: &violations)
+        }
         for showing in history.showings {
             guard let log = logs[showing.entry.chat] else { continue }
+            count += 1
             checkShowing(showing, log, into: &violations)
         }
         // Only for lookups.
@@ -40,14 +46,17 @@ enum RemovedMemberReadsNothing {
             guard let membership = memberships[UserInChat(reading.user, in: reading.chat)] else {
                 continue
             }
+            count += 1
             checkReading(reading, membership, into: &violations)
         }
         for send in history.sends {
             guard let membership = memberships[UserInChat(send.user, in: send.chat)] else {
                 continue
             }
+            count += 1
             checkSend(send, membership, logs[send.chat], into: &violations)
         }
+        return count
     }
 
     private static func checkSenders(_ log: ChatLog, into violations: inout [Violation]) {

@@ -38,7 +38,7 @@ public struct LocksAreFenced {
         let increments = answered.filter { $0.op == CoordinationCall.increment.rawValue }
         let madeCount = increments.count { $0.outcome == .ok }
         var finding = Finding(
-            name, isExercised: !checker.holds.isEmpty,
+            name, count: checker.holds.count,
             lookedAt: "\(checker.holds.count) holds, \(madeCount) increments,"
                 + " \(increments.count - madeCount) fenced off,"
                 + " \(checker.expiries.count) expired sessions", checker.violations)

@@ -13,7 +13,7 @@ public enum ZnodesAreLinearizable {
         let paths = Set(all.map(\.call.key)).sorted()
         let unknownCount = all.count { $0.step.returned == nil }
         var finding = Finding(
-            name, isExercised: !all.isEmpty,
+            name, count: all.count,
             lookedAt: "\(all.count) operations on \(paths.count) znodes, \(unknownCount) unknown")
         if unknownCount == all.count { finding.doubts = ["no operation on a znode was answered"] }
         for path in paths {

@@ -27,7 +27,7 @@ public enum CursorsConverge {
         guard !calls.isEmpty else { return nil }
         let listsCount: Int = calls.count { $0.op == Kind.freshList.rawValue }
         return Finding(
-            name, isExercised: listsCount > 0,
+            name, count: listsCount,
             lookedAt: "\(calls.count - listsCount) pages of sync, \(listsCount) fresh lists",
             firstViolation(in: calls).map { [$0] } ?? [])
     }

@@ -108,6 +108,7 @@ extension Correspondents {
         guard let file = message.draft.file else { return }
         let answer = try ask(Request(.attachment(file.id)), by: person)
         let isFound = answer.response.status != 404
+        if isFound { counts.count("FilesAreWhole") }
         guard !isFound || answer.response.body == file.content.bytes else {
             throw Violation("FilesAreWhole", "\(file.id) is \(answer.response.body.text ?? "")")
         }

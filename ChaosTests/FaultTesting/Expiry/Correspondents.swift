@@ -19,8 +19,8 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
 
     public var world: World
     public var random: SeededRandom
-    /// How often each case was checked. Only for lookups.
-    public private(set) var checked: [CheckedCase: Int] = [:]
+    /// The cases that were checked, and the checkers that have no case of their own.
+    var counts: Tally = Tally()
     var people: [Person] = []
     var chats: [KnownChat] = []
     var accepted: [AcceptedPost] = []
@@ -37,6 +37,9 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
 
     /// Kept for a run that stops before the disks are searched.
     public private(set) var firstViolation: Violation?
+
+    /// How often each case was checked, and how much each checker has compared.
+    public var tally: Tally { CorrespondentsRecord.addingCheckers(to: counts) }
 
     var wall: WallTime { world.wall }
     /// Also true before the first fault.
@@ -67,9 +70,6 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
             throw destruction
         }
         try checkDisks()
-        if let missing = CheckedCase.required.first(where: { checked[$0] == nil }) {
-            throw Violation("ChecksTakeEffect", "the run has checked no \(missing)")
-        }
     }
 
     private mutating func openChats() throws(Violation) {
@@ -233,6 +233,6 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
     }
 
     mutating func count(_ reached: CheckedCase, _ number: Int = 1) {
-        if number > 0 { checked[reached, default: 0] += number }
+        counts.count(reached, number)
     }
 }

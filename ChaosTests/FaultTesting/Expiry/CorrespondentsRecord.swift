@@ -33,10 +33,17 @@ public enum CorrespondentsRecord {
         ("KeyPackageIsGivenOnce", [.keyPackages, .lastResorts], "key packages"),
     ]
 
-    public static func call(_ checked: [CheckedCase: Int], at now: WorldTime) -> Call {
+    /// Adds to the counts of the cases those of the checkers that they count for.
+    static func addingCheckers(to counts: Tally) -> Tally {
+        var tally: Tally = counts
+        for (name, cases, _) in checkers { tally.count(name, cases.reduce(0) { $0 + counts[$1] }) }
+        return tally
+    }
+
+    public static func call(_ tally: Tally, at now: WorldTime) -> Call {
         var counts = JSONObject()
         for reached in CheckedCase.ofCorrespondents {
-            counts.set(reached.rawValue, to: .integer(Int64(checked[reached] ?? 0)))
+            counts.set(reached.rawValue, to: .integer(Int64(tally[reached])))
         }
         var call = Call(op, key: "checked", by: op, at: now)
         call.complete(.ok, .object(counts), at: now)
@@ -51,7 +58,7 @@ public enum CorrespondentsRecord {
         return checkers.map { name, cases, what in
             // The counts come from a file, so they may be any numbers.
             let count = cases.reduce(Int64(0)) { $0 &+ (counts[$1.rawValue]?.integer ?? 0) }
-            return Finding(name, isExercised: count > 0, lookedAt: "\(count) \(what)")
+            return Finding(name, count: Int(count), lookedAt: "\(count) \(what)")
         }
     }
 }

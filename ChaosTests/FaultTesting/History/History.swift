@@ -279,6 +279,9 @@ public struct History: Sendable {
     public var connectedSince = SortedMap<Int, WorldTime>()
     /// How many requests with a revoked token got an answer.
     var probesCount = 0
+    /// What the clients compared as the answers came. Only the simulator reads it, so the file
+    /// leaves it out.
+    var comparedLive: Tally = Tally()
     /// False if the run stopped before its clients had read everything.
     public var isReadToEnd = true
     /// Whether nodes of an earlier release took part. Until the upgrade is finished, a replaced

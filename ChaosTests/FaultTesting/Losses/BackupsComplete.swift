@@ -18,7 +18,7 @@ enum BackupsComplete {
         }.map { Violation(name, "the backup cannot be restored: \($0.output.json)", in: $0) }
         let count = backups.count { $0.outcome == .ok }
         return Finding(
-            name, isExercised: !backups.isEmpty,
+            name, count: backups.count,
             lookedAt: "\(backups.count) backups, \(count) complete", failed + refused)
     }
 

@@ -19,7 +19,7 @@ struct ErasedIsGone {
         let marksCount = all.reduce(0) { $0 + $1.marks("erased").count }
         let excusedCount = all.reduce(0) { $0 + $1.excusedCount }
         var finding = Finding(
-            name, isExercised: marksCount > 0,
+            name, count: marksCount,
             lookedAt: "\(marksCount) texts and files of \(all.count) erasures"
                 + (excusedCount == 0 ? "" : ", \(excusedCount) left where the manual allows it"),
             all.flatMap(\.violations))

@@ -35,7 +35,7 @@ struct LossIsAnnounced {
         let lostAccounts = later(.logIn).count { $0.outcome == .fail }
         let entries = chats.values.reduce(0) { $0 + ($1.after?.rows.count ?? 0) }
         var finding = Finding(
-            Self.name, isExercised: !chats.isEmpty,
+            Self.name, count: chats.count,
             lookedAt: "\(entries) entries and \(later(.download).count) files after the"
                 + " \(loss.key), which lost \(lostMessages) messages and \(lostAccounts) accounts",
             wrongAnswers + flaws + repeatedIDs)

@@ -91,7 +91,8 @@ public struct NotificationsAreRight {
     public var finding: Finding {
         let totals = Kind.all.map { "\(counts[$0, default: 0]) \($0.text)" }
         var finding = Finding(
-            Self.name, isExercised: !counts.isEmpty, lookedAt: totals.joined(separator: ", "),
+            Self.name, count: Kind.all.reduce(0) { $0 + counts[$1, default: 0] },
+            lookedAt: totals.joined(separator: ", "),
             violations)
         finding.doubts = Kind.all.filter { counts[$0] == nil }.map { "the run had no \($0.text)" }
         return finding

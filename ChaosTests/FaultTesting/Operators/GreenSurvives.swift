@@ -25,7 +25,7 @@ public enum GreenSurvives {
         }
         let lookedAt = trials.map { "\($0.input.integer ?? 0) chats without \($0.key)" }
         return Finding(
-            name, isExercised: trials.contains { $0.input.integer ?? 0 > 0 },
+            name, count: trials.count { $0.input.integer ?? 0 > 0 },
             lookedAt: lookedAt.joined(separator: ", "), violations)
     }
 }

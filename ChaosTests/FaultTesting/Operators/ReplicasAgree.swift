@@ -58,7 +58,7 @@ public enum ReplicasAgree {
         guard !calls.isEmpty else { return nil }
         let count = calls.reduce(0) { $0 + ($1.output.array?.count ?? 0) }
         var finding = Finding(
-            name, isExercised: count > 0, lookedAt: "\(count) replicas of \(calls.count) chats")
+            name, count: count, lookedAt: "\(count) replicas of \(calls.count) chats")
         for call in calls {
             let members = (call.input.array ?? []).compactMap(node)
             let replicas = (call.output.array ?? []).compactMap(replica)

@@ -42,7 +42,7 @@ public enum RotationLogsNobodyOut {
             return violation
         }
         var finding = Finding(
-            name, isExercised: !calls.isEmpty, lookedAt: "\(calls.count) requests", violations)
+            name, count: calls.count, lookedAt: "\(calls.count) requests", violations)
         for key in [Key.old, .new, .retired].map(\.rawValue) {
             let statuses = calls.filter { $0.input.string == key }.map(\.output.integer)
             if !statuses.isEmpty, !statuses.contains(200), !statuses.contains(401) {

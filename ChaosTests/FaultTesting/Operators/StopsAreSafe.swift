@@ -43,6 +43,6 @@ public enum StopsAreSafe {
             return violation
         }
         let lookedAt = "\(judged.count) of \(stops.count) stops: those without another fault"
-        return Finding(name, isExercised: !judged.isEmpty, lookedAt: lookedAt, violations)
+        return Finding(name, count: judged.count, lookedAt: lookedAt, violations)
     }
 }

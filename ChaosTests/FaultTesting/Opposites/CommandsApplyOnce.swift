@@ -55,7 +55,7 @@ public enum CommandsApplyOnce {
         var toggles: SortedMap<String, [Call]> = SortedMap()
         for call in calls { toggles[call.key, default: []].append(call) }
         var finding: Finding = Finding(
-            name, isExercised: true,
+            name, count: calls.count,
             lookedAt: "\(calls.count) commands and reads of \(toggles.count) toggles")
         for (key, own) in toggles {
             let steps: [Step] = own.map { step(of: $0, among: toggles) }

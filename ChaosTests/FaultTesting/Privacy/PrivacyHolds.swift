@@ -64,7 +64,7 @@ public struct PrivacyHolds {
             (kind: kind, count: checkers.reduce(0) { $0 + $1.counts[kind, default: 0] })
         }
         var finding = Finding(
-            name, isExercised: totals.contains { $0.count > 0 },
+            name, count: totals.reduce(0) { $0 + $1.count },
             lookedAt: totals.map { "\($0.count) \($0.kind.rawValue)" }.joined(separator: ", "),
             checkers.flatMap(\.violations))
         let missing = totals.filter { $0.count == 0 && !(hasRegions && $0.kind == .offline) }

@@ -59,7 +59,7 @@ struct MajorityServes {
         let sent = record.history.calls.filter { $0.op == Probe.op }
         let limit = record.plan.pauseSecondsMaximum * Nanoseconds.second
         var finding = Finding(
-            name, isExercised: sent.count + requests.count + sends.count > 0, lookedAt: "")
+            name, count: sent.count + requests.count + sends.count, lookedAt: "")
         var longest: Int64 = 0
         for wait in probes + requests + sends {
             guard let part = checker.longestPart(of: wait, above: min(longest, limit)) else {

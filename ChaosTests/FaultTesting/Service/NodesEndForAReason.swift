@@ -48,7 +48,7 @@ enum NodesEndForAReason {
         }
         let count = log.ends.count
         return Finding(
-            name, isExercised: count > 0,
+            name, count: count,
             lookedAt: count == 1 ? "1 end of a process" : "\(count) ends of processes",
             violations)
     }

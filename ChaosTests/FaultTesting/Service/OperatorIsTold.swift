@@ -44,12 +44,12 @@ public enum OperatorIsTold {
                 && !$0.harmed.isEmpty
         }
         var finding = Finding(
-            name, isExercised: !record.log.listings.isEmpty && !long.isEmpty,
+            name, count: record.log.listings.isEmpty ? 0 : long.count,
             lookedAt: "\(record.log.listings.count.groupedDigits) lists of problems, \(long.count)"
                 + (long.count == 1 ? " fault" : " faults") + " of 90 s or more")
         for fault in long { check(fault, record.log, into: &finding) }
         checkHealing(record, into: &finding)
-        if !finding.violations.isEmpty { finding.isExercised = true }
+        finding.count = max(finding.count, finding.violations.count)
         return finding
     }
 

@@ -46,7 +46,7 @@ public enum SendsArePrompt {
         }
         let count = calls.reduce(0) { $0 + Int($1.input.string.flatMap { UInt32($0) } ?? 0) }
         return Finding(
-            name, isExercised: count > 0,
+            name, count: count,
             lookedAt: "\(count.groupedDigits) sends; longest wait"
                 + " \(longest.calm / Nanoseconds.millisecond) ms, after a harm"
                 + " \(longest.harmed / Nanoseconds.millisecond) ms", violations)

@@ -37,7 +37,7 @@ enum SlowNodeCostsNothing {
         }
 
         return Finding(
-            name, isExercised: !figures.isEmpty,
+            name, count: figures.count,
             lookedAt: (["median \(text(usual))"] + figures).joined(separator: ", "),
             violations)
     }

@@ -39,7 +39,7 @@ public enum SlowReadsAreAvoided {
                     "a request at n\(late.node + 1) still waited", late.times, during: fault))
         }
         return Finding(
-            name, isExercised: judgedCount > 0,
+            name, count: judgedCount,
             lookedAt: "\(judgedCount.groupedDigits) requests beside a node with slow reads",
             violations)
     }

@@ -28,7 +28,7 @@ extension Verdict {
             + early.map { $0.status ?? 500 < 400 || [403, 404, 409].contains($0.status) }
         let succeeded = results.count { $0 }
         var finding = Finding(
-            "LoadIsServed", isExercised: !results.isEmpty,
+            "LoadIsServed", count: results.count,
             lookedAt: "\(results.count.groupedDigits) operations before the first fault")
         if succeeded * 2 < results.count {
             finding.doubts.append(

@@ -16,20 +16,23 @@ public struct Finding: Sendable {
     public let checker: String
     /// How much it looked at, such as `412 messages`.
     public var lookedAt: String
-    /// False if the run gave it nothing to check. That does not change the outcome.
-    public var isExercised: Bool
+    /// How many things it compared.
+    public var count: Int
     public var violations: [Violation]
     /// Why it could not decide.
     public var doubts: [String] = []
 
     public init(
-        _ checker: String, isExercised: Bool, lookedAt: String, _ violations: [Violation] = []
+        _ checker: String, count: Int, lookedAt: String, _ violations: [Violation] = []
     ) {
         self.checker = checker
-        self.isExercised = isExercised
+        self.count = count
         self.lookedAt = lookedAt
         self.violations = violations
     }
+
+    /// False if the run gave it nothing to check. That does not change the outcome of `chaos`.
+    public var isExercised: Bool { count > 0 }
 }
 
 /// The results of all checkers.

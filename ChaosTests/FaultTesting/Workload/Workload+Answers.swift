@@ -115,6 +115,7 @@ extension Workload {
     private mutating func opened(
         _ answer: SessionAnswer, _ client: Int, _ world: inout some ClientWorld
     ) {
+        if clients[client].user != nil { history.comparedLive.count("NamesAreUnique") }
         if let user = clients[client].user, user != answer.user {
             violations.append(
                 Violation("NamesAreUnique", "\(clients[client].name): \(user), then \(answer.user)")
@@ -165,6 +166,9 @@ extension Workload {
         if (200..<300).contains(status) {
             let receipt = try SendReceipt(decoding: body)
             fileWasSent(send, attempt, at: now)
+            if !attempt.isUncertain, hasSteadyClocks {
+                history.comparedLive.count("DuplicatesAreRepeats")
+            }
             if receipt.isDuplicate, !attempt.isUncertain, hasSteadyClocks {
                 violations.append(
                     Violation(
@@ -180,6 +184,7 @@ extension Workload {
     }
 
     mutating func accept(_ send: Int, _ receipt: SendReceipt, at now: WorldTime) {
+        if writesOnceMore { history.comparedLive.count("RightClocksMayWrite") }
         history.finish(
             send, .accepted(seq: receipt.seq, ord: receipt.ord, isDuplicate: receipt.isDuplicate),
             at: now)
@@ -192,6 +197,7 @@ extension Workload {
     mutating func refused(
         _ id: ClientMessageID, of client: Int, by report: ErrorReport, _ world: some ClientWorld
     ) {
+        if writesOnceMore { history.comparedLive.count("RightClocksMayWrite") }
         guard let time = report.time else { return }
         let right = VirtualClock.wall(at: world.now).milliseconds
         let error = id.time.milliseconds - right - world.wallOffsetMilliseconds
@@ -211,6 +217,7 @@ extension Workload {
         _ send: Int, _ status: Int, _ body: Bytes
     ) throws(FrameFailure) {
         guard let first = history.sends[send].acceptedAt else { return }
+        history.comparedLive.count("RepeatsGetFirstAnswer")
         guard (200..<300).contains(status) else {
             // A removed sender gets `not_found`, and `Linearizable` checks the removal. A report
             // with a time says that the id is too old or too new.

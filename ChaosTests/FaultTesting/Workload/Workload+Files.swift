@@ -73,6 +73,7 @@ extension Workload {
             continueUpload(file, at: stored, client, &world)
         case (.get(let file, let id, let offset, _), 200),
             (.get(let file, let id, let offset, _), 206):
+            history.comparedLive.count("FilesAreWhole")
             guard body != history.files[file].content.suffix(from: offset) else { return }
             violations.append(Violation("FilesAreWhole", "\(id) has other bytes from \(offset) on"))
         case (.get(let file, _, _, true), 404):

@@ -34,17 +34,18 @@ final class CorrespondingClients: RunPart {
         var users = Correspondents(Witness(run: run), plan: run.plan, chance: run.chance)
         do throws(Violation) {
             try users.run()
+            let tally: Tally = users.tally
+            if let missing = CheckedCase.required.first(where: { tally[$0] == 0 }) {
+                if coroutine?.isCancelled == true { return }
+                run.log.doubts.append("the run has checked no \(missing)")
+            }
         } catch {
             // After the run has stopped, calls get no answer and searches find nothing. `Witness`
             // has then recorded a doubt.
             if coroutine?.isCancelled == true { return run.report(users.firstViolation) }
-            if error.checker == "ChecksTakeEffect" {
-                run.log.doubts.append(error.detail)
-            } else {
-                run.report(error)
-            }
+            run.report(error)
         }
-        _ = run.history.begin(CorrespondentsRecord.call(users.checked, at: run.now))
+        _ = run.history.begin(CorrespondentsRecord.call(users.tally, at: run.now))
         run.say("the users who try expiry, threads and a sealed chat have finished")
     }
 }
