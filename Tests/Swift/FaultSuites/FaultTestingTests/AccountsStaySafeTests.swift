@@ -63,7 +63,10 @@ struct AccountsStaySafeTests {
         script.call(end, 204)
         script.call(use, by: "thief", 401)
         #expect(script.rules == [])
-        #expect(script.checker.checked == [use == .use ? .endedCalls : .endedRefreshes: 1])
+        var expected: Tally = Tally()
+        expected.count(use == .use ? .endedCalls : .endedRefreshes)
+        expected.count("EndedLogInStaysOut")
+        #expect(script.checker.tally == expected)
         script.call(use, by: "thief", 200)
         #expect(script.rules == Self.ended)
     }

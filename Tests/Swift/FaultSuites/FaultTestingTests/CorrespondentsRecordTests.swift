@@ -8,8 +8,11 @@ struct CorrespondentsRecordTests {
         var history = History()
         let violation = Violation("ExpiredIsNotServed", "a search shows an expired text")
         history.violations = [violation]
-        let checked: [CheckedCase: Int] = [.expiredMessages: 5, .expiredFiles: 2, .liveEntries: 9]
-        _ = history.begin(CorrespondentsRecord.call(checked, at: .start))
+        var tally: Tally = Tally()
+        tally.count(.expiredMessages, 5)
+        tally.count(.expiredFiles, 2)
+        tally.count(.liveEntries, 9)
+        _ = history.begin(CorrespondentsRecord.call(tally, at: .start))
         let found = HistoryChecker.findings(in: history).filter { $0.checker == violation.checker }
         #expect(found.map(\.lookedAt) == ["7 reads of expired texts and files"])
         #expect(found.flatMap(\.violations) == [violation])

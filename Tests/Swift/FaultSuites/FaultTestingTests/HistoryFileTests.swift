@@ -134,7 +134,8 @@ struct HistoryFileTests {
         let again = try HistoryReader(HistoryWriter.file(of: history, endedAt: seconds(20))).history
         #expect(violations(in: again) == [violation])
         let properties = [history, again, History()].map {
-            Mirror(reflecting: $0).children.map { "\($0.label ?? ""): \($0.value)" }
+            Mirror(reflecting: $0).children.filter { $0.label != "comparedLive" }
+                .map { "\($0.label ?? ""): \($0.value)" }
         }
         #expect(properties[0] == properties[1])
         #expect(Set(properties[1]).intersection(properties[2]) == ["isReadToEnd: true"])
