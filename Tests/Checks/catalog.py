@@ -165,6 +165,8 @@ def simulator_parts() -> Iterator[Part]:
     yield Part(
         "planted-faults", "each broken rule is found", planted_units(), is_listed_by_release=True
     )
+    reach = "scripts/test reach --built"
+    yield long("reach", "which code no seed runs, and which tests cover it", reach, (PLANTED,))
 
 
 def listed_by(program: str, heading: str) -> str:

@@ -109,10 +109,10 @@ def current_revision() -> str:
     if not Path(".git").exists():
         return ""
     commit = git("rev-parse", "HEAD").strip()
-    # The search for planted faults rewrites this page, which must not outdate other results.
-    without_results = ":!ChaosTests/simulate/simulate.docc/PlantedFaults.md"
-    changes = os.fsencode(git("diff", "--binary", "--no-ext-diff", "HEAD", "--", without_results))
-    for name in git("ls-files", "-z", "--others", "--exclude-standard").split("\0"):
+    # Units rewrite these pages, which must not outdate other results.
+    paths = [f":!ChaosTests/simulate/simulate.docc/{one}.md" for one in ["PlantedFaults", "Reach"]]
+    changes = os.fsencode(git("diff", "--binary", "--no-ext-diff", "HEAD", "--", *paths))
+    for name in git("ls-files", "-z", "--others", "--exclude-standard", "--", *paths).split("\0"):
         if Path(name).is_file():
             changes += os.fsencode(name) + hashlib.sha256(Path(name).read_bytes()).digest()
     return f"{commit}+{hashlib.sha256(changes).hexdigest()[:12]}" if changes else commit
