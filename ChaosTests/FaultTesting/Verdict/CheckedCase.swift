@@ -23,8 +23,6 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case faultsInFounding, tornLogs
     /// Power cuts while a backup was taken, and while restored nodes first started.
     case faultsInBackups, faultsInRestores
-    /// What the clients did beside sending: edits, deletions, reactions and pins, and uploads.
-    case amendments, uploads
 
     /// Answers of `status`, and outages that it had to report.
     case green, notGreen, outagesTold
