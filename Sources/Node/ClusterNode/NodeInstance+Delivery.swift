@@ -59,8 +59,11 @@ extension NodeInstance {
             gateway.call {
                 $0.accountChanged(of: user, event, except: logIn, at: moment, into: &$1)
             }
-        case .recovered(let group):
+        case .eraBegan(let group):
             revocations.groupRecovered(group)
+            gateway.call { gateway, _ in gateway.eraBegan(in: group) }
+        case .recovered(let group):
+            revocations.streamInterrupted(of: group)
             gateway.call { $0.groupRecovered(group, at: moment, into: &$1) }
         case .interrupted(let group, let index):
             revocations.streamInterrupted(of: group)

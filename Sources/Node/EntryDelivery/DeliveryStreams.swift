@@ -22,7 +22,10 @@ public struct DeliveryStreams: Sendable {
         case deliverAccount(MembershipEvent, of: ReplicaGroupID)
         /// This node missed entries of the group after this index.
         case interrupted(ReplicaGroupID, after: LogIndex)
-        /// The stream begins anew after a recovery of the group.
+        /// The tables name a recovery of the group. Other entries will get the log indexes that
+        /// this node has seen so far, and a query may bring them before the stream does.
+        case eraBegan(ReplicaGroupID)
+        /// The stream begins anew after a recovery that clients here have lived through.
         case recovered(ReplicaGroupID)
         /// Everything up to this index was delivered.
         case advanced(ReplicaGroupID, through: LogIndex)
@@ -382,7 +385,10 @@ public struct DeliveryStreams: Sendable {
         _ recoveries: SortedMap<ReplicaGroupID, GroupRecovery>, isServing: Bool, at now: Instant
     ) {
         for (group, recovery) in recoveries {
-            updateSubscription(group) { $0.follow(recovery.era, isServing: isServing, at: now) }
+            let isNew: Bool? = updateSubscription(group) {
+                $0.follow(recovery.era, isServing: isServing, at: now)
+            }
+            if isNew == true { directives.append(.eraBegan(group)) }
         }
     }
 

@@ -73,10 +73,12 @@ struct DeliverySubscription: Sendable {
     mutating func stop(retryAt: Instant) { state = .idle(retryAt: retryAt) }
 
     /// In a later era the cursor means nothing: the group gives its indexes to other entries.
-    mutating func follow(_ era: Era, isServing: Bool, at now: Instant) {
-        guard era > self.era else { return }
+    /// Returns whether the era is a later one.
+    mutating func follow(_ era: Era, isServing: Bool, at now: Instant) -> Bool {
+        guard era > self.era else { return false }
         followsRecovery = followsRecovery || cursor != nil || isServing
         (self.era, cursor, state) = (era, nil, .idle(retryAt: now))
+        return true
     }
 
     mutating func receive<Event>(

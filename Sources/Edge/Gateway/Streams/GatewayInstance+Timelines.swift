@@ -5,6 +5,12 @@ import Settings
 
 // Ends the sessions that belong to a lost history, or to tokens that were voided.
 extension GatewayInstance {
+    /// The node has learned of a recovery of the group. From now on a revocation from that group
+    /// replaces the user's earlier one, even if its log index is lower.
+    public mutating func eraBegan(in group: ReplicaGroupID) {
+        if let partitions = gaps.accountPartitions(of: group) { logIns.revoked.doubt(partitions) }
+    }
+
     /// A group goes on after a recovery. Clients may have stored what it has lost, so no session
     /// goes on or is resumed: each client connects again, and its `sync` gets `reset`. A membership
     /// group ends only the sessions of its own users.
@@ -13,7 +19,6 @@ extension GatewayInstance {
     ) {
         begin(at: now, &directives)
         let partitions = gaps.accountPartitions(of: group)
-        if let partitions { logIns.revoked.doubt(partitions) }
         for connection in sessionsOfUsers(in: partitions ?? .allPartitions) {
             endSession(on: connection, .restart, after: nil)
         }

@@ -132,8 +132,11 @@ public struct RevocationGuard: Sendable {
         update(group) { list, _ in list.streamInterrupted() }
     }
 
-    /// The group was recovered: what this node knows of it is of a lost history.
+    /// The group was recovered, so each of its log indexes here is of a lost history. Call this as
+    /// soon as the tables say so, because a read can end before the new stream begins.
     public mutating func groupRecovered(_ group: ReplicaGroupID) {
+        // An acknowledgement may have arrived after this node's leadership had ended.
+        acknowledged[group] = nil
         update(group) { list, _ in list.groupRecovered() }
     }
 

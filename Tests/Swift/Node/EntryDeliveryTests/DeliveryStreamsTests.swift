@@ -59,6 +59,7 @@ struct DeliveryStreamsTests {
                 case .deliver: "deliver"
                 case .deliverAccount: "deliver account"
                 case .interrupted(_, let index): "interrupted after \(index)"
+                case .eraBegan: "era began"
                 case .recovered: "recovered"
                 case .advanced(_, let index): "through \(index)"
                 case .findLeader: "find leader"
