@@ -178,7 +178,7 @@ public struct Workload: Sendable {
         var ended = self
         var violations: [Violation] = []
         ended.finishSessions()
-        MessagesArriveInTime.check(ended.history, into: &violations)
+        _ = MessagesArriveInTime.check(ended.history, into: &violations)
         return !violations.isEmpty
     }
 
