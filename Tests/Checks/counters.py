@@ -42,7 +42,7 @@ def run_tool(name: str, *arguments: str | Path, text: str = "") -> str:
 
 
 def read_functions(program: Path, profiles: list[Path]) -> dict[Path, list[Function]]:
-    """By their files below Sources."""
+    """The functions of each file below Sources, with the counts of all profiles added up."""
     with tempfile.NamedTemporaryFile() as merged:
         run_tool("llvm-profdata", "merge", "--binary-file", program, "-o", merged.name, *profiles)
         export = run_tool("llvm-cov", "export", program, "--instr-profile", merged.name)
@@ -84,7 +84,11 @@ def counted(source: bytes, records: list[tuple[str, list[list[int]]]]) -> Iterat
 
 
 def left_out(source: bytes, functions: list[Function]) -> Iterator[tuple[int, int]]:
-    """The starts and ends of planted faults, of the ways to `unreachable`, and of descriptions."""
+    """The start and end of each piece of code that no correct run needs.
+
+    These are planted faults, branches that end in `unreachable`, descriptions, and the messages of
+    invariants.
+    """
     conditions = {match.end() for match in PLANTED_BRANCH.finditer(source)}
     messages = {match.end() for match in MESSAGE.finditer(source)}
     for function in functions:

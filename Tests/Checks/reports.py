@@ -57,5 +57,5 @@ def reported_tests(log: str, folder: Path) -> Tests:
 
 
 def skipped_steps(log: str) -> dict[str, str]:
-    """No other unit can pass these in the script's place."""
+    """The reason for each step that a script has left out. No other unit can pass such a step."""
     return {line["step"] or "a step": line["reason"] for line in SKIPPED_STEP.finditer(log)}

@@ -79,7 +79,7 @@ class RunningUnit:
             word = "done" if is_done else outcome
             print(f"{self.unit.name}: {word} in {wall_and_cpu(seconds, cpu_seconds)}")
             for line in log.splitlines():
-                # Swift Testing's lines begin with a symbol. A quick run has too many of them.
+                # A quick run skips too many Swift tests to print. Their lines begin with a symbol.
                 if line[:1].isascii() and SKIPPED_TEST.search(line):
                     print(f"    {line}")
         self._report.unlink()
