@@ -203,7 +203,7 @@ let modules: [Module] = [
             "NodeReplicas", "Replication", "Messages", "Membership", "Coordination",
             "ClusterRequests", "MessageWire", "MembershipWire", "Placement", "Raft", "ChatTypes",
             "Settings", "Base",
-        ]),
+        ], testUses: ["EntryDelivery", "Peering"]),
     Module(
         name: "EntryDelivery", subject: .node, kind: .pure,
         uses: [
