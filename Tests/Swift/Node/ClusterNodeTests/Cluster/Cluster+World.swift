@@ -114,7 +114,8 @@ extension Cluster {
             let sections = try PeerSection.decode(frame.payload)
             seen += sections.filter { watched.contains($0.kind) }
             let kept = sections.filter {
-                $0.kind != .consensus
+                if $0.kind == .delivery { return !nodesWithoutStreams.contains(other.node) }
+                return $0.kind != .consensus
                     || !heldGroups.contains($0.group) && withheldGroups[other.node] != $0.group
             }
             frame.payload = PeerSection.encode(try kept.map(withForeignAnswer))

@@ -90,6 +90,8 @@ struct Cluster {
     var heldGroups: Set<ReplicaGroupID> = []
     /// Consensus of a node's group does not reach that node.
     var withheldGroups: [Int: ReplicaGroupID] = [:]
+    /// No batch of a stream reaches these nodes.
+    var nodesWithoutStreams: Set<Int> = []
     /// Leaders seem to answer other nodes with these bytes, as a newer program might.
     var foreignAnswer: Bytes?
     /// Sections between nodes, of the kinds that a test wants to count.

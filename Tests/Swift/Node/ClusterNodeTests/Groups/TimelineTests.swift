@@ -100,6 +100,45 @@ struct TimelineTests {
     }
 
     @Test(
+        "a node that reads the revocations before the new stream begins trusts no lost index",
+        .needsOptimizer)
+    func revocationsBeforeStream() throws {
+        let logOut: APIRoute = APIRoute("DELETE", "/v1/sessions/current")
+        var scene: Scene = try Scene(losing: GroupNumbers.membership)
+        // The lost log gets longer than the new one will be.
+        for _ in 0..<40 { _ = try scene.cluster.createGroup(scene.anna, [], at: 0) }
+        #expect(try scene.cluster.call(logOut, by: scene.bert, at: 0).status == 204)
+        scene.cluster.nodesWithoutStreams = [0]
+        try scene.recover()
+        for node in 3...4 { try scene.cluster.start(node) }
+        scene.cluster.pass(.seconds(3))
+
+        // n1 misses a log-out behind its fence, and reads the list when it returns.
+        scene.cluster.cutOff(0)
+        scene.cluster.pass(.seconds(8))
+        let request: SessionRequest = SessionRequest(
+            name: "bert", password: "correct horse battery")
+        let session: SessionAnswer = try scene.cluster.get(.openSession, request.encoded(), at: 1)
+        let bert: Person = Person(user: scene.bert.user, token: session.token, home: 0)
+        #expect(try scene.cluster.call(logOut, by: bert, at: 1).status == 204)
+        scene.cluster.nodes[0].isCutOff = false
+        let serves: Bool = scene.cluster.run { $0.serves(0) }
+        try #require(serves)
+        // Bert's lost revocation has the higher index, but must not hide the new one.
+        #expect(try scene.status("GET", "/v1/gateway", by: bert) == 401)
+
+        // n1 cannot hear of this revocation, so the call must wait.
+        let socket: Socket = try scene.cluster.begin(logOut, by: scene.anna, at: 1)
+        scene.cluster.pass(.seconds(1))
+        #expect(try scene.status("GET", "/v1/gateway", by: scene.anna) == 200)
+        #expect(try scene.cluster.answer(on: socket)?.status == nil)
+        scene.cluster.nodesWithoutStreams = []
+        scene.cluster.pass(.seconds(3))
+        #expect(try scene.cluster.answer(on: socket)?.status == 204)
+        #expect(try scene.status("GET", "/v1/gateway", by: scene.anna) == 401)
+    }
+
+    @Test(
         "after a message group's recovery clients begin anew, and it gets its chats back",
         .needsOptimizer)
     func messageGroup() throws {
