@@ -104,9 +104,7 @@ private struct Walk {
 
     mutating func handle(_ event: Event) throws {
         let old: World = world
-        let (led, followed): (ReplicaGroupID, ReplicaGroupID) = (
-            Self.groups[old.group], Self.groups[old.followed]
-        )
+        let led: ReplicaGroupID = Self.groups[old.group]
         switch event {
         case .commit: world.commit = min(2, old.commit + 1)
         case .call where old.call == 0 && old.commit > 0:
@@ -133,10 +131,18 @@ private struct Walk {
             // the new leader answers it.
             (world.recovered, world.knowsEra, world.commit) = (old.group, false, old.end)
             world.answered = min(old.answered, old.end)
-            if followed == led { world.readCommit = min(old.readCommit, old.end) }
+            if old.followed == old.group { world.readCommit = min(old.readCommit, old.end) }
             world.has &= bits(through: old.end)
             tell(\.leader, [led]) { leader, _ in leader.groupRecovered(led) }
             if !old.isFenced { try handle(.readEra) }
+        default: try handleOnNode(event)
+        }
+    }
+
+    private mutating func handleOnNode(_ event: Event) throws {
+        let old: World = world
+        let followed: ReplicaGroupID = Self.groups[old.followed]
+        switch event {
         case .register: world.isRegistered = true
         case .unfence where old.isRegistered && old.knowsEra: world.isFenced = false
         case .fence where !old.isFenced:
@@ -160,7 +166,9 @@ private struct Walk {
         case .leaveParent where old.followed < old.group:
             (world.followed, world.readAfter, world.readCommit) = (1, nil, 0)
             try stream([]) { streams, now in
-                streams.leaveRetiredGroups(at: now) { [GroupShare(led, partitions: $0.partitions)] }
+                streams.leaveRetiredGroups(at: now) {
+                    [GroupShare(Self.groups[1], partitions: $0.partitions)]
+                }
             }
         case .beginRead where !old.isFenced: tell(\.node, []) { $0.readIfDue(at: $1) }
         case .failRead where old.readAfter != nil:
