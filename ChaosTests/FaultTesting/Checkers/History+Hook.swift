@@ -2,7 +2,7 @@ extension History {
     /// Whether the hook has got all that `HooksGetEverything` demands.
     public var hasAllHookEvents: Bool {
         var violations: [Violation] = []
-        HooksGetEverything.check(self, into: &violations)
+        _ = HooksGetEverything.check(self, into: &violations)
         return violations.isEmpty
     }
 }
