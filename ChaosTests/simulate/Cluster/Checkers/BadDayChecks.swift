@@ -75,15 +75,15 @@ enum BadDayChecks {
     /// Call it before each turn. A node may refuse entries and then find space in the same turn.
     static func noteSpace(of node: Int, _ cluster: inout SimulatedCluster) {
         guard cluster.badDay?.kind == .filesRefused, cluster.badDay?.node == node else { return }
-        let isFull = cluster.nodes[node].process.first?.spaceLevel == .full
-        cluster.badDay?.wasFull = isFull
+        let level = cluster.nodes[node].process.first?.spaceLevel
+        cluster.badDay?.space.turnBegins(with: level)
     }
 
     /// Call it when a node has told its leader that it has no space for entries.
     static func checkRefusal(of node: Int, _ cluster: inout SimulatedCluster) {
-        guard cluster.badDay?.kind == .filesRefused, cluster.badDay?.node == node,
-            cluster.badDay?.wasFull == false,
-            cluster.nodes[node].process.first?.spaceLevel ?? .full != .full
+        guard let day = cluster.badDay, day.kind == .filesRefused, day.node == node,
+            !day.space.explainsRefusal(
+                inTurnEndingWith: cluster.nodes[node].process.first?.spaceLevel)
         else { return }
         cluster.violations.append(
             Violation("OperatorIsTold", "n\(node + 1) refuses entries, and reports no full disk"))

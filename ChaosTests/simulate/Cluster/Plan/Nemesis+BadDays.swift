@@ -28,8 +28,7 @@ struct BadDay: Sendable {
     var lastIndexes = SortedMap<ReplicaGroupID, LogIndex>()
     /// Whether the node that fell behind has caught up.
     var hasCaughtUp = false
-    /// Whether the node reported a full disk when its last turn began.
-    var wasFull = false
+    var space = ReportedSpace()
 
     var ends: WorldTime { began.advanced(by: Self.length) }
 }
