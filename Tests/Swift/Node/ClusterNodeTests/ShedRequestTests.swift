@@ -1,12 +1,38 @@
 import AdminWire
 import Base
 import ChatWire
+import ClusterNode
 import HTTPWire
 import Settings
 import Testing
 
 @Suite("Requests for which a leader has no room")
 struct ShedRequestTests {
+    /// A leader without a majority refuses the requests of its own node too. If the node sent them
+    /// again at once, it would take turn after turn until the leader steps down.
+    @Test("let the leader's own node rest")
+    func ownNodeRests() throws {
+        var cluster = try Cluster(3, shards: 1) { $0.replica.raft.uncommittedEntriesMaximum = 2 }
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        cluster.pass(.seconds(2))
+        let leader = try #require(cluster.leader(of: cluster.group(of: chat)))
+        cluster.heldGroups = [cluster.group(of: chat)]
+        // The messages of another node take all room in the log.
+        for number: UInt64 in 1...2 {
+            let draft = cluster.draft(number, "a")
+            _ = try cluster.begin(.postMessage(chat), draft, by: anna, at: (leader + 1) % 3)
+            cluster.pass(.milliseconds(20))
+        }
+        _ = try cluster.begin(.postMessage(chat), cluster.draft(3, "a"), by: anna, at: leader)
+        // No time passes in these turns.
+        for _ in 0..<10 { cluster.turn(leader) }
+        let node = try #require(cluster.nodes[leader].instance)
+        let deadline: Instant = try #require(node.nextDeadline)
+        #expect(deadline.nanoseconds > cluster.now, "\(node.deadlines)")
+        #expect(node.commandsQueuedSince != nil)
+    }
+
     @Test("get overloaded, and count as shed")
     func counted() throws {
         var cluster = try Cluster(1, shards: 1) { $0.router.waitingRequestsMaximum = 8 }

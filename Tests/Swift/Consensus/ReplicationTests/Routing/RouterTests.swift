@@ -54,6 +54,23 @@ struct RouterTests {
             router.lines() == ["r1 stream 4 to n3", "r2 stream 4 to n3", "r3 stream 4 to n3"])
     }
 
+    /// A deadline that is due and changes nothing would keep the node's loop busy until the last
+    /// answer of the stream arrives.
+    @Test("a leader that becomes known during a broken stream leaves no deadline that is due")
+    func leaderDuringBrokenStream() throws {
+        var router = Self.routerWithLeader()
+        for number: UInt64 in [1, 2] { router.submit(number, .harmless, at: Self.start) }
+        _ = router.lines()
+        router.received(.notLeader(leader: nil), for: 1, from: 2, at: Self.start)
+        router.leaderChanged(of: Self.group, to: NodeID(2), at: Self.start)
+        router.timeDidAdvance(to: Self.start)
+        #expect(!router.hasDirectives)
+        let deadline: Instant = try #require(router.nextDeadline)
+        #expect(deadline > Self.start)
+        router.received(.done("yes"), for: 2, from: 2, at: Self.start)
+        #expect(router.lines().last == "r1 stream 4 to n2")
+    }
+
     @Test("the request that fills a window is not deferred")
     func fullWindow() {
         var router = Self.routerWithLeader()
@@ -69,6 +86,8 @@ struct RouterTests {
         #expect(flags.count > 1 && flags.firstIndex(of: false) == flags.count - 1)
     }
 
+    /// The leader may be the router's own node, which refuses within the same turn. Without a
+    /// delay, that turn would never end.
     @Test("an overloaded leader is asked again after a delay")
     func overloaded() {
         var router = Self.routerWithLeader()
