@@ -17,6 +17,29 @@ struct StuckLinkTests {
         }
     }
 
+    /// Raft asks for a snapshot over the consensus link, which may open before the bulk link. The
+    /// first piece is then lost, so the transfer must begin again when the bulk link opens.
+    @Test("a snapshot that was due without a bulk link is sent when that opens", .needsOptimizer)
+    func snapshotWithoutLink() throws {
+        var cluster = try Cluster(3, shards: 1) {
+            ($0.replica.snapshotLogEntries, $0.replica.keptEntries) = (10, 2)
+        }
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        let group = cluster.group(of: chat)
+        cluster.kill(2)
+        for number: UInt64 in 1...30 {
+            _ = try cluster.post(number, "a", to: chat, by: anna, at: 0)
+        }
+        cluster.nodes[2].lacksBulkLinks = true
+        try cluster.start(2)
+        cluster.pass(.seconds(2))
+        try #require(!cluster.agrees(on: group))
+        cluster.nodes[2].lacksBulkLinks = false
+        let hasCaughtUp = cluster.run(atMost: .seconds(5)) { $0.agrees(on: group) }
+        #expect(hasCaughtUp)
+    }
+
     /// Three nodes that know no newer format than `format`.
     private func cluster(format: UInt8) throws -> Cluster {
         var cluster = try Cluster()

@@ -24,6 +24,9 @@ extension Cluster {
             else { return tell(node, .peerDialFailed(connection, wasRefused: true)) }
             dial(connection, seed.id, from: node)
         case .refuse(let refusal): nodes[node].halt = "\(refusal)"
+        case .dial(let connection, let peer, .bulk)
+        where nodes[node].lacksBulkLinks || lacksBulkLinks(peer):
+            tell(node, .peerDialFailed(connection, wasRefused: false))
         case .dial(let connection, let peer, _): dial(connection, peer, from: node)
         case .sendToPeer(let connection, let frame):
             counts.peerWrites += 1
@@ -70,6 +73,10 @@ extension Cluster {
     mutating func nextConnection() -> ConnectionID {
         lastConnection += 2
         return ConnectionID(lastConnection)
+    }
+
+    private func lacksBulkLinks(_ peer: NodeID) -> Bool {
+        nodes.contains { $0.lacksBulkLinks && $0.plan.node == peer }
     }
 
     private mutating func dial(_ connection: ConnectionID, _ peer: NodeID, from node: Int) {

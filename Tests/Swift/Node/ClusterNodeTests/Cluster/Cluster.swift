@@ -25,6 +25,8 @@ struct Cluster {
         var wallOffset: Int64 = 0
         /// The node has no connection to any peer.
         var isCutOff = false
+        /// New bulk connections from and to the node fail.
+        var lacksBulkLinks = false
         /// What its disk has not completed yet; nil while the disk is quick.
         var unfinished: [StorageToken]?
         /// The results that its disk holds back, by the kinds of work that hang.
