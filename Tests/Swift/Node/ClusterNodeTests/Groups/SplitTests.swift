@@ -139,6 +139,29 @@ struct SplitTests {
         #expect(hasRead && groups == Self.halves)
     }
 
+    /// A parent counts as retired when the tree has no assignment for it. An empty replica of the
+    /// tree has none either, although a voter may still need the parent's log.
+    @Test("a node keeps the parent when it gets a new replica of the tree", .needsOptimizer)
+    func keepsParentWithNewTree() throws {
+        let tree = GroupNumbers.coordination
+        var cluster = try Cluster(3, shards: 1)
+        _ = try cluster.register("anna")
+        cluster.pass(.seconds(2))
+        // n3 cannot save the successors' snapshots, so the parent must wait for it.
+        cluster.hang(.writing, on: 2)
+        let answer = try cluster.ask(AdminRoutes.splitGroup(Self.first), at: 0)
+        try #require(answer.status == 200)
+        cluster.pass(.seconds(3))
+        let parent = try #require(cluster.replica(of: Self.first, at: 1))
+        let old = cluster.replica(of: tree, at: 1)
+        #expect(try cluster.change(tree, .remove, 2) == "done")
+        let isReplaced = cluster.run {
+            ![nil, old].contains($0.replica(of: tree, at: 1)) && $0.agrees(on: tree)
+        }
+        #expect(isReplaced)
+        #expect(cluster.replica(of: Self.first, at: 1) == parent)
+    }
+
     @Test("a node does not start without the snapshot of a successor that only it has")
     func keepsOnlyReplica() throws {
         var scene = try Scene(nodes: 1)
