@@ -6,6 +6,7 @@ import HTTPWire
 import Placement
 import Raft
 import Settings
+import TestSupport
 import Testing
 import ZooKeeperWire
 
@@ -108,6 +109,48 @@ struct RecoveredTreeTests {
         for node in 0...1 { register(node, &cluster) }
         expectLimit(\.retentionSeconds, lost == 500 ? 1_000 : lost, &cluster)
         try setRetention(200, &cluster)
+    }
+
+    /// The successors' leaders remember the voters that they wrote into the lost tree. They must
+    /// write them again: a controller that lacks them publishes no split and retires no parent.
+    @Test("a split that the tree has lost still ends", .needsOptimizer)
+    func lostSplit() throws {
+        let parent = GroupNumbers.messages(of: ShardID(0))
+        var cluster = try serving()
+        // n3 neither hears of the split in its tree, nor begins the successors.
+        cluster.withheldGroups[2] = Self.group
+        cluster.hang(.writing, on: 2)
+        let answer = try cluster.ask(AdminRoutes.splitGroup(parent), at: 0)
+        try #require(answer.status == 200, "\(answer.body.text ?? "")")
+        leaveBehind(&cluster)
+        cluster.withheldGroups = [:]
+        cluster.nodes[2].hanging = [:]
+        cluster.pass(.seconds(3))
+        for node in 0...1 { cluster.cutOff(node) }
+
+        try cluster.start(2)
+        register(2, &cluster)
+        #expect(try successorsWithVoters(&cluster) == [])
+        // Together, n1 and n2 would elect a leader.
+        for node in 0...1 {
+            cluster.nodes[node].isCutOff = false
+            cluster.pass(.seconds(3))
+            register(node, &cluster)
+        }
+        #expect(try successorsWithVoters(&cluster) == [2_000, 2_001])
+        let isRetired = cluster.run(atMost: .seconds(30)) { cluster in
+            cluster.nodes.indices.allSatisfy { cluster.replica(of: parent, at: $0) == nil }
+        }
+        #expect(isRetired)
+    }
+
+    private func successorsWithVoters(_ cluster: inout Cluster) throws -> [Int] {
+        var client = try cluster.coordinationClient(at: 2)
+        return try [2_000, 2_001].filter { group in
+            let read = ReadRequest(path: ZnodePath(Bytes("/rookery/groups/\(group)/voters")))
+            let reply = try cluster.reply(to: .exists(read), for: &client)
+            return if case .reply(_, nil, _) = reply { true } else { false }
+        }
     }
 
     private func setRetention(_ seconds: Int, _ cluster: inout Cluster) throws {

@@ -12,14 +12,14 @@ struct LostMajorityTests {
     private static let group = GroupNumbers.messages(of: ShardID(0))
 
     /// Five nodes. Those of the group are n3, n4 and n5; all other groups are on n1, n2 and n3.
-    /// n4 and n5 end after a message that n3 never saw.
-    private func lost() throws -> (Cluster, Person, ChatID) {
+    private func moved(_ change: (inout [NodePlan]) -> Void = { _ in }) throws -> Cluster {
         var plans = Cluster.plans(5, shards: 1, replicas: 3) {
             $0.controller.balanceDelay = .seconds(3_600)
         }
         for plan in plans.indices {
             for node in 3..<5 { plans[plan].nodes[node].roles = [.storage, .gateway] }
         }
+        change(&plans)
         var cluster = try Cluster(plans: plans)
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
@@ -33,6 +33,12 @@ struct LostMajorityTests {
             cluster.pass(.seconds(2))
         }
         #expect(try cluster.voters(of: Self.group) == [3, 4, 5])
+        return cluster
+    }
+
+    /// n4 and n5 end after a message that n3 never saw.
+    private func lost() throws -> (Cluster, Person, ChatID) {
+        var cluster = try moved()
         let anna = try cluster.register("anna")
         let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
         _ = try cluster.post(1, "kept", to: chat, by: anna, at: 0)
@@ -78,6 +84,24 @@ struct LostMajorityTests {
             #expect(try cluster.texts(of: chat, by: anna, at: node) == ["kept", "new"])
         }
         #expect(cluster.nodes.allSatisfy { $0.halt == nil })
+    }
+
+    /// A replica names its last leader until its election timeout, which is long here. Only a
+    /// leader whose node is registered may prevent the recovery.
+    @Test("goes on from a learner that still names the dead leader", .needsOptimizer)
+    func learnerNamesDeadLeader() throws {
+        var cluster = try moved { plans in
+            plans[1].settings.replica.raft.electionTimeoutMinimum = .seconds(30)
+            plans[1].settings.replica.raft.electionTimeoutMaximum = .seconds(31)
+        }
+        #expect(try cluster.change(Self.group, .addLearner, 2) == "done")
+        _ = try cluster.change(Self.group, .transfer, 4)
+        cluster.pass(.seconds(1))
+        for node in 3...4 { cluster.cutOff(node) }
+        cluster.pass(.seconds(11))
+        let named: NodeID? = cluster.nodes[1].instance?.consensus(of: Self.group)?.leader
+        try #require(named == NodeID(4))
+        #expect(try cluster.change(Self.group, .recover, 2, at: 1) == "done")
     }
 
     @Test(
