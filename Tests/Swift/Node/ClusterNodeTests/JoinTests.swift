@@ -61,6 +61,21 @@ struct JoinTests {
         #expect(servesAgain)
     }
 
+    /// A node with a wiped disk has links to the nodes of its file. If a node that joined later
+    /// leads the coordination group, these links do not help, and only the roster names that node.
+    @Test("a fenced node without a roster asks for it, although all its links are open")
+    func fencedNodeAsksForRoster() {
+        let start = Instant(nanoseconds: 0)
+        var keeper = RosterKeeper(
+            Cluster.plans(2, shards: 1)[0], incarnation: Incarnation(1), saved: Roster(),
+            clusterID: .unknown, at: start)
+        var standing = RosterKeeper.Standing(isRegistered: false)
+        standing.links[NodeID(2)] = .newest
+        keeper.callIfNeeded(standing, at: start + .seconds(1))
+        let directives = keeper.takeDirectives()
+        #expect(directives == [.call(.node(NodeID(2)))])
+    }
+
     @Test("a node with a wiped disk finds a leader that its file does not name", .needsOptimizer)
     func wipedNodeFindsJoinedLeader() throws {
         var cluster: Cluster = try running()

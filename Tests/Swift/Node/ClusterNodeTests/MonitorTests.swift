@@ -2,6 +2,8 @@ import AdminWire
 import Base
 import ClusterNode
 import HTTPWire
+import Peering
+import Replication
 import Testing
 
 @Suite("A node's monitor")
@@ -36,6 +38,30 @@ struct MonitorTests {
             let labels = "version=\"\(Release.version)\",commit=\"\(commit)\""
             #expect(lines.contains("rookery_build_info{\(labels)} 1.0"))
         }
+    }
+
+    /// A peer may still answer a question of the earlier process. With the same number, the new
+    /// process would take that answer for the one to its own question.
+    @Test("gives its questions to peers other numbers after a restart")
+    func questionNumbers() throws {
+        var cluster = try cluster(commits: [nil, nil, nil])
+        cluster.watched = [.request]
+        var numbers: [Set<RequestID>] = []
+        for _ in 1...2 {
+            cluster.kill(0)
+            try cluster.start(0)
+            cluster.nodes[0].instance?.beginMonitoring(pages: [], replicasCount: 3)
+            cluster.pass(.seconds(1))
+            cluster.seen = []
+            _ = try survey(&cluster)
+            // Questions for a node itself name no real group.
+            let questions = try cluster.seen.filter { $0.group == ReplicaGroupID(.max) }.map {
+                try RoutedRequest(group: $0.group, decoding: $0.body)
+            }
+            numbers.append(Set(questions.map(\.request)))
+        }
+        #expect(numbers.map(\.count) == [1, 1])
+        #expect(numbers[0] != numbers[1])
     }
 
     @Test("answers without the part of a node that hangs")
