@@ -195,6 +195,8 @@ struct PresentStateTests {
                 let after = try group.messages(of: user, .after(anchor), limit: 2)
                 let before = try group.messages(of: user, .before(anchor), limit: 2)
                 #expect(after == Array(above.prefix(2)) && before == Array(below.suffix(2)))
+                // With room left, the page must not go on to the message after its end.
+                #expect(try group.messages(of: user, .before(anchor), limit: 200) == below)
                 #expect(try group.messages(of: user, .at(anchor), limit: 200) == all)
             }
         }

@@ -156,6 +156,22 @@ struct DownloadTests {
         #expect(call.status == 504 && call.requestsCount <= 4)
     }
 
+    /// The message may be the retry of one that was stored before its file expired. Only the chat
+    /// knows that, and a retry must get its first answer.
+    @Test mutating func `leave it to the chat to refuse a message whose file is gone`() throws {
+        let id = ClientMessageID(time: rig.now.wall, random: (8, 9))
+        let body = #"{"client_id":"\#(id)","text":"a","attachments":["\#(Self.file.text)"]}"#
+        let connection = rig.connect()
+        try rig.request(
+            .post, "/v1/chats/1/messages", body: body, token: Rig.token(Self.owner), on: connection)
+        rig.answer(.page(.refused(.attachmentMissing)))
+        guard case .command(.post(let post), _)? = rig.asked.first?.question else {
+            Issue.record("the chat is not asked")
+            return
+        }
+        #expect(post.extras?.unseenAttachment == Self.file)
+    }
+
     @Test mutating func `follow the edits of a message, for those who can read it`() throws {
         let files = [Self.file.text]
         send(to: 1...1)
