@@ -183,6 +183,8 @@ struct ExpiryTests {
         #expect(group.machine.expiredFiles?.unused.claims == [claim])
     }
 
+    /// Without its message, an expired file would be an unused upload again, which its owner can
+    /// download and which purges spare.
     @Test func `keep their files hidden when they are deleted, also without the retention`() throws
     {
         var group = try TestGroup.current()

@@ -227,6 +227,8 @@ struct FullDiskTests {
         #expect(usedBytes() <= capacity)
     }
 
+    /// A start on a full disk gives up a spare segment for a small one. Another program may take
+    /// the rest of that space, so the log keeps some of it in a file for later starts.
     @Test("starts more often than it has spares, although all space that it frees is taken")
     func greedyNeighbour() throws {
         var disk = VirtualDisk()

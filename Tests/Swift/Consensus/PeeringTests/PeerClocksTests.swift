@@ -45,6 +45,8 @@ struct PeerClocksTests {
         return (times.stamp.milliseconds - now, times.majority.map { $0.milliseconds - now })
     }
 
+    /// Frames that waited during a pause make the peers' clocks look late. A node that believed
+    /// them would set its time back, and push a text that has expired.
     @Test(arguments: [1_300, 2_900, 600_000] as [Int64])
     mutating func `frames that have waited do not set its time back`(pause: Int64) {
         for _ in 1...2 {
@@ -125,6 +127,8 @@ struct PeerClocksTests {
         #expect(receive(0, 0, after: 100) == -100)
     }
 
+    /// The offsets stay the same then. A node that went by them alone would go on telling its
+    /// clients the old time.
     @Test(arguments: [-600_000, 600_000] as [Int64])
     mutating func `it notices once that all clocks were set alike`(step: Int64) {
         receive(0, 0)

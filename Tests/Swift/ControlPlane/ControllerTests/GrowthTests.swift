@@ -127,6 +127,8 @@ import ZooKeeperWire
         #expect(world.tree.record(4)?.state == .gone)
     }
 
+    /// The group cannot be split during a move, so the move must not wait five minutes until its
+    /// new node counts as lost.
     @Test(
         "a move to a node that stays away is called off, also if ordered", arguments: [false, true])
     func callingOff(isOrdered: Bool) throws {

@@ -68,6 +68,8 @@ struct AnswerTests {
         }
     }
 
+    /// A user may hear of the chat, and watch its other member, before that member's group knows
+    /// the chat. The watch shows nothing until it is checked again.
     @Test("to a new direct chat renews the watches of a member whose group hears of it by a note")
     func lateDirectChat() throws {
         var crowd = try Crowd(seed: 1, usersCount: 9)

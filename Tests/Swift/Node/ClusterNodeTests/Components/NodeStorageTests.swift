@@ -191,6 +191,7 @@ struct NodeStorageTests {
         #expect(storage.segmentsAllowed == 8)
     }
 
+    /// No purge reaches such a file, so it would keep texts after they have expired.
     @Test("a removed replica leaves no snapshot file, also if the log did not name it yet")
     func removesUnnamedSnapshot() throws {
         var disk: Disk = try Disk()

@@ -51,6 +51,8 @@ struct RollbackGuardTests {
         RollbackVerdict(number: Guarded.own.rawValue, witness: NodeID(witness), remembered: mark)
     }
 
+    /// Such a log looks new, but has the ids of replicas that have voted since. They would return
+    /// as voters that have forgotten everything.
     @Test("leaves a log that was copied before it had a number, and after it had replicas")
     func unnumbered() {
         var node = Guarded(frame: nil, hasReplicas: true)

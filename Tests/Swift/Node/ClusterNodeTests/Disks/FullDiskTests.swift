@@ -39,6 +39,7 @@ struct FullDiskTests {
         return taken
     }
 
+    /// A log without a reserve would end the process when it needs its next segment.
     @Test("begins no log without space for its reserve")
     func newLog() throws {
         let cluster = try Cluster(1, shards: 1)
