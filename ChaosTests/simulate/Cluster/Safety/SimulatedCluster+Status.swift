@@ -50,22 +50,15 @@ extension SimulatedCluster {
         }
     }
 
-    private func hasCommitted(_ group: ReplicaGroupID) -> Bool {
-        raft.commits[group] ?? .zero > .zero
-    }
-
     private mutating func checkOutages(_ standing: Standing) {
         for group in growth.groups.map(\.id) {
             // The nodes that answer may not know yet that a successor serves.
             let isKnown = standing.expectedGroups.contains(group) || !plan.grows
-            // Other groups are created only when the coordination group has committed. In a
-            // slow cluster that can take long, and `node_fenced` tells of it meanwhile.
-            let isUnfounded =
-                !hasCommitted(GroupNumbers.coordination)
-                || (plan.hasWideRanges || plan.hasRegions) && !hasCommitted(group)
+            let isDue = GroupFounding.isDue(
+                group, commits: raft.commits, isClusterSlow: plan.hasWideRanges || plan.hasRegions)
             let mayExist =
                 group == GroupNumbers.coordination
-                || safety.ledAt[GroupNumbers.coordination] != nil && !isUnfounded
+                || safety.ledAt[GroupNumbers.coordination] != nil && isDue
             guard standing.configurations[group] == nil, isKnown, mayExist,
                 growth.ends[group] == nil, growth.assignments[group]?.parent == nil
             else {
