@@ -158,6 +158,22 @@ struct HistoryCheckerTests {
         #expect(miscounted.violatedRules == ["SequenceIsGapless"])
     }
 
+    /// On slow links, all members may leave a chat before any of them has fetched some entry.
+    /// Nobody can read the chat at the end, so that entry is not known to be missing.
+    @Test("no gap in a chat that all members have left")
+    func gapAfterAllLeft() {
+        var sample = Sample()
+        for place in [0, 1, 3] { sample.show(sample.entries[place]) }
+        sample.history.finalReadings = []
+        #expect(sample.violatedRules.contains("SequenceIsGapless"))
+        sample.history.finalReadings = [
+            History.Reading(
+                client: 0, user: Sample.anna, chat: Sample.chat,
+                times: Sample.time(10)...Sample.time(11), entries: nil, head: .zero)
+        ]
+        #expect(!sample.violatedRules.contains("SequenceIsGapless"))
+    }
+
     @Test("a device that sees another digest at the same position")
     func digests() {
         var sample = Sample()
