@@ -1,5 +1,7 @@
+import AdminWire
 import ChatWire
 import ClusterNode
+import HTTPWire
 import Placement
 import TestSupport
 import Testing
@@ -42,6 +44,8 @@ struct ClockTests {
         #expect(errors.lowerBound >= 900)
     }
 
+    /// An only voter whose clock is wrong would give messages that time, although it knows the
+    /// clocks of the other nodes.
     @Test("is outvoted by other nodes in a small group", .needsOptimizer, arguments: [1, 2])
     func smallGroup(votersCount: Int) throws {
         for offset in [Self.hour, -Self.hour] {
@@ -70,6 +74,22 @@ struct ClockTests {
         cluster.nodes[0].isCutOff = false
         cluster.pass(.seconds(5))
         #expect(abs(try error(ofMessage: 2, in: second)) <= 1_000)
+    }
+
+    /// Such a leader offers its groups to the other voters. If none of them takes a group, the
+    /// leader must still change its voters, or moves and removals of nodes would never end.
+    @Test("moves a group that no other voter takes from it")
+    func changesVoters() throws {
+        var cluster = try Cluster(3, shards: 1, replicas: 1)
+        let isLed = cluster.waitForLeaders()
+        try #require(isLed)
+        cluster.nodes[0].wallOffset = Self.hour
+        cluster.pass(.seconds(3))
+        let group = GroupNumbers.messages(of: ShardID(0))
+        let move = AdminRoutes.moveReplica(group, ReplicaMove(from: NodeID(1), to: NodeID(2)))
+        try #require(try cluster.ask(move, at: 0).status == 200)
+        let hasMoved = cluster.run { (try? $0.voters(of: group)) == [2] }
+        #expect(hasMoved)
     }
 
     @Test("does not change the log time of a group that it does not lead", .needsOptimizer)

@@ -1,9 +1,11 @@
 import AdminWire
 import Base
+import ChatWire
 import ClusterNode
 import Controller
 import HTTPWire
 import LogStorage
+import Peering
 import Placement
 import Raft
 import Settings
@@ -166,6 +168,75 @@ struct OrderRefusalTests {
         #expect(try cluster.voters(of: Self.group) == [1, 2, 3])
         #expect(try cluster.configuration(of: Self.group).learners == [])
         #expect(cluster.nodes[0].instance?.assignment(of: Self.group)?.avoided == [NodeID(4)])
+    }
+
+    /// The move has gone back because it stalled, and has left no learner.
+    private func expectWayBack(_ cluster: inout Cluster) throws {
+        let wayBack = Observation.controllerChanges(
+            .wayBack(Self.group, because: NodeID(4), .stalled))
+        let wentBack = cluster.run { $0.nodes.contains { $0.observations.contains(wayBack) } }
+        try #require(wentBack)
+        cluster.pass(.seconds(2))
+        #expect(try cluster.voters(of: Self.group) == [1, 2, 3])
+        #expect(try cluster.configuration(of: Self.group).learners == [])
+    }
+
+    /// While the target cannot save a snapshot, the leader repeats the last piece after each
+    /// time-out. If these repeats counted as progress, the move would never go back.
+    @Test("a move goes back if its target cannot save the snapshot", .needsOptimizer)
+    func unsavedSnapshot() throws {
+        var cluster = try cluster(4) { _, plan in
+            plan.settings.controller.moveStallTimeout = .seconds(6)
+            plan.settings.replica.snapshotAnswerTimeout = .seconds(2)
+            (plan.settings.replica.snapshotLogEntries, plan.settings.replica.keptEntries) = (8, 0)
+        }
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        for number: UInt64 in 1...10 {
+            _ = try cluster.post(number, "x", to: chat, by: anna, at: 0)
+        }
+        cluster.pass(.seconds(1))
+        cluster.hang(.writing, on: 3)
+        cluster.watched = [.snapshot]
+        #expect(try give(Self.move, &cluster) == nil)
+        try expectWayBack(&cluster)
+        #expect(cluster.seen.count { $0.group == Self.group } > 2)
+    }
+
+    /// A node whose log hangs stays registered, but is fenced and cannot write that the move has
+    /// stalled. So the leader of the coordination group writes that instead.
+    @Test("a move goes back if the log of its target hangs", .needsOptimizer)
+    func hangingLog() throws {
+        var cluster = try cluster(4) { _, plan in
+            plan.settings.controller.moveStallTimeout = .seconds(6)
+            plan.settings.replica.raft.windowAppendsMaximum = 2
+        }
+        cluster.hang(.log, on: 3)
+        #expect(try give(Self.move, &cluster) == nil)
+        // These writes fill the leader's window, so the target falls behind in the tree.
+        for action: NodeChange.Action in [.drain, .undrain, .drain, .undrain] {
+            #expect(try give(change(2, action), &cluster) == nil)
+        }
+        cluster.pass(.seconds(5))
+        try #require(cluster.nodes[3].instance?.isFenced == true)
+        try expectWayBack(&cluster)
+    }
+
+    /// A new leader follows the table only after three seconds. If a move is cancelled before that,
+    /// this leader has never wanted the target as a voter, but must remove it all the same.
+    @Test("a move that is cancelled soon after an election leaves no learner", .needsOptimizer)
+    func cancelledAfterElection() throws {
+        var cluster = try cluster(4)
+        cluster.withheldGroups[3] = Self.group
+        #expect(try give(Self.move, &cluster) == nil)
+        cluster.pass(.seconds(3))
+        #expect(try cluster.change(Self.group, .transfer, 2) == "done")
+        cluster.pass(.milliseconds(1_500))
+        try #require(try cluster.configuration(of: Self.group).learners.map(\.node) == [NodeID(4)])
+        #expect(try give(AdminRoutes.cancelMove(Self.group), &cluster) == nil)
+        cluster.pass(.seconds(3))
+        #expect(cluster.leader(of: Self.group) == 1)
+        #expect(try cluster.configuration(of: Self.group).learners == [])
     }
 
     /// Each letter is the zone of a node.
