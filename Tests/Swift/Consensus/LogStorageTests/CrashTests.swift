@@ -207,6 +207,37 @@ struct CrashTests {
         }
     }
 
+    /// A process may be killed before it has synced the name of a new segment. The next process can
+    /// read that segment, but a power cut may still take it. If peers had been told of its frames,
+    /// the third process would take its disk for rolled back.
+    @Test func aPowerCutAfterAKillKeepsTheLastingFrame() throws {
+        var disk = try LoggedDisk()
+        func recover(_ disk: VirtualDisk) throws -> Recovery {
+            try WriteAheadLog.recover(
+                from: StoredFiles(disk.content), identity: testIdentity, settings: smallSettings(),
+                random: SeededRandom(seed: 1))
+        }
+        // A new format begins a segment.
+        disk.log.raiseFormat(to: .fourth)
+        disk.log.append(.entries(g1, entries(1...1)))
+        var directives: [StorageDirective] = []
+        _ = disk.log.flush(into: &directives)
+        var lossesCount = 0
+        for count in 0...directives.count {
+            var killed = disk.disk
+            killed.perform(all: Array(directives.prefix(count)))
+            let second = try recover(killed).log
+            for seed: UInt64 in 0..<10 {
+                var (cut, random) = (killed, SeededRandom(seed: seed))
+                cut.cutPower(&random)
+                let third = try recover(cut).log
+                #expect(third.durableFrame >= second.lastingFrame)
+                if third.durableFrame < second.durableFrame { lossesCount += 1 }
+            }
+        }
+        #expect(lossesCount > 0)
+    }
+
     @Test func aCrashAtEveryDirectiveOfUpkeep() throws {
         var disk = try LoggedDisk()
         var index: UInt64 = 1

@@ -203,6 +203,21 @@ struct AdminTests {
         #expect(answers[3].contains("WWW-Authenticate") && answers[3].contains("Connection: close"))
     }
 
+    /// A node with an empty disk assumes format 1 until it has read the tables. The operator should
+    /// then try again, and has no upgrade to finish.
+    @Test("asks for no upgrade before the node knows the cluster's format")
+    func unknownFormat() throws {
+        var cluster = try Cluster(3, shards: 1)
+        cluster.cutOff(2)
+        for request in [
+            AdminRoutes.voidTokens().request, AdminRoutes.deleteChat(ChatID(1)).request,
+        ] {
+            let response = try cluster.ask(request, at: 2)
+            try #require(response.status == 503, "\(response.body.text ?? "")")
+            #expect(try AdminError.decode(response.body).code == "not_ready")
+        }
+    }
+
     @Test("refuses malformed requests")
     func malformedRequests() throws {
         var cluster = try Cluster(1, shards: 1)

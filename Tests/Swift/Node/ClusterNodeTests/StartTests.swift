@@ -4,6 +4,7 @@ import LogStorage
 import Placement
 import Replication
 import Settings
+import TestSupport
 import Testing
 
 @Suite("A node's start")
@@ -47,6 +48,56 @@ struct StartTests {
         let node = try Self.start(Self.plan, files).get()
         #expect(node.applied(of: GroupNumbers.membership) > LogIndex(4))
         #expect(files.keys.contains { SnapshotFile.identify($0) != nil })
+    }
+
+    /// A node of a new cluster can register before the controller has written the tables. If its
+    /// replica of the tree then falls behind, it would answer in format 1, and a cursor from such
+    /// an answer would later miss changes.
+    @Test("lets no client in before the format of a new cluster is known", .needsOptimizer)
+    func unknownFormat() throws {
+        // The controller's first write fails, because its node has no session yet.
+        var cluster = try Cluster(4, shards: 1, replicas: 3) {
+            $0.controller.retryDelay = .seconds(5)
+        }
+        let isLed = cluster.run { $0.leader(of: GroupNumbers.coordination) != nil }
+        try #require(isLed)
+        cluster.pass(.milliseconds(4_900))
+        cluster.withheldGroups[3] = GroupNumbers.coordination
+        cluster.pass(.seconds(2))
+        try #require(cluster.serves(0) && cluster.nodes[3].instance?.isFenced == false)
+        try #require(cluster.formats == [.newest, .newest, .newest, .first])
+        let servesTooEarly = cluster.serves(3)
+        #expect(!servesTooEarly)
+        cluster.withheldGroups = [:]
+        cluster.waitForFormat(.newest)
+    }
+
+    /// A process may be killed before it has synced the name of a new segment. A power cut could
+    /// still take the segment, and peers that knew of its frame would take the disk for rolled
+    /// back.
+    @Test("tells peers of a new segment's only frame when the recovered log is durable again")
+    func lastingFrame() throws {
+        var cluster = try Cluster(1, shards: 1)
+        func newestSegment() -> FileName? {
+            cluster.nodes[0].files.keys.last { $0.text.hasPrefix("wal-") }
+        }
+        // The format of the new cluster begins the second segment.
+        let first = newestSegment()
+        for _ in 0..<500 where newestSegment() == first {
+            cluster.now += Duration.milliseconds(10).nanoseconds
+            cluster.turn(0)
+        }
+        let name = LogIdentity.hash(ofClusterName: Self.plan.cluster)
+        let recovery = try WriteAheadLog.recover(
+            from: StoredFiles(cluster.nodes[0].files),
+            identity: LogIdentity(cluster: name, node: NodeID(1), incarnation: Incarnation(2)),
+            settings: Self.plan.settings.log, random: SeededRandom(seed: 1))
+        var storage = NodeStorage(
+            recovery.log, startToken: recovery.token, cluster: name,
+            segmentBytes: Self.plan.settings.log.segmentBytes, segmentsMaximum: 8)
+        #expect(storage.durableFrame < recovery.log.durableFrame)
+        storage.completed(recovery.token)
+        #expect(storage.durableFrame >= recovery.log.durableFrame)
     }
 
     @Test("is refused with the files of another cluster")

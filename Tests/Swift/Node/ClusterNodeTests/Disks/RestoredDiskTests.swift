@@ -3,6 +3,7 @@ import Base
 import ClusterNode
 import HTTPWire
 import LogStorage
+import Peering
 import Raft
 import Replication
 import Settings
@@ -77,6 +78,32 @@ struct RestoredDiskTests {
         #expect(isWhole, "the old files are removed once the node votes everywhere")
         #expect(zip(old, replicas(cluster, 1)).allSatisfy { $0 != $1 })
         #expect(try cluster.texts(of: chat, by: anna, at: 1) == ["in the image", "later"])
+    }
+
+    /// A starting node waits one second for its peers' reports, and their next regular reports may
+    /// come just after that. So a peer answers the first report of a new process at once.
+    @Test("is recognized at once although the first reports of its peers are lost", .needsOptimizer)
+    func firstReportsLost() throws {
+        var (cluster, _, _) = try restored()
+        try cluster.start(1)
+        var harmed: Set<ConnectionID> = []
+        for _ in 0..<20 {
+            for node in [1, 0, 2] { cluster.turn(node) }
+            try cluster.nodes[1].inbox.removeAll { event in
+                guard case .peerReceived(let connection, let bytes) = event else { return false }
+                return try Self.hasLogReport(bytes) && harmed.insert(connection).inserted
+            }
+            cluster.now += Duration.milliseconds(5).nanoseconds
+        }
+        #expect(!harmed.isEmpty)
+        #expect(try verdict(cluster, 1).witness != NodeID(2))
+    }
+
+    private static func hasLogReport(_ bytes: Bytes) throws -> Bool {
+        var decoder = PeerFrameDecoder(formats: ClusterFormat.supported)
+        decoder.append(bytes)
+        guard let frame = try decoder.next(), frame.kind == .sections else { return false }
+        return try PeerSection.decode(frame.payload).contains { $0.kind == .logReport }
     }
 
     @Test("is recognized by a peer that has restarted since", .needsOptimizer)
