@@ -335,6 +335,30 @@ struct BadDayTests {
         #expect(try cluster.problems().map { $0.prefix { $0 != ":" } } == ["critical \(code)"])
     }
 
+    /// Wiped nodes learn from the coordination group that they were voters of a group. If they were
+    /// its majority too, they never report the lost group, and the problem would stay pending.
+    @Test("a lost group that no node reports is as old as the outage of the coordination group")
+    func lostWithCoordination() {
+        var survey = Cluster().survey
+        let voters = survey.reports.map(\.node.node)
+        let coordination = GroupPlan(
+            id: ReplicaGroupID(0), kind: .coordination, shard: nil, voters: voters)
+        survey.planned[0].lastVoters = voters
+        survey.planned.insert(PlannedGroup(coordination, replicasCount: 3), at: 0)
+        let planned = survey.planned
+        survey.reports[0].health?.planned = planned
+        survey.reports[0].groups = []
+        func lost() -> [Problem] {
+            Diagnosis.problems(in: survey).filter { $0.code == "group_lost" }
+        }
+        #expect(lost().map(\.isPending) == [true])
+
+        var outage = Symptom(.groupLeaderless, group: coordination.id, detail: "")
+        outage.seconds = 60
+        survey.reports[0].health?.symptoms = [outage]
+        #expect(lost().map(\.isPending) == [false])
+    }
+
     @Test(
         "only a bad placement that the cluster could mend costs redundancy",
         arguments: [

@@ -307,6 +307,18 @@ struct RevocationGuardTests {
         #expect(!scene.tokens.hasCalls)
     }
 
+    @Test("a call and its repeat each wait for their own index of the tree, and are both answered")
+    func repeated() {
+        var scene = called()
+        scene.tokens.await(
+            LogIndex(30), .done(Bytes()), for: Self.caller, in: Self.group, at: scene.now)
+        #expect(scene.lines() == ["ask for the tree"])
+        for index: UInt64 in [6, 7] { scene.tokens.mustApply(LogIndex(index), for: Self.caller) }
+        for node in Self.nodes { scene.tokens.acknowledged(LogIndex(30), of: Self.group, by: node) }
+        #expect(scene.settle(applied: 6) == ["reply"])
+        #expect(scene.settle(applied: 7) == ["reply"])
+    }
+
     @Test("a call that a node never acknowledges ends after a while")
     func silence() {
         var scene = called()

@@ -1,7 +1,9 @@
 import Base
+import Membership
 import MessageWire
 import Messages
 import NodeReplicas
+import Placement
 import Raft
 import Replication
 import Settings
@@ -103,5 +105,24 @@ struct ReplicaSetTests {
         #expect(results.map(\.1) == [.unknown])
         #expect(!scene.replicas.hasReplica(of: Self.group))
         #expect(scene.replicas.wasRemoved(Self.group))
+    }
+
+    /// A new replica of a membership group is empty, so it knows of no block. If the node trusted
+    /// it, a sender would learn that a recipient who hides from them is offline.
+    @Test("a replica that is no voter yet leaves all recipients unchecked")
+    func newReplicaKnowsNoBlocks() throws {
+        var replicas = ReplicaSet(snapshotBytesPerSecondMaximum: 0)
+        let member = RaftMember(node: NodeID(4), replica: ReplicaID(5))
+        replicas.add(
+            try ReplicaInstance<MembershipMachine>(
+                identity: RaftIdentity(group: GroupNumbers.membership, member: member),
+                initialVoters: [], limits: MachineLimits(),
+                recovery: ReplicaRecovery(raft: .empty, snapshotBody: nil),
+                settings: ReplicaSettings(), random: SeededRandom(seed: 1),
+                at: Instant(nanoseconds: 0)))
+        var recipients = [UserID(2)]
+        let unchecked = replicas.removeBlockers(
+            of: UserID(1), from: &recipients, in: .firstAccounts)
+        #expect(unchecked == [UserID(2)])
     }
 }

@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import ClusterNode
 import HTTPWire
+import LogStorage
 import Placement
 import Settings
 import TestSupport
@@ -80,6 +81,28 @@ struct ExpiryTests {
         scene.cluster.tend(seconds: 20)
         #expect(scene.cluster.files(with: "a secret") == [])
         #expect(try scene.cluster.texts(of: scene.chat, by: scene.anna, at: 0) == ["kept"])
+    }
+
+    /// The log's files are replaced when all purges have ended. That never happens while new purges
+    /// overtake the old ones, so the log waits only for a limited time. Here one purge hangs.
+    @Test func `the log loses a text although purges do not end`() throws {
+        var cluster = try Cluster(1, shards: 1) {
+            ($0.history.purgeDelay, $0.replica.sealBytes) = (.seconds(6), 600)
+        }
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        try cluster.expire(chat, afterSeconds: 3, by: anna)
+        let text = "a secret" + String(repeating: "x", count: 600)
+        _ = try cluster.post(1, text, to: chat, by: anna, at: 0)
+        cluster.tend(seconds: 1)
+        cluster.hang(.upkeep, on: 0)
+        func kindsOfFiles() -> Set<String> {
+            Set(cluster.files(with: "a secret").map { String($0.prefix { $0 != "-" }) })
+        }
+        cluster.tend(seconds: 15)
+        #expect(kindsOfFiles() == ["history", "wal"])
+        cluster.tend(seconds: 25)
+        #expect(kindsOfFiles() == ["history"])
     }
 
     @Test(.needsOptimizer, arguments: [5, 3 * 365 * 24] as [Int64], [true, false])

@@ -2,8 +2,10 @@ import AdminWire
 import Base
 import ChatTypes
 import ChatWire
+import ClusterNode
 import HTTPWire
 import Hooks
+import Placement
 import TestSupport
 import Testing
 
@@ -49,6 +51,21 @@ struct BadgeTests {
             #expect(badges() == [total])
         }
         expectNewIDsAndOldPosition()
+    }
+
+    /// A silent event must name one of the user's chats. After a split of the accounts, the user's
+    /// own membership group may have none of them.
+    @Test mutating func `a badge follows a block if another group has the user's chats`() throws {
+        let first = GroupNumbers.membership
+        try #require(try scene.cluster.ask(AdminRoutes.splitGroup(first), at: 0).status == 200)
+        let isSplit = scene.cluster.run { $0.replica(of: first, at: 0) == nil }
+        try #require(isSplit)
+        let partitions: [PartitionID] = [.inAccounts(scene.chat), .inAccounts(scene.ben.user)]
+        try #require(partitions.map { $0.rawValue < 512 } == [true, false])
+        for (method, total): (String, Int64) in [("PUT", 0), ("DELETE", 2)] {
+            try scene.cluster.perform("\(method) /v1/blocks/1", "", by: scene.ben)
+            #expect(badges() == [total])
+        }
     }
 
     @Test(arguments: [true, false])
