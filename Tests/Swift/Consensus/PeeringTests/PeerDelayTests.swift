@@ -58,6 +58,8 @@ import Testing
         }
     }
 
+    /// A node whose packets are late in short spells must give up its leaderships. Round trips are
+    /// read once a second, so a spell has to stay visible for longer than it lasts.
     @Test("two late echoes count until three quick ones have followed")
     func shortSpell() throws {
         var pair = connected()

@@ -45,6 +45,8 @@ import Base
         #expect(cluster.leader == nil)
     }
 
+    /// The controller may replace a voter that died before its group was created. The first voter
+    /// must then stop waiting for the dead voter's answer.
     @Test("a later list of initial voters replaces the earlier one")
     func replaced() {
         var cluster = RaftCluster(3, needsBootstrap: true)

@@ -264,6 +264,8 @@ import Base
         #expect(cluster.ledger.violations == [])
     }
 
+    /// A voter that returns with an empty disk gets a learner as its replacement. If a move removes
+    /// the voter meanwhile, nothing else would ever remove that learner.
     @Test("a voter that is left out takes the learner along that was to replace it")
     func replacementOfLeavingVoter() {
         var bench = Bench.settledLeader(configuration([1, 2, 3]))

@@ -163,6 +163,8 @@ import Testing
             && bench.now - deposedAt > RaftSettings().electionTimeoutMaximum
     }
 
+    /// A leader that loses many packets steps down. If it campaigned before the others, it could
+    /// win again, and the group would keep its bad leader.
     @Test("a leader that has stepped down for its links campaigns last", arguments: [false, true])
     func deposedLeader(isSilent: Bool) { #expect(campaignsLast(isSilent: isSilent)) }
 

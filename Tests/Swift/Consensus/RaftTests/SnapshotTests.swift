@@ -70,6 +70,8 @@ import Base
         #expect(bench.instance.followers[1].mode == .replicate)
     }
 
+    /// A follower that campaigns while it installs a snapshot sends no acknowledgement. An idle
+    /// group has no entry to send after it, so the follower would count as behind for ever.
     @Test("after a snapshot of the whole log, a missing acknowledgement leads to a probe")
     func snapshotOfWholeLog() {
         var bench = leader()

@@ -98,6 +98,8 @@ struct WayBackTests {
         #expect(world.voters(100) == [1, 2, 3] && world.tree.group(100)?.avoided == [])
     }
 
+    /// A group that is recovered soon after an operator's move has a single voter. If that counted
+    /// as the operator's choice, the controller would add no other voters.
     @Test(
         "an operator's order ends when a change goes back to another number of voters",
         arguments: [[2, 3, 4], [1, 2, 3, 4]] as [[UInt16]])
@@ -146,6 +148,8 @@ struct WayBackTests {
         #expect(world.voters(100) == [1, 3, 4])
     }
 
+    /// A voter may create a group and die before the first election. Its substitute would create
+    /// the group again, with another first entry.
     @Test("a lost voter stays until its group has had a leader")
     func uncreatedGroup() {
         var world = World(nodes: 1...3, groups: [0, 1, 100])

@@ -91,6 +91,8 @@ struct RequestTests {
         #expect(answers.map(\.header.zxid) == [Zxid(Int64(ensemble.log.count))])
     }
 
+    /// A follower that has passed a barrier may still lack a new leader's first, empty entry. If a
+    /// client came with that entry's zxid, the follower would say that its session had expired.
     @Test("a read reports the zxid of the last command, which every barrier reaches")
     func entryWithoutCommand() throws {
         var ensemble = Ensemble(nodes: 2)

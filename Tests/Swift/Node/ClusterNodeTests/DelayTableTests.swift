@@ -104,6 +104,8 @@ import Testing
         #expect(watch.diskSymptom == nil && watch.linkSymptoms(places: []).isEmpty)
     }
 
+    /// Suppose that round trips take a second for three seconds in every six. If time-outs shrank
+    /// in between, each slow spell would depose a leader.
     @Test("time-outs allow for a long round trip for ten more seconds")
     func peaks() {
         var watch = DelayWatch(own: voters[0])

@@ -51,6 +51,8 @@ struct OutboxDispatcherTests {
         return outbox
     }
 
+    /// A log-out and the router's retry of it can reach the leader together. The client takes the
+    /// first reply, so neither may leave while a node still accepts the token.
     @Test func `holds back the replies to a request and to its repeat`() {
         var outbox = Self.leading(outbox: [])
         for _ in 0..<2 { outbox.proposed(by: Self.caller) }

@@ -16,6 +16,8 @@ struct RepeatedPostTests {
         #expect(excused(.notFound) == .failed(.timeout))
     }
 
+    /// The clocks may jump ahead between the first attempt and the router's retry. The retry is
+    /// then refused as expired, although the message is stored.
     @Test func `an id that has expired since may have been stored`() {
         #expect(excused(.clientIDExpired(time: WallTime(milliseconds: 0))) == .failed(.timeout))
     }

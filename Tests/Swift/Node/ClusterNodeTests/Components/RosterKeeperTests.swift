@@ -278,6 +278,8 @@ struct RosterKeeperTests {
         }
     }
 
+    /// A wiped node may found a second cluster, and the seeds of a new node may lead there. That
+    /// peer is no reason to keep the second cluster when a member of the first one calls.
     @Test("a node gives up the cluster that it has just founded, also if a new node has joined it")
     func claimedAfterJoin() {
         var node = Caller()
