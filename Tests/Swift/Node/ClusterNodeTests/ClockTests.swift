@@ -88,8 +88,8 @@ struct ClockTests {
         let group = GroupNumbers.messages(of: ShardID(0))
         let move = AdminRoutes.moveReplica(group, ReplicaMove(from: NodeID(1), to: NodeID(2)))
         try #require(try cluster.ask(move, at: 0).status == 200)
-        let hasMoved = cluster.run { (try? $0.voters(of: group)) == [2] }
-        #expect(hasMoved)
+        cluster.pass(.seconds(8))
+        #expect(try cluster.voters(of: group) == [2])
     }
 
     @Test("does not change the log time of a group that it does not lead", .needsOptimizer)
