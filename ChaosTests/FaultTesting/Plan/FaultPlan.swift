@@ -101,6 +101,9 @@ public struct FaultPlan: Sendable {
     public var faultLengthPercent: Int64 = 100
     /// Average time between two operations of a client.
     public var operationIntervalMilliseconds: Int64 = 150
+    /// Average time between further messages of a client, which wait for none of its requests; 0
+    /// for no such messages.
+    public var sendIntervalMilliseconds: Int64 = 0
     /// Additional percentage of operations that change chat members; 0 keeps their usual share.
     public var memberPercent = 0
     /// Percentage of operations that edit, delete, react to or pin a message.

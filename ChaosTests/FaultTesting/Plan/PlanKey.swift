@@ -49,7 +49,7 @@ public struct PlanKey: Sendable {
     public static let all: [PlanKey] = [
         PlanKey(
             "faultSeconds", .number(\.faultSeconds, 1...86_400), "how long the faults last",
-            drawn: .always([8, 10, 12, 16])),
+            drawn: .always([10, 12, 16])),
         PlanKey(
             "healSeconds", .number(\.healSeconds, 1...3_600),
             "how long the cluster may take to recover", drawn: .always([120])),
@@ -139,7 +139,7 @@ public struct PlanKey: Sendable {
             "how far the first node's clock is ahead", drawn: .sometimes([10])),
         PlanKey(
             "clients", .count(\.clients, 2...64), "users, with one device each",
-            drawn: .always([2, 3, 4])),
+            drawn: .always([3, 4])),
         PlanKey(
             "steadyClients", .count(\.steadyClients, 0...1_000),
             "further users, who send five messages a second each", drawn: .never),
@@ -152,6 +152,9 @@ public struct PlanKey: Sendable {
         PlanKey(
             "operationIntervalMilliseconds", .number(\.operationIntervalMilliseconds, 1...600_000),
             "the mean time between a client's operations", drawn: .always([200, 400, 800])),
+        PlanKey(
+            "sendIntervalMilliseconds", .number(\.sendIntervalMilliseconds, 0...600_000),
+            "the mean time between a client's further messages; 0 for none", drawn: .always([80])),
         PlanKey(
             "faultIntervalMilliseconds", .number(\.faultIntervalMilliseconds, 1...600_000),
             "the mean time between random faults", drawn: .always([800, 1_500, 3_000])),

@@ -23,6 +23,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case faultsInFounding, tornLogs
     /// Power cuts while a backup was taken, and while restored nodes first started.
     case faultsInBackups, faultsInRestores
+    /// Acknowledged edits, deletions, reactions and pins, and files that were uploaded and sent.
+    case amendments, uploads
 
     /// Answers of `status`, and outages that it had to report.
     case green, notGreen, outagesTold

@@ -31,6 +31,7 @@ struct SimulatedClient: Sendable {
     /// When the client acts next without an event.
     var wakesAt: WorldTime?
     var nextOperation = WorldTime.start
+    var nextSend: WorldTime = .start
     /// Chats in which the client believes to be a member, with the last entry that it has seen.
     var chats = SortedMap<ChatID, SequenceNumber>()
     /// The last entry of each chat that `session` has shown.

@@ -161,12 +161,22 @@ extension Workload {
         return padding == 0 ? start : start + " " + String(repeating: "x", count: padding)
     }
 
+    /// A client makes one request at a time, so slow answers slow down all its operations. These
+    /// messages go over its session, and wait for none of them.
+    mutating func sendFurtherMessage(_ client: Int, _ world: inout some ClientWorld) {
+        guard canSendLive(client) else { return }
+        if let chat = chooseChat(client) { return sendLive(client, chat, &world) }
+        if clients[client].isIdle { beginChat(client, &world) }
+    }
+
+    private func canSendLive(_ client: Int) -> Bool {
+        clients[client].session != nil && clients[client].waitingSends.count < 8
+    }
+
     mutating func sendLive(
         _ client: Int, _ chat: ChatID, _ world: inout some ClientWorld
     ) {
-        guard clients[client].session != nil, clients[client].waitingSends.count < 8 else {
-            return post(client, chat, &world)
-        }
+        guard canSendLive(client) else { return post(client, chat, &world) }
         guard let (draft, send) = draft(client, chat, &world) else { return }
         clients[client].waitingSends[draft.clientID] = send
         self.send(draft, to: chat, client, &world)

@@ -17,6 +17,7 @@ public struct Workload: Sendable {
     /// The registered user of each client.
     var users: [UserID?]
     private let meanInterval: Int64
+    private let sendInterval: Int64
     let memberPercent: Int
     let amendPercent: Int
     let filePercent: Int
@@ -63,6 +64,7 @@ public struct Workload: Sendable {
             history.recentMessagesCount = Int(own.value)
         }
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
+        sendInterval = plan.sendIntervalMilliseconds * Nanoseconds.millisecond
         let isPatient = plan.hasWideRanges && plan.pauseSecondsMaximum > Self.slowAnswerSeconds
         attemptTimeout =
             isPatient ? Self.slowAnswerSeconds * Nanoseconds.second : Self.answerTimeout
@@ -138,6 +140,12 @@ public struct Workload: Sendable {
         }
     }
 
+    /// Adds the amendments and files that the cluster has acknowledged.
+    public func countWork(in tally: inout Tally) {
+        tally.count(.amendments, history.amendments.count { $0.answeredAt != nil })
+        tally.count(.uploads, history.files.count { $0.send != nil })
+    }
+
     /// Whether all clients have registered and logged in.
     public var hasAllUsers: Bool { !users.contains(nil) }
 
@@ -210,6 +218,12 @@ public struct Workload: Sendable {
             beginOperation(client, &world)
             runRequests(client, &world)
         }
+        if sendInterval > 0, world.now >= clients[client].nextSend, !clients[client].isFinishing {
+            let pause: Int64 = 1 + clients[client].random.delay(around: sendInterval)
+            clients[client].nextSend = world.now.advanced(by: pause)
+            sendFurtherMessage(client, &world)
+            runRequests(client, &world)
+        }
         scheduleWake(client, &world)
     }
 
@@ -217,6 +231,7 @@ public struct Workload: Sendable {
         let soonest = world.now.advanced(by: 10 * Nanoseconds.microsecond)
         if !clients[client].isFinishing {
             wake(client, at: max(soonest, clients[client].nextOperation), &world)
+            if sendInterval > 0 { wake(client, at: max(soonest, clients[client].nextSend), &world) }
         }
         if let attempt = clients[client].attempt {
             wake(client, at: max(soonest, attempt.nextTime), &world)

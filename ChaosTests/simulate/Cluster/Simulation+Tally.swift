@@ -5,6 +5,7 @@ extension Simulation {
     /// because a lookup by name would slow the run down.
     var tally: Tally {
         var tally: Tally = cluster.tally
+        workload.countWork(in: &tally)
         countRaftChecks(in: &tally)
         countCoordinationChecks(in: &tally)
         countNodeChecks(in: &tally)

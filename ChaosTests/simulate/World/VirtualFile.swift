@@ -92,7 +92,7 @@ struct VirtualFile: Sendable {
             switch outcome {
             case .everythingLost: break
             case .everythingKept: Self.apply(write.bytes, at: write.offset, to: &durableBytes)
-            case .torn: tear(write, random: &random)
+            case .torn: cutShort(write, random: &random)
             case .mixed:
                 switch random.below(4) {
                 case 0: break
@@ -125,6 +125,14 @@ struct VirtualFile: Sendable {
     mutating func replace(_ offset: Int, by bytes: [UInt8]) {
         if !failedWrites.isEmpty { failedWrites.append(Write(offset: offset, bytes: Bytes(bytes))) }
         Self.apply(Bytes(bytes), at: offset, to: &durableBytes)
+    }
+
+    private mutating func cutShort(_ write: Write, random: inout SeededRandom) {
+        let first: Int = write.offset / Self.sectorBytes
+        let last: Int = (write.offset + write.bytes.count - 1) / Self.sectorBytes
+        guard last > first else { return }
+        let end: Int = random.within(first + 1...last) * Self.sectorBytes
+        Self.apply(write.bytes.slice(0..<end - write.offset), at: write.offset, to: &durableBytes)
     }
 
     /// Keeps or loses each sector of the write.
@@ -161,7 +169,7 @@ enum PowerLossOutcome: UInt8, CaseIterable, Sendable {
     case everythingLost
     case everythingKept
     case mixed
-    /// Each sector of each write is kept or lost.
+    /// Each write loses its last sector or more, but keeps its first one if it has several.
     case torn
 
     /// The choices to draw from. The mixture is twice as likely, since it has more variants.

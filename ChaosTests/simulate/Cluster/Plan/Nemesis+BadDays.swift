@@ -43,6 +43,8 @@ extension Nemesis {
         guard day.ends < cluster.earliestEndOfFaults, cluster.badDay == nil, cluster.isSound,
             cluster.aim.fullUntil.isEmpty
         else { return }
+        // A step would be another fault beside it.
+        guard step != nil || !cluster.hasStep(in: day.began...day.ends) else { return }
         cluster.badDay = day
         let led = cluster.growth.groups.filter { cluster.leads(node, $0.id) }
         cluster.badDay?.ledMessages = led.contains { $0.kind == .messages }
@@ -123,5 +125,14 @@ extension SimulatedCluster {
         }
         badDay?.firstWait = day.firstWait ?? now
         return day.ends
+    }
+}
+
+extension SimulatedCluster {
+    fileprivate func hasStep(in times: ClosedRange<WorldTime>) -> Bool {
+        guard let began = planClock.began else { return false }
+        return plan.steps.contains {
+            times.contains(began.advanced(by: $0.atMilliseconds * Nanoseconds.millisecond))
+        }
     }
 }

@@ -105,7 +105,8 @@ struct Nemesis: Sendable {
         case .killSeveral: killSeveral(&cluster)
         case .killAll: for victim in cluster.nodes.indices { cluster.end(victim, by: .kill) }
         // A cut at a random moment seldom meets a write.
-        case .powerOffOne where random.chance(0.5): cluster.triggeredFaults.append(.logWrite)
+        case .powerOffOne where random.chance(0.5), .powerOffAll where random.chance(0.5):
+            cluster.triggeredFaults.append(.logWrite(cutsAll: kind == .powerOffAll))
         case .powerOffOne: cluster.end(node, by: .powerLoss)
         case .powerOffAll:
             for victim in cluster.nodes.indices { cluster.end(victim, by: .powerLoss) }

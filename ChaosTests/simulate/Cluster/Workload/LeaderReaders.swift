@@ -26,7 +26,9 @@ struct LeaderReaders: Sendable {
     /// Older sends are not searched for new acknowledgements.
     private static let recentSendsCount: Int = 32
 
-    /// At most one for each node, since concurrent reads multiply the orders that a checker tries.
+    /// For each node. Concurrent reads multiply the orders that a checker tries.
+    private static let readsMaximum: Int = 4
+
     private var reads: [Read] = []
     /// The time of the previous event.
     private var lastEventAt: WorldTime = .start
@@ -78,7 +80,7 @@ struct LeaderReaders: Sendable {
         let group: ReplicaGroupID = cluster.growth.messageGroup(of: send.chat)
         let request: Request = Request(.read(send.chat, after: nil)).with(token)
         for node in Self.deposedLeaders(of: group, &cluster) {
-            guard !reads.contains(where: { $0.node == node }),
+            guard reads.count(where: { $0.node == node }) < Self.readsMaximum,
                 let connection = cluster.beginDirectCall(request, to: node)
             else { continue }
             cluster.note("client\(send.client + 1) reads \(send.chat) at deposed n\(node + 1)")

@@ -134,13 +134,7 @@ extension SimulatedCluster {
         if lane == .log, triggeredFaults.contains(.snapshotRecord), syncsSnapshotRecord(node) {
             return crashTwice(node)
         }
-        if lane == .log, let fault = triggeredFaults.firstIndex(of: .logWrite),
-            nodes[node].disk.canTear(fileStartingWith: "wal-")
-        {
-            triggeredFaults.remove(at: fault)
-            nodes[node].disk.losePower(.torn, random: &diskRandom)
-            return end(node, by: .powerLoss)
-        }
+        if lane == .log, tearsLog(of: node) { return }
         if let failure = nodes[node].finishSync(index) {
             violations.append(
                 Violation("DiskIsUsedRightly", "n\(node + 1): \(failure.description)"))
@@ -148,6 +142,21 @@ extension SimulatedCluster {
         // As the real worker does, so that a list of several slow syncs is no stall.
         if nodes[node].slowSync > 0 { notify(node, .diskProgressed(.lane(lane))) }
         proceed(lane, node)
+    }
+
+    /// Returns whether a power cut that has waited for this sync has struck.
+    private mutating func tearsLog(of node: Int) -> Bool {
+        for (index, fault) in triggeredFaults.enumerated() {
+            guard case .logWrite(let cutsAll) = fault else { continue }
+            guard nodes[node].disk.canTear(fileStartingWith: "wal-") else { return false }
+            triggeredFaults.remove(at: index)
+            nodes[node].disk.losePower(.torn, random: &diskRandom)
+            for victim in nodes.indices where cutsAll || victim == node {
+                end(victim, by: .powerLoss)
+            }
+            return true
+        }
+        return false
     }
 
     private func syncsSnapshotRecord(_ node: Int) -> Bool {

@@ -16,7 +16,8 @@ enum TriggeredFault: Hashable, Sendable {
     /// power while the next process recovers.
     case snapshotRecord
     /// Cuts the power of the next node that syncs several sectors of its log, and keeps only some.
-    case logWrite
+    /// The other nodes may lose power with it.
+    case logWrite(cutsAll: Bool)
 }
 
 /// Reads the votes, requests and replies in the nodes' messages.
