@@ -160,7 +160,10 @@ extension NodeInstance {
         case .subscribe, .delivery, .streamEnd:
             try delivery.receive(section, from: node, replicas: replicas, at: moment.monotonic)
         case .revocationsKnown:
-            revocations.acknowledged(try LogIndex(decoding: section.body), of: group, by: node)
+            let index: LogIndex = try LogIndex(decoding: section.body)
+            // A higher index is of a history that a recovery has lost.
+            guard index <= replicas.lastIndex(of: group) else { return }
+            revocations.acknowledged(index, of: group, by: node)
         case .connectedUsers:
             let message = try ConnectedUsersMessage(decoding: section.body)
             gateway.call { $0.receive(message, from: node, at: moment, into: &$1) }

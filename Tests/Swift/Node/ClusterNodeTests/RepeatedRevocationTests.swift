@@ -110,4 +110,18 @@ struct RepeatedRevocationTests {
         #expect(try cluster.call(Self.logOut, by: anna, at: leader).status == 401)
         #expect(cluster.now - start < Duration.seconds(2).nanoseconds)
     }
+
+    /// A node that has not yet read of a recovery still acknowledges an index of the lost history.
+    @Test("waits for a node that has acknowledged an index beyond the leader's log")
+    mutating func lostIndex() throws {
+        let section: PeerSection = PeerSection(
+            kind: .revocationsKnown, group: GroupNumbers.membership, body: LogIndex(1_000).encoded()
+        )
+        cluster.forge(section, from: other, to: leader)
+        cluster.settle()
+        try revokeUnheard()
+        let repeated = try cluster.begin(Self.logOut, by: anna, at: leader)
+        cluster.pass(.seconds(1))
+        #expect(try cluster.answer(on: repeated) == nil)
+    }
 }

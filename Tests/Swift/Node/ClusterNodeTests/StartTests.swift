@@ -75,7 +75,7 @@ struct StartTests {
     /// A process may be killed before it has synced the name of a new segment. A power cut could
     /// still take the segment, and peers that knew of its frame would take the disk for rolled
     /// back.
-    @Test("tells peers of a new segment's only frame when the recovered log is durable again")
+    @Test("tells peers of a new segment's frame only after the recovered log is durable again")
     func lastingFrame() throws {
         var cluster = try Cluster(1, shards: 1)
         func newestSegment() -> FileName? {

@@ -245,7 +245,8 @@ private struct Walk {
         }
     }
 
-    /// An acknowledgement arrives at once, because a late or lost one only delays an answer.
+    /// An acknowledgement arrives at once, because a late or lost one only delays an answer. The
+    /// walk assumes that none is under way during a recovery.
     private mutating func tell(
         _ instance: WritableKeyPath<World, Int>, _ arguments: [AnyHashable], line: Int = #line,
         _ call: (inout RevocationGuard, Instant) -> Void
