@@ -189,7 +189,7 @@ struct Options {
         return text
     }
 
-    static func number(_ text: String?, _ option: String) throws(OptionsFailure) -> UInt64 {
+    private static func number(_ text: String?, _ option: String) throws(OptionsFailure) -> UInt64 {
         let text = try value(text, option)
         let number = text.hasPrefix("0x") ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text)
         guard let number else {

@@ -102,6 +102,7 @@ enum Program {
         }
         guard let planted = options.planted else { return outcome }
         print("\(planted): \(outcome == .violated ? "found" : "not found")")
+        // With a planted fault, a violation is the success.
         return outcome == .violated ? .passed : .violated
     }
 

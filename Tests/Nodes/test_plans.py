@@ -125,6 +125,7 @@ class BothSuites(InOwnFolder):
 
     def test_what_is_listed_for_both_runs_in_both(self):
         cluster = SMALL | {"nodes": 5, "hosts": 5, "zones": 3, "shards": 1}
+        cluster["expects"] = {"acknowledgedMessages": 0}
         for name, suites, text, keys in self.nemeses():
             if suites != "both":
                 continue

@@ -60,6 +60,10 @@ public enum MixedPlan {
             if plan.hasPhones || plan.hasPush || plan.hasRegions {
                 plan.healSeconds = longHealSeconds
             }
+            let cases: [CheckedCase] =
+                plan.hasCorrespondents
+                ? CheckedCase.required : plan.hasThefts ? CheckedCase.ofAccounts : []
+            for met in cases { plan.expects[met.rawValue] = 1 }
             if plan.isAcceptedBySimulator { return plan }
         }
         return nil

@@ -61,7 +61,7 @@ public struct PlanLibrary: Sendable {
     }
 
     /// The path of a file or folder of the checkout that has these plans.
-    public func pathInCheckout(_ path: String) -> String? { folder?.path(of: "../../" + path) }
+    private func pathInCheckout(_ path: String) -> String? { folder?.path(of: "../../" + path) }
 
     private func path(of name: String) throws(PlanFailure) -> String {
         let own: String = PathResolver.current.resolve(name)

@@ -3,7 +3,7 @@ import Configuration
 import Placement
 
 extension FaultPlan {
-    public static let fileBytesMaximum = 16 << 20
+    private static let fileBytesMaximum = 16 << 20
 
     /// Reads a plan from a file or a pipe.
     ///

@@ -136,7 +136,7 @@ public enum CheckedCase: String, CaseIterable, Sendable {
 
     public static let ofCorrespondents = Array(allCases.prefix { $0 != .acknowledgedMessages })
 
-    /// A run of `chaos` with correspondents proves nothing unless it meets these.
+    /// With correspondents, a mixed plan or a run of `chaos` proves nothing unless it meets these.
     public static let required: [CheckedCase] = [
         .liveEntries, .expiredMessages, .goneFromDisks, .keptOnDisks, .threadCounts,
         .pagesWithoutReplies, .commitRaces, .repeatedCommits, .welcomes, .keyPackages,

@@ -6,7 +6,7 @@ extension Tally {
         "BackupsKeepTheirHistory", "BackupsOpen", "BadgesAreTrue", "BlockedUsersAreSilent",
         "BucketCostsOnlyColdFiles", "BusySessionsLive", "ChangesEnd", "CiphertextIsOfItsEpoch",
         "CodesWorkOnce", "ColdPartsAreInBucket", "CommandsApplyOnce", "CommandsAreWellFormed",
-        "CommittedIsDurable", "CommittedIsNeverLost", "CommittedIsSeen", "CommittedStays",
+        "CommittedIsDurable", "CommittedIsNeverLost", "CommittedIsSeen",
         "CopiesFollowTheLog", "CountsAreExact", "CursorsConverge", "CursorsMissNothing",
         "DamageIsNamed", "DamageIsNoticed", "DamageIsReal", "DeletedIsNotServed",
         "DeletedLeavesDisks", "DeletionIsTold", "DevicesAreTold", "DigestsAgree",

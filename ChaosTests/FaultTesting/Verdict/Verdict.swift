@@ -16,7 +16,8 @@ public struct Finding: Sendable {
     public let checker: String
     /// How much it looked at, such as `412 messages`.
     public var lookedAt: String
-    /// How many things it compared.
+    /// How many things it compared. For `chaos`, a checker of the history counts what it was
+    /// offered instead.
     public var count: Int
     public var violations: [Violation]
     /// Why it could not decide.

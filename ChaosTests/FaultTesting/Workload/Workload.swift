@@ -143,7 +143,9 @@ public struct Workload: Sendable {
     /// Adds the amendments and files that the cluster has acknowledged.
     public func countWork(in tally: inout Tally) {
         tally.count(.amendments, history.amendments.count { $0.answeredAt != nil })
-        tally.count(.uploads, history.files.count { $0.send != nil })
+        tally.count(
+            .uploads, history.files.compactMap(\.send).count { history.sends[$0].acceptedAt != nil }
+        )
     }
 
     /// Whether all clients have registered and logged in.

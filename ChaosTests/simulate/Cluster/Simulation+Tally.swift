@@ -21,8 +21,6 @@ extension Simulation {
         tally.count("LogsMatch", raft.comparedEntriesCount)
         tally.count("StateMachineSafety", raft.comparedStatesCount)
         tally.count("CommittedIsNeverLost", raft.commitsCount)
-        // The nodes make this comparison themselves, whenever a follower receives entries.
-        tally.count("CommittedStays", raft.comparedEntriesCount)
         tally.count("LeaderAppendOnly", raft.leaderAppendsCount)
         tally.count("OwnTermIsCounted", raft.leaderCommitsCount)
         tally.count("LeaderCompleteness", raft.checkedLeadersCount)

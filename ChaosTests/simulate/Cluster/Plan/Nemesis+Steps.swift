@@ -21,7 +21,6 @@ extension Nemesis {
         guard named?.isEmpty != true, others?.isEmpty != true else { return false }
         step = planned
         defer { step = nil }
-        count += 1
         faults.append((cluster.now, planned))
         cluster.transcript.note(cluster.now, "step: \(planned.summary)")
         let kind = planned.isLogStall ? .logStall : planned.kind

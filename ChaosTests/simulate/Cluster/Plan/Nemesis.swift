@@ -43,7 +43,6 @@ struct Nemesis: Sendable {
     /// The node whose clock `oneClockAhead` moves.
     var wrongClockNode: Int?
     var ownSettings: OwnSettings
-    var count = 0
     /// For the report. A random fault is a step without keys.
     var faults: [(at: WorldTime, step: PlanStep)] = []
     /// The step of the plan that is being taken.
@@ -84,7 +83,6 @@ struct Nemesis: Sendable {
     mutating func injectFault(_ cluster: inout SimulatedCluster) -> NemesisKind? {
         guard cluster.quietUntil <= cluster.now else { return nil }
         let kind = random.choice(of: kinds)
-        count += 1
         faults.append((cluster.now, PlanStep(kind, atMilliseconds: 0)))
         lastRandomFault = cluster.now
         if cluster.planClock.began == nil { cluster.count(.faultsInFounding) }

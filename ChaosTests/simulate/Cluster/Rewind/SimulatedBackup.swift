@@ -105,6 +105,7 @@ extension Rewind {
         let struck: ReplicaGroupID? =
             !isHeld && random.chance(0.5) ? random.choice(of: layout.ids) : nil
         var captures = SortedMap<ReplicaGroupID, Capture>()
+        var restarted: Int?
         for id in layout.ids.filter(GroupNumbers.storesMessages)
             + layout.ids.filter(GroupNumbers.storesAccounts)
         {
@@ -115,36 +116,35 @@ extension Rewind {
             if id == struck, let leader = cluster.leaders(of: id).first?.node {
                 cluster.end(leader, by: .powerLoss)
                 cluster.count(.faultsInBackups)
+                restarted = leader
             }
-            captures[id] = try capture(id)
+            captures[id] = try capture(id, withinSeconds: restarted == nil ? 1 : 10)
         }
-        if isBusy, !isHeld {
-            // A node that has restarted knows no backup, and refuses its end.
-            if struck == nil { try askAll(.end) } else { _ = statuses(of: .end) }
-        }
-        if struck != nil || isBusy && !isHeld { try settle() }
+        if isBusy, !isHeld { try askAll(.end, except: restarted) }
+        if restarted != nil || isBusy && !isHeld { try settle() }
         do throws(Violation) {
             return try backup(of: layout, from: captures)
         } catch {
-            guard struck != nil, error.checker == "BackupsFitTogether" else { throw error }
+            guard restarted != nil, error.checker == "BackupsFitTogether" else { throw error }
             return try backUp()
         }
     }
 
-    mutating func askAll(_ step: BackupRequest.Step) throws(Violation) {
-        let statuses: [Int] = statuses(of: step)
+    /// - Parameter restarted: a node that has forgotten the backup.
+    mutating func askAll(_ step: BackupRequest.Step, except restarted: Int? = nil) throws(Violation)
+    {
+        let request = Request(AdminRoutes.backup(BackupRequest(step, of: Self.backupNumber)))
+        let nodes: [Int] = cluster.members.filter { $0 != restarted }
+        let statuses = attempt(nodes.map { (request, $0) }).map { $0?.status ?? 0 }
         guard statuses.contains(where: { $0 != 200 }) else { return }
         throw Violation("BackupsOpen", "the nodes answer \(step) with \(statuses)")
     }
 
-    private mutating func statuses(of step: BackupRequest.Step) -> [Int] {
-        let request = Request(AdminRoutes.backup(BackupRequest(step, of: Self.backupNumber)))
-        return attempt(cluster.members.map { (request, $0) }).map { $0?.status ?? 0 }
-    }
-
     /// The group may be electing a leader, or its last seal may have no run yet.
-    private mutating func capture(_ id: ReplicaGroupID) throws(Violation) -> Capture {
-        for _ in 0..<200 {
+    private mutating func capture(_ id: ReplicaGroupID, withinSeconds seconds: Int)
+        throws(Violation) -> Capture
+    {
+        for _ in 0..<20 * seconds {
             if let leader = cluster.nodes.first(where: { cluster.leads($0.index, id) }),
                 let process = leader.process.first, let captured = process.captured(id),
                 process.consensus(of: id).map({ $0.commitIndex == $0.lastIndex }) == true,

@@ -106,8 +106,8 @@ extension SlowService {
         try expectNoFence(of: Array(cluster.nodes.indices), since: began)
         guard let spell, isEvident else { return }
         let standing = Standing(of: &cluster)
-        // Beyond the limit the link may close, and the two nodes then take a detour.
-        guard isTolerated || !standing.has(.linkBroken) else { return }
+        // From 3 s on the link may close, and the two nodes then take a detour.
+        guard spell.value < 3_000 || !standing.has(.linkBroken) else { return }
         if spell.value > 1_000 { cluster.tally.count("SickNodeStepsBack") }
         if spell.value > 1_000, spell.nodes.contains(leader(of: GroupNumbers.coordination) ?? -1) {
             throw violation("SickNodeStepsBack", "a node of the slow link still leads g0")

@@ -148,7 +148,9 @@ extension SimulatedCluster {
     private mutating func tearsLog(of node: Int) -> Bool {
         for (index, fault) in triggeredFaults.enumerated() {
             guard case .logWrite(let cutsAll) = fault else { continue }
-            guard nodes[node].disk.canTear(fileStartingWith: "wal-") else { return false }
+            guard !forbidsFaults, nodes[node].disk.canTear(fileStartingWith: "wal-") else {
+                return false
+            }
             triggeredFaults.remove(at: index)
             nodes[node].disk.losePower(.torn, random: &diskRandom)
             for victim in nodes.indices where cutsAll || victim == node {

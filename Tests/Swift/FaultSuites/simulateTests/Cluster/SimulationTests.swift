@@ -60,6 +60,7 @@ struct SimulationTests {
         let result = Self.run(seed) { $0 = plan }
         #expect(result.violations.isEmpty)
         #expect(result.tally["LocksHaveOneHolder"] > 0)
+        #expect(result.tally["BusySessionsLive"] > 0)
     }
 
     @Test("without faults each group elects one leader", .needsOptimizer)
