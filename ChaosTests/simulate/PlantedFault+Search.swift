@@ -219,7 +219,7 @@ extension PlantedFault {
             )
         case .takesPartBeforeReady:
             (
-                .plan("second_crashes"), "CommittedIsDurable",
+                .plan("unsynced_restarts"), "CommittedIsDurable",
                 "a replica participates after its log is durable again"
             )
         case .snapshotRemovedTooEarly:
@@ -257,7 +257,7 @@ extension PlantedFault {
             )
         case .welcomedBeforeAcknowledged:
             (
-                .plan("slow_streams"), "PushesBeginAtWelcome",
+                .plan("early_sessions"), "PushesBeginAtWelcome",
                 "a session begins when all nodes know of it"
             )
         case .ownRepeatCalledDuplicate:
@@ -269,7 +269,7 @@ extension PlantedFault {
             )
         case .ownChangesForgotten:
             (
-                .plan("slow_streams"), "UserStreamsAreWhole",
+                .plan("missed_changes"), "UserStreamsAreWhole",
                 "devices hear of each change that concerns their user"
             )
         case .mutedChatNotified:

@@ -226,7 +226,8 @@ public struct Simulation: Sendable {
         case .client(let client): workload.run(client, &cluster)
         case .coordinationClient(let client): coordination.run(client, &cluster)
         case .nemesis:
-            if nemesis.injectFault(&cluster) == .logInWithoutQuorum {
+            if nemesis.injectFault(&cluster) == .logInWithoutQuorum, cluster.planClock.began != nil
+            {
                 workload.logInAgain(&cluster)
             }
         case .step(let index): takeStep(index)
@@ -245,8 +246,11 @@ public struct Simulation: Sendable {
             let text = "\(plan.steps[index].text) found no such node"
             return cluster.violations.append(Violation("StepsTakeEffect", text))
         }
-        guard !nemesis.take(plan.steps[index], &cluster) else { return }
-        cluster.events.schedule(.step(index), at: cluster.now.advanced(by: Self.sweepInterval))
+        guard nemesis.take(plan.steps[index], &cluster) else {
+            let later: WorldTime = cluster.now.advanced(by: Self.sweepInterval)
+            return cluster.events.schedule(.step(index), at: later)
+        }
+        if plan.steps[index].kind == .logInWithoutQuorum { workload.logInAgain(&cluster) }
     }
 
     /// Their times count from now.

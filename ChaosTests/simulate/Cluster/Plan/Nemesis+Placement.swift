@@ -72,7 +72,8 @@ extension Nemesis {
             if random.chance(0.5) { cluster.addresses.hanging.insert(moved.peerAddress) }
             cluster.addresses.movesCount += 1
             moved.peerAddress = "\(moved.id)-\(cluster.addresses.movesCount):7081"
-            if cluster.plan.isUneven, mover == node {
+            // The distances between regions stay as they are, so their nodes keep their zones.
+            if cluster.plan.isUneven, !cluster.plan.hasRegions, mover == node {
                 let neighbour = random.choice(of: cluster.plans).own
                 let host = random.chance(0.5) ? neighbour.host : "m\(cluster.addresses.movesCount)"
                 (moved.zone, moved.host) = (neighbour.zone, host)

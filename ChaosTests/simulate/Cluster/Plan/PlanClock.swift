@@ -108,7 +108,11 @@ public struct PlanClock: Sendable {
             guard elapsedBefore + passed < length else { return .endFaults }
             guard passed >= Self.burstLength else { return nil }
             elapsedBefore += passed
-            guard let fault = signs.lastFault, fault >= since else { return beginBurst(at: now) }
+            // An earlier fault may outlast its own wait.
+            let hasServed: Bool = signs.lastServedSend.map { $0 >= since } ?? false
+            guard let fault = signs.lastFault, fault >= since || !hasServed else {
+                return beginBurst(at: now)
+            }
             stage = .waiting(since: now, until: now.advanced(by: Self.waitMaximum))
             return nil
         case .waiting(let since, let until):

@@ -152,11 +152,9 @@ extension SimulatedCluster {
         }
     }
 
-    /// Beside other faults: a spell with the first ones, and another one about every five seconds.
+    /// Beside other faults: a spell for the founding's faults, and one about every five seconds.
     mutating func beginSpellByChance() {
-        guard planClock.allowsFaults,
-            now == .start || now == planClock.began || slow.random.chance(0.05)
-        else { return }
+        guard planClock.allowsFaults, now == .start || slow.random.chance(0.05) else { return }
         var spell = SlowSpell(plan: plan, &slow.random)
         let length = WideRange.faultMilliseconds.draw(&slow.random) * Nanoseconds.millisecond
         spell.ends = now.advanced(by: spell.rise + length)

@@ -9,9 +9,11 @@ struct PlanClockTests {
     ///
     /// - Parameters:
     ///   - ready: the second from which all clients are logged in.
+    ///   - faultsUntil: the second of the last random fault; nil in a plan without any.
     ///   - served: whether each message is acknowledged at once.
     private func course(
-        ready: Double = 1, hasFaults: Bool = true, served: Bool = true, foundingFaults: Bool = false
+        ready: Double = 1, faultsUntil: Double? = 99, served: Bool = true,
+        foundingFaults: Bool = false
     ) -> [String] {
         var clock = PlanClock(faultSeconds: 5)
         if foundingFaults { clock.allowFoundingFaults() }
@@ -19,7 +21,8 @@ struct PlanClockTests {
         for second in stride(from: 0.25, through: 30, by: 0.25) {
             let now = WorldTime(nanoseconds: Int64(second * 1e9))
             let signs = PlanClock.Signs(
-                isReady: second >= ready, lastFault: hasFaults ? now : nil,
+                isReady: second >= ready,
+                lastFault: faultsUntil.map { WorldTime(nanoseconds: Int64(min($0, second) * 1e9)) },
                 lastServedSend: served ? now : nil)
             switch clock.advance(to: now, signs) {
             case .endFoundingFaults: lines.append("\(second) heal")
@@ -44,12 +47,14 @@ struct PlanClockTests {
     func outage() {
         let expected = ["4.0 burst 0-2", "11.0 burst 2-4", "18.0 burst 4-5", "19.0 end"]
         #expect(course(served: false) == expected)
+        #expect(course(faultsUntil: 4, served: false) == expected)
     }
 
     @Test("does not wait after a burst without a random fault")
     func onlySteps() {
         let expected = ["4.0 burst 0-2", "6.0 burst 2-4", "8.0 burst 4-5", "9.0 end"]
-        #expect(course(hasFaults: false) == expected)
+        #expect(course(faultsUntil: 3) == expected)
+        #expect(course(faultsUntil: nil, served: false) == expected)
     }
 
     @Test("does not start before all clients have logged in")
