@@ -96,7 +96,8 @@ extension PlantedFault {
             )
         case .repeatAppendedAgain:
             (.plan("leader_kills"), "NoDuplicate", "a repeated message is stored once")
-        case .backupLacksNewestRun: (.plan("going_back"), "WorkCompletes", "a backup has all runs")
+        case .backupLacksNewestRun:
+            (.plan("restored_history"), "WorkCompletes", "a backup has all runs")
         case .joinNotListed:
             (.plan("everything"), "ListsAreWhole", "a chat list has all chats of its user")
         case .partOffsetIgnored:
@@ -155,7 +156,7 @@ extension PlantedFault {
             (.plan("stale_reads"), "Linearizable", "only a confirmed leader answers reads")
         case .entriesTakenDuringInstallation:
             (
-                .plan("slow_installations"), Self.invariant,
+                .plan("hanging_installations"), Self.invariant,
                 "a replica appends nothing while it installs a snapshot"
             )
         case .limitsTakenFromFile:
@@ -387,7 +388,7 @@ extension PlantedFault {
             (.plan("removed_node_serves"), "GoneStaysOut", "a removed node is turned away")
         case .otherTimelineOverwritten:
             (
-                .plan("going_back"), "BackupsKeepTheirHistory",
+                .plan("two_timelines"), "BackupsKeepTheirHistory",
                 "a backup replaces none of another timeline"
             )
         case .coordinationCountsNodes:
