@@ -97,7 +97,7 @@ extension PlantedFault {
         case .repeatAppendedAgain:
             (.plan("leader_kills"), "NoDuplicate", "a repeated message is stored once")
         case .backupLacksNewestRun:
-            (.plan("restored_history"), "WorkCompletes", "a backup has all runs")
+            (.plan("going_back"), "WorkCompletes", "a backup has all runs")
         case .joinNotListed:
             (.plan("everything"), "ListsAreWhole", "a chat list has all chats of its user")
         case .partOffsetIgnored:
@@ -388,7 +388,7 @@ extension PlantedFault {
             (.plan("removed_node_serves"), "GoneStaysOut", "a removed node is turned away")
         case .otherTimelineOverwritten:
             (
-                .plan("two_timelines"), "BackupsKeepTheirHistory",
+                .plan("going_back"), "BackupsKeepTheirHistory",
                 "a backup replaces none of another timeline"
             )
         case .coordinationCountsNodes:

@@ -45,7 +45,9 @@ struct Rewind: Caller {
         guard cluster.allowsRewind() else { return }
         cluster.listMembersInFiles()
         let skipped: Kind = cluster.plan.grows ? .beginAnew : .recoverCoordination
-        let kind = random.choice(of: Kind.allCases.filter { $0 != skipped })
+        let kinds: [Kind] = Kind.allCases.filter { $0 != skipped }
+        // Not drawn, so that any four seeds in a row try each of them.
+        let kind: Kind = kinds[Int(world.seed % UInt64(kinds.count))]
         cluster.isRestored = true
         cluster.transcript.note(cluster.now, "going back in time: \(kind)")
         try live(steps: 6)
