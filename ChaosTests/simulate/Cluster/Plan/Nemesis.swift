@@ -102,12 +102,8 @@ struct Nemesis: Sendable {
         case .killLeader: cluster.end(someLeader(cluster) ?? node, by: .kill)
         case .killSeveral: killSeveral(&cluster)
         case .killAll: for victim in cluster.nodes.indices { cluster.end(victim, by: .kill) }
-        // A cut at a random moment seldom meets a write.
-        case .powerOffOne where random.chance(0.5), .powerOffAll where random.chance(0.5):
-            cluster.triggeredFaults.append(.logWrite(cutsAll: kind == .powerOffAll))
-        case .powerOffOne: cluster.end(node, by: .powerLoss)
-        case .powerOffAll:
-            for victim in cluster.nodes.indices { cluster.end(victim, by: .powerLoss) }
+        case .powerOffOne: cutPower(of: node, &cluster)
+        case .powerOffAll: cutPower(of: nil, &cluster)
         case .killMidWrite where !cluster.nodes[node].isUp: break
         case .killMidWrite:
             cluster.nodes[node].killAfterDirectives = earlierCalls ?? random.below(6)
@@ -278,6 +274,18 @@ struct Nemesis: Sendable {
     private func failSync(_ node: Int, _ cluster: inout SimulatedCluster) {
         cluster.nodes[node].failsNextSync = true
         cluster.nodes[node].syncsBeforeFailure = earlierCalls ?? 0
+    }
+
+    /// A cut at a random moment seldom meets a write, so half of the cuts wait for one.
+    ///
+    /// - Parameter node: nil for all nodes.
+    private mutating func cutPower(of node: Int?, _ cluster: inout SimulatedCluster) {
+        guard !random.chance(0.5) else {
+            return cluster.triggeredFaults.append(.logWrite(cutsAll: node == nil))
+        }
+        for victim in cluster.nodes.indices where node == nil || victim == node {
+            cluster.end(victim, by: .powerLoss)
+        }
     }
 
     private mutating func killNextVoter(_ cluster: inout SimulatedCluster) {
