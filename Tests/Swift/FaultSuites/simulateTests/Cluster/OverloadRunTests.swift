@@ -29,8 +29,10 @@ struct OverloadRunTests {
     @Test("a run fails if its overload cannot begin", .needsOptimizer)
     func withoutSteadyLoad() {
         let result = Self.run { plan in
-            plan.faultSeconds = 1
-            plan.steps = [PlanStep(.overload, atMilliseconds: 0)]
+            var outage = PlanStep(.killAll, atMilliseconds: 0)
+            outage.milliseconds = 4_000
+            plan.faultSeconds = 4
+            plan.steps = [outage, PlanStep(.overload, atMilliseconds: 3_000)]
         }
         #expect(result.violations.map(\.checker) == ["StepsTakeEffect"])
     }
