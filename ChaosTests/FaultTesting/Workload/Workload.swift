@@ -129,7 +129,8 @@ public struct Workload: Sendable {
 
     /// The clients whose session began before `time` and still lasts.
     public func clients(connectedBefore time: WorldTime) -> [Int] {
-        clients.filter { $0.received?.welcomedAt ?? time < time }.map(\.index)
+        clients.filter { $0.session?.isStopped == false && $0.received?.welcomedAt ?? time < time }
+            .map(\.index)
     }
 
     /// Sets the clients' wall clocks by the world's. Call it before `begin`.

@@ -36,6 +36,8 @@ struct SessionsEndInTime: Sendable {
     private var connections: [Endpoint: CoordinationSessionID] = [:]
     /// The longest tick that any node has had.
     private var tickNanoseconds: Int64
+    /// How fast any node's clock may have run.
+    private var driftPartsPerMillion: Int64 = 5_000
     private(set) var expiriesCount: Int = 0
 
     init(nodes: Int, tick: Duration) {
@@ -45,6 +47,15 @@ struct SessionsEndInTime: Sendable {
     }
 
     mutating func allow(tick: Duration) { tickNanoseconds = max(tickNanoseconds, tick.nanoseconds) }
+
+    mutating func allow(driftPartsPerMillion drift: Int64) {
+        driftPartsPerMillion = max(driftPartsPerMillion, drift)
+    }
+
+    /// What a fast clock gains in this time.
+    private func gain(in nanoseconds: Int64) -> Int64 {
+        nanoseconds / 1_000 * driftPartsPerMillion / 1_000
+    }
 
     mutating func processStarted(node: Int) { leaderTerms[node] = nil }
 
@@ -164,7 +175,7 @@ struct SessionsEndInTime: Sendable {
         }
         // The proof is a round that began after the timeout. The node's clock may run fast.
         let elapsed = max(late, 0)
-        let proof = Duration.nanoseconds(elapsed + elapsed / 200) + .milliseconds(20)
+        let proof = Duration.nanoseconds(elapsed + gain(in: elapsed)) + .milliseconds(20)
         if !observation.raft.isQuorumResponding(within: proof, at: observation.clock) {
             fault = "without proof that it leads: no quorum responded within \(proof)"
         }
@@ -194,7 +205,7 @@ struct SessionsEndInTime: Sendable {
         {
             since = max(since, contact)
         }
-        // Allow for clocks that run slightly fast.
-        return since.advanced(by: timeout - timeout / 200 - 5 * Nanoseconds.millisecond)
+        // Allow for clocks that run fast.
+        return since.advanced(by: timeout - gain(in: timeout) - 5 * Nanoseconds.millisecond)
     }
 }

@@ -132,6 +132,7 @@ extension SimulatedCluster {
         case .driftPartsPerMillion:
             let drift = node.isMultiple(of: 2) ? spell.value : -spell.value
             nodes[node].clock.setDrift(partsPerMillion: drift, at: now)
+            coordination.expiries.allow(driftPartsPerMillion: drift)
         case .roundTripMilliseconds, .bytesPerSecond, .lostPacketsPerThousand, .faultMilliseconds:
             break
         }
