@@ -27,6 +27,8 @@ struct ClusterBlueprint: Sendable {
         hasSmallLimits = random.chance(plan.smallLimitsProbability) && !plan.has(.overload)
         var settings = Self.ordinarySettings()
         if hasSmallLimits { Self.shrink(&settings, &random) }
+        // At one entry for each round trip of 220 ms, a follower could never catch up.
+        if hasSmallLimits, plan.hasRegions { settings.replica.raft.windowAppendsMaximum = 8 }
         if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
         // Scenes and phones expect exact counts after any mark or clearing.
         if plan.hasReaders || hasSmallLimits && plan.scenes == 0 && !plan.hasPhones {
