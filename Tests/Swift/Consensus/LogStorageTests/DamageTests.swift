@@ -18,6 +18,31 @@ struct DamageTests {
         return disk
     }
 
+    @Test func aWholeFrameWhoseRecordsDoNotDecodeIsDamageAndNoTornTail() throws {
+        var disk = try LoggedDisk()
+        disk.write(.entries(g1, entries(1...3)))
+        let name = disk.newestSegment
+        let before = try #require(disk.disk.content[name]).array
+        disk.write(.entries(g1, entries(4...5)))
+        let after = try #require(disk.disk.content[name]).array
+        let start = try #require(after.indices.first { after[$0] != before[$0] }) & ~7
+        disk.disk.tamper(name) { file in
+            // The frame's header has 48 bytes: checksum, length, type, count of records, and more.
+            let length = Int(file[start + 4]) + Int(file[start + 5]) * 256
+            let covered = (start + 4)..<(start + 48 + (length + 7) / 8 * 8)
+            file[start + 12] += 1
+            // A CRC is linear, so it can be corrected without the segment's nonce.
+            let change =
+                CRC32C.checksum(of: Bytes(Array(after[covered])))
+                ^ CRC32C.checksum(of: Bytes(Array(file[covered])))
+            for index in 0..<4 { file[start + index] ^= UInt8(change >> (8 * index) & 0xFF) }
+        }
+        let recovery = try disk.restarted().recovery
+        #expect(recovery.tornTail == nil)
+        #expect(recovery.damage.map(\.offset) == [start])
+        #expect(recovery.damage.first?.affected == [g1])
+    }
+
     @Test func aHoleInTheNewestSegmentConcernsAllGroups() throws {
         var disk = try begun()
         let hole = disk.end(of: disk.newestSegment)

@@ -42,6 +42,15 @@ struct IdentityTests {
         #expect(try restarted.restarted().log.clusterID == id)
     }
 
+    @Test("marks that do not decode are damage of their file, and of no group")
+    func damagedMarks() throws {
+        let cut = LogMarks(log: 1).encoded().slice(0..<3)
+        let failure = try #require(throws: DecodeFailure.self) { try LogMarks(decoding: cut) }
+        let damage = LogMarks.damage(failure)
+        #expect(damage.file == LogMarks.file && damage.what == "\(failure)")
+        #expect(damage.affected.isEmpty)
+    }
+
     @Test("no power cut keeps a later record without it", arguments: 1...8)
     func powerCut(seed: UInt64) throws {
         var (before, random) = (try LoggedDisk(), SeededRandom(seed: seed))

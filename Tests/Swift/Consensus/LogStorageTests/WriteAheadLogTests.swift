@@ -12,6 +12,15 @@ struct WriteAheadLogTests {
         #expect(disk.segments.count == 1)
     }
 
+    @Test func tokensAreOrderedByPurposeAndThenByNumber() {
+        let ascending = [
+            StorageToken(.log, number: 1), StorageToken(.log, number: 9),
+            StorageToken(.upkeep, number: 3), StorageToken(.snapshot, number: 2),
+            StorageToken(.history, number: 1),
+        ]
+        #expect(ascending.reversed().sorted() == ascending)
+    }
+
     @Test func everyKindOfRecordComesBack() throws {
         var disk = try LoggedDisk()
         disk.write(

@@ -187,4 +187,14 @@ import Base
         bench.finishApplying()
         #expect(bench.applied.count == 3)
     }
+
+    @Test("a replica does not start with entries of a term that its disk has not recorded")
+    func entriesBeyondTerm() async {
+        let exit = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
+            _ = Bench(term: 1, log: log(1, 2))
+        }
+        let message = String(decoding: exit?.standardErrorContent ?? [], as: UTF8.self)
+        let last = SnapshotPosition(index: i(2), term: t(2))
+        #expect(message.contains("a log up to \(last) in \(t(1))"))
+    }
 }

@@ -62,6 +62,19 @@ struct KeptSnapshotTests {
         #expect(made == [3, 6, 9])
     }
 
+    @Test func isMadeAgainWithoutNewEntriesWhenItsFileIsDamaged() throws {
+        var cluster = try ReplicaCluster(1)
+        cluster.elect(0)
+        cluster.carryOut(["a"], at: 0)
+        for event in [ReplicaEvent.snapshotWanted, .snapshotDamaged] {
+            cluster.tell(0, event)
+            cluster.settle()
+            #expect(words(&cluster) == ["encodeKept", "save"])
+        }
+        cluster.tell(0, .snapshotWanted)
+        #expect(words(&cluster).isEmpty)
+    }
+
     @Test func isMadeWhenTheLogWantsOneAndThereIsSomethingNew() throws {
         var cluster = try ReplicaCluster(1)
         cluster.tell(0, .snapshotWanted)

@@ -7,6 +7,21 @@ import Base
 
 @Suite("A command")
 struct ProposalTests {
+    @Test func isFollowedByAHeartbeatAtTheLeadersDeadline() throws {
+        var cluster = try ReplicaCluster(3)
+        cluster.elect(0)
+        cluster.carryOut(["a"], at: 0)
+        cluster.pass(.milliseconds(500))
+        _ = cluster.takeSaid(0)
+        let deadline = try #require(cluster.members[0].replica.nextDeadline)
+        cluster.now = cluster.now + (deadline - cluster.now - .nanoseconds(1))
+        cluster.tell(0, .timeAdvanced)
+        #expect(cluster.takeSaid(0).isEmpty)
+        cluster.now = deadline
+        cluster.tell(0, .timeAdvanced)
+        #expect(cluster.takeSaid(0).map(\.word) == ["send(n2)", "send(n3)"])
+    }
+
     @Test func isRecordedSentCommittedAndAnswered() throws {
         var cluster = try ReplicaCluster(3)
         cluster.elect(0)

@@ -118,14 +118,18 @@ struct BucketUpkeepTests {
     private mutating func pass(seconds count: Int) {
         for _ in 0..<count {
             seconds += 1
-            var queue = advance()
-            while !queue.isEmpty {
-                #expect(queue.count <= BucketSettings.upkeepMaximum)
-                guard let (event, ticket) = carryOut(queue.removeFirst()) else { continue }
-                upkeep.handle(
-                    event, for: ticket, mayDelete: mayDelete, at: now.monotonic, into: &queue)
-                if upkeep.isIdle { queue += advance() }
-            }
+            finish(advance())
+        }
+    }
+
+    /// Carries out the directives, and all that follow from them.
+    private mutating func finish(_ directives: [BucketUpkeep.Directive]) {
+        var queue = directives
+        while !queue.isEmpty {
+            #expect(queue.count <= BucketSettings.upkeepMaximum)
+            guard let (event, ticket) = carryOut(queue.removeFirst()) else { continue }
+            upkeep.handle(event, for: ticket, mayDelete: mayDelete, at: now.monotonic, into: &queue)
+            if upkeep.isIdle { queue += advance() }
         }
     }
 
@@ -255,6 +259,21 @@ struct BucketUpkeepTests {
         objects[part.objectKey] = Self.content
         pass(seconds: 70)
         #expect(objects.count == 100 && machine.doomedParts.isEmpty)
+    }
+
+    @Test mutating func `stops a batch of deletions when a backup begins`() throws {
+        pass(seconds: 2)
+        let part = try #require(machine.coldParts.first)
+        apply(.delete(part.attachment, by: UserID(1)))
+        seconds += 1
+        let queue = advance()
+        try #require(!queue.isEmpty)
+        var undisturbed = self
+        undisturbed.finish(queue)
+        #expect(undisturbed.objects[part.objectKey] == nil)
+        mayDelete = false
+        finish(queue)
+        #expect(objects[part.objectKey] == Self.content)
     }
 
     @Test mutating func `reports expired objects until they are back`() {

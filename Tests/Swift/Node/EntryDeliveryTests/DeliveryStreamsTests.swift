@@ -188,4 +188,32 @@ struct DeliveryStreamsTests {
         #expect(
             scene.lines() == ["deliver account", "through i8", "deliver account", "through i8"])
     }
+
+    @Test("the planted skip to a group's end loses the entries before it, and reports no gap")
+    func skipsToEnd() {
+        let parent = GroupShare(Self.group, partitions: .allPartitions)
+        let halves = [
+            GroupShare(ReplicaGroupID(101), partitions: 0..<512),
+            GroupShare(ReplicaGroupID(102), partitions: 512..<1_024),
+        ]
+        var scene = Scene()
+        for share in halves {
+            scene.router.votersChanged(of: share.group, to: [Self.own])
+            scene.router.leaderChanged(of: share.group, to: Self.own, at: Self.start)
+        }
+        scene.subscribe()
+        scene.receive(from: nil, through: 4)
+        _ = scene.lines()
+        let end = GroupEnd(
+            of: parent, successors: halves,
+            voters: [GroupEnd.Voter(node: Self.own, replica: ReplicaID(1))], index: LogIndex(6),
+            term: Term(1))
+        scene.streams.skip(to: end, at: Self.start)
+        #expect(scene.lines() == ["g100 succeeded"])
+        scene.renew(at: Self.start)
+        let batch = DeliveryBatch<DeliveryEvent>(
+            stream: 2, from: LogIndex(6), through: LogIndex(8), events: [])
+        scene.streams.receive(batch, of: halves[0].group, from: Self.own, at: Self.start)
+        #expect(scene.lines() == ["through i8"])
+    }
 }
