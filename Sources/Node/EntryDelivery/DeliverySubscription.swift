@@ -42,10 +42,6 @@ struct DeliverySubscription: Sendable {
         state = .idle(retryAt: now)
     }
 
-    var isActive: Bool {
-        if case .active = state { true } else { false }
-    }
-
     var source: NodeID? {
         switch state {
         case .idle: nil

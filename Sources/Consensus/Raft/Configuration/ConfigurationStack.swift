@@ -21,7 +21,6 @@ struct ConfigurationStack: Sendable {
     var inForce: Place { places[places.count - 1] }
     var committed: Place { places[committedCount - 1] }
     var isCommitted: Bool { committedCount == places.count }
-    var count: Int { places.count }
 
     /// The configuration in force after the entry at `index`.
     func configuration(at index: LogIndex) -> RaftConfiguration {

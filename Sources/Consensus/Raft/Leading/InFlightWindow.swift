@@ -13,8 +13,6 @@ struct InFlightWindow: Sendable {
     private(set) var entriesCount = 0
     private(set) var bytesCount = 0
 
-    var isEmpty: Bool { appends.isEmpty }
-
     func isFull(_ settings: RaftSettings) -> Bool {
         appends.count >= settings.windowAppendsMaximum
             || entriesCount >= settings.windowEntriesMaximum

@@ -80,9 +80,6 @@ public struct RevocationGuard: Sendable {
 
     // MARK: What this node knows
 
-    /// The membership groups whose streams this node follows.
-    var groups: [ReplicaGroupID] { lists.keys }
-
     /// The partitions of the users whom this node must not serve yet.
     public var unread: [PartitionRange] {
         if isPlanted(.tokenAcceptedBeforeList), mayServe { return [] }
