@@ -15,6 +15,8 @@ public struct MachineRules: Hashable, Sendable {
     /// The rules of format 6: an account's updates record all that can outdate a row of its chat
     /// list, deleted accounts count towards no limits, and a join is no activity in a channel.
     public static let fifthVersion: UInt32 = 5
+    /// The rules of format 7.
+    public static let sixthVersion: UInt32 = 6
 
     public var version: UInt32
     /// The revision of the cluster's settings that the limits are of. 0 for those of a
@@ -47,7 +49,8 @@ public struct MachineRules: Hashable, Sendable {
         case .third: secondVersion
         case .fourth: thirdVersion
         case .fifth: fourthVersion
-        default: fifthVersion
+        case .sixth: fifthVersion
+        default: sixthVersion
         }
     }
 
@@ -58,7 +61,8 @@ public struct MachineRules: Hashable, Sendable {
         case Self.secondVersion: .third
         case Self.thirdVersion: .fourth
         case Self.fourthVersion: .fifth
-        default: .sixth
+        case Self.fifthVersion: .sixth
+        default: .seventh
         }
     }
 
@@ -87,7 +91,7 @@ extension MachineRules: ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         version = try reader.read()
         try reader.expect(
-            (Self.firstVersion...Self.fifthVersion).contains(version),
+            (Self.firstVersion...Self.sixthVersion).contains(version),
             "rules of version \(version)")
         revision = try reader.read()
         shardsCount = try reader.read()

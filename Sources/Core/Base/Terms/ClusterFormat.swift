@@ -21,12 +21,14 @@ public struct ClusterFormat: Identifier {
     /// Adds the fourth version of the rules. Commit 3137a75d cannot read it.
     public static let fifth = ClusterFormat(5)
     /// What release 0.8 writes. Commit b5b12212 cannot read it.
+    public static let sixth = ClusterFormat(6)
+    /// What release 0.9 writes. Commit 4b6ee93e cannot read it.
     ///
     /// Code does not compare with it directly. A module names each feature that needs it in an
     /// extension of this type, so that the comparison says what it decides.
-    public static let sixth = ClusterFormat(6)
+    public static let seventh = ClusterFormat(7)
 
-    public static let newest = sixth
+    public static let newest = seventh
     /// All that this program reads.
     public static let supported = first...newest
 }
