@@ -4,8 +4,6 @@ import Settings
 
 /// Since when the cluster has had its present nodes and groups, operators' choices of voters,
 /// avoided nodes, low disks, and groups that should split.
-///
-/// The next controller starts anew, and so waits longer.
 struct BalanceWatch: Sendable {
     private struct Order {
         let epoch: UInt64

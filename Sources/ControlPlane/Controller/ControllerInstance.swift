@@ -9,12 +9,10 @@ import Placement
 ///
 /// - One change at a time; each is one multi that checks what it was planned from.
 /// - Nothing is remembered that the next controller would need: a crash at any point leaves a tree
-///   from which it goes on.
+///   from which it goes on. Only the times of `ClusterWatch` are not in the tree, so the other
+///   voters of the coordination group measure them too.
 public struct ControllerInstance: Sendable {
     private struct Leading: Sendable {
-        var watch: NodeWatch
-        var balance: BalanceWatch
-        var picture: DecodedTables?
         var underWay: (id: ControllerChangeID, change: ControllerChange, since: Instant)?
         var retryAt: Instant?
         /// Since when the ring is not as it should be.
@@ -27,6 +25,8 @@ public struct ControllerInstance: Sendable {
 
     private let planner: ControllerPlanner
     private let settings: ControllerSettings
+    /// Nil until this node has seen the present tree for the first time.
+    private var watch: ClusterWatch?
     private var leading: Leading?
     /// Stored, because comparing `leading` with nil copies it.
     public private(set) var isLeading = false
@@ -41,16 +41,29 @@ public struct ControllerInstance: Sendable {
         self.settings = settings
     }
 
+    /// Whether `treeDidChange` wants to be called.
+    public var isWatching: Bool { watch?.isPaused == false }
+
+    /// This node may become the leader, and its replica follows the present one. Followed by
+    /// `treeDidChange`.
+    public mutating func beginWatching(at now: Instant) {
+        watch = watch ?? ClusterWatch(foundation: planner.foundation, settings: settings, at: now)
+        watch?.resume(at: now)
+    }
+
+    /// This node does not lead, and its replica of the tree may be outdated.
+    public mutating func stopWatching(at now: Instant) {
+        invariant(!isLeading, "a leader sees the present tree")
+        watch?.pause(at: now)
+    }
+
     /// This node leads the coordination group and has applied all that was committed before.
     /// Followed by `treeDidChange`.
     public mutating func leadershipDidBegin(at now: Instant) {
+        beginWatching(at: now)
         // As if the controller before had made each kind of change at this moment: the bounds on
         // how fast things move hold across controllers.
-        leading = Leading(
-            watch: NodeWatch(
-                settings: settings, configured: planner.foundation.nodes, startedAt: now),
-            balance: BalanceWatch(settings: settings, startedAt: now),
-            ringChangedAt: now, voluntaryMovedAt: now, groupChangedAt: now)
+        leading = Leading(ringChangedAt: now, voluntaryMovedAt: now, groupChangedAt: now)
         isLeading = true
         nextDeadline = nil
     }
@@ -66,18 +79,11 @@ public struct ControllerInstance: Sendable {
     public mutating func treeDidChange(
         _ facts: ControllerFacts, at now: Instant, into directives: inout [ControllerDirective]
     ) {
-        guard var state = leading else { return }
-        let picture = DecodedTables(facts, after: state.picture)
-        state.balance.update(picture, after: state.picture, at: now)
-        state.picture = picture
+        guard isWatching, let flapping = watch?.update(facts, at: now), isLeading,
+            let picture = watch?.picture
+        else { return }
         epochSeen = max(epochSeen, picture.ring?.epoch ?? epochSeen)
-        let voters = picture.groups.values.flatMap(\.voters)
-        let listed = picture.roster.filter { $0.value.state != .gone }.map(\.key)
-        let named = Set(voters + listed + (picture.ring?.nodes ?? []))
-        let flapping = state.watch.update(
-            picture.members, roster: picture.roster, named: named, at: now)
         directives += flapping.map { .observe(.flapping($0)) }
-        leading = state
         report(picture, at: now, into: &directives)
         plan(at: now, into: &directives)
     }
@@ -103,7 +109,7 @@ public struct ControllerInstance: Sendable {
         to now: Instant, into directives: inout [ControllerDirective]
     ) {
         guard let deadline = nextDeadline, now >= deadline else { return }
-        if let picture = leading?.picture { report(picture, at: now, into: &directives) }
+        if let picture = watch?.picture { report(picture, at: now, into: &directives) }
         plan(at: now, into: &directives)
     }
 
@@ -124,7 +130,7 @@ public struct ControllerInstance: Sendable {
     // MARK: Planning
 
     private mutating func plan(at now: Instant, into directives: inout [ControllerDirective]) {
-        guard let picture = leading?.picture else { return }
+        guard isLeading, let picture = watch?.picture else { return }
         var deadlines: [Instant] = []
         if let underWay = leading?.underWay {
             let due = underWay.since + settings.changeTimeout
@@ -151,8 +157,7 @@ public struct ControllerInstance: Sendable {
             nextDeadline = now + settings.changeTimeout
             return
         }
-        deadlines += [leading?.watch.nextDeadline(after: now)].compactMap(\.self)
-        deadlines += [leading?.balance.nextDeadline(after: now)].compactMap(\.self)
+        deadlines += [watch?.nextDeadline(after: now)].compactMap(\.self)
         nextDeadline = deadlines.min()
     }
 
@@ -169,7 +174,7 @@ public struct ControllerInstance: Sendable {
     private mutating func ringChange(
         _ picture: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
     ) -> ControllerChange? {
-        guard let state = leading, let owners = picture.ring?.nodes else { return nil }
+        guard let state = leading, let watch, let owners = picture.ring?.nodes else { return nil }
         var voluntaryArcsMaximum = settings.arcsPerStepMaximum
         let nextStep = state.voluntaryMovedAt + settings.stepInterval
         if now < nextStep {
@@ -177,7 +182,7 @@ public struct ControllerInstance: Sendable {
             deadlines.append(nextStep)
         }
         let change = planner.ring(
-            picture, nodes: state.watch.ringNodes(owners: owners, at: now),
+            picture, nodes: watch.nodes.ringNodes(owners: owners, at: watch.time(at: now)),
             voluntaryArcsMaximum: voluntaryArcsMaximum)
         guard let change else {
             leading?.ringWantedSince = nil
@@ -196,14 +201,15 @@ public struct ControllerInstance: Sendable {
     private func groupChange(
         _ picture: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
     ) -> ControllerChange? {
-        guard let state = leading else { return nil }
+        guard let state = leading, let watch else { return nil }
         let due = state.groupChangedAt + settings.groupChangeInterval
         guard now >= due else {
             deadlines.append(due)
             return nil
         }
         return GroupPlanner(
-            picture, watch: state.watch, balance: state.balance, settings: settings, at: now
+            picture, watch: watch.nodes, balance: watch.balance, settings: settings,
+            at: watch.time(at: now)
         ).next()
     }
 
@@ -213,13 +219,13 @@ public struct ControllerInstance: Sendable {
     private mutating func report(
         _ picture: DecodedTables, at now: Instant, into directives: inout [ControllerDirective]
     ) {
-        guard let state = leading else { return }
+        guard let state = leading, let watch else { return }
         var troubles: [ControllerObservation] = picture.undecodable.map {
             .undecodable($0.key, $0.value)
         }
         for (id, assignment) in picture.groups {
             let voters = picture.facts.votersInForce[id] ?? assignment.voters
-            guard state.watch.hasLostQuorum(voters, at: now) else { continue }
+            guard watch.nodes.hasLostQuorum(voters, at: watch.time(at: now)) else { continue }
             troubles.append(.withoutQuorum(id))
         }
         for trouble in troubles where !state.reported.contains(trouble) {

@@ -4,9 +4,6 @@ import Settings
 import ZooKeeperWire
 
 /// Which nodes are registered, since when, and which come and go. The tree alone does not say.
-///
-/// Known only while this node's controller leads. The next one starts anew, and so waits a little
-/// longer; it is never hastier.
 struct NodeWatch: Sendable {
     fileprivate struct Record {
         /// The last that could be read.

@@ -39,7 +39,11 @@ struct ChangeProgress: Sendable {
         else { return [] }
         let isLost = tables.nodes.contains { facts.has(RookeryPaths.lostHistory(of: $0.id)) }
         guard isLost else {
-            return facts.answers(node) ? ["the leaders verify their copies of its history"] : []
+            guard facts.answers(node) else { return [] }
+            let own = facts.report(of: node)?.health?.symptoms ?? []
+            return own.contains { $0.code == ProblemCode.diskStalled.rawValue }
+                ? ["its disk hangs, so it cannot delete its history files: stop the node"]
+                : ["the leaders verify their copies of its history"]
         }
         let symptoms = (facts.reports ?? []).flatMap { $0.health?.symptoms ?? [] }
         let files = symptoms.filter { $0.code == ProblemCode.historyUnreadable.rawValue }.compactMap

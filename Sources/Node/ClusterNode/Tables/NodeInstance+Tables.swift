@@ -181,6 +181,20 @@ extension NodeInstance {
         } else if !leads, controller?.read({ $0.isLeading }) == true {
             controller?.call { instance, _ in instance.leadershipDidEnd() }
         }
+        if !leads { updateControllerWatch(at: moment) }
+    }
+
+    /// Only a voter can become the controller. A node is fenced while no leader confirms its
+    /// registration, and its replica of the tree may then be outdated.
+    @inline(never) private mutating func updateControllerWatch(at moment: Moment) {
+        let watches: Bool =
+            !isFenced && tables.voters[GroupNumbers.coordination]?.contains(plan.node) == true
+        if watches, controller?.read({ $0.isWatching }) == false {
+            controller?.call { instance, _ in instance.beginWatching(at: moment.monotonic) }
+            showTreeToController(at: moment)
+        } else if !watches, controller?.read({ $0.isWatching }) == true {
+            controller?.call { instance, _ in instance.stopWatching(at: moment.monotonic) }
+        }
     }
 
     /// Whether this node leads and its replica has applied all that was committed before.
@@ -191,7 +205,7 @@ extension NodeInstance {
     }
 
     private mutating func showTreeToController(at moment: Moment) {
-        guard controller?.read({ $0.isLeading }) == true else { return }
+        guard controller?.read({ $0.isWatching }) == true else { return }
         let facts = ControllerFacts(
             replicas: replicas, tables: tables, of: peers.clusterID, newLife: newLife)
         controller?.call { $0.treeDidChange(facts, at: moment.monotonic, into: &$1) }

@@ -97,6 +97,23 @@ struct World: CustomTestStringConvertible {
         tell()
     }
 
+    /// Another node leads until `lead`, and changes nothing.
+    mutating func stepDown() { controller.leadershipDidEnd() }
+
+    /// The same controller leads again.
+    mutating func lead() {
+        controller.leadershipDidBegin(at: now)
+        tell()
+    }
+
+    /// The coordination group has no leader for so long. Then the same controller leads again.
+    mutating func lackLeader(for duration: Duration) {
+        stepDown()
+        controller.stopWatching(at: now)
+        run(for: duration)
+        lead()
+    }
+
     mutating func tell() {
         var directives: [ControllerDirective] = []
         controller.treeDidChange(tree.facts, at: now, into: &directives)

@@ -168,6 +168,22 @@ struct ClusterTablesTests {
         #expect(isRid)
     }
 
+    @Test("A voter is replaced although the controller keeps restarting", .needsOptimizer)
+    func replacesVotersAcrossControllers() throws {
+        var cluster = try serving(6, replicas: 5) { $0.controller.replicaGrace = .seconds(20) }
+        let (tree, group) = (GroupNumbers.coordination, cluster.groups[2].id)
+        let restless = try #require(cluster.leader(of: tree))
+        let dead = restless == 0 ? 1 : 0
+        cluster.kill(dead)
+        for _ in 0..<4 {
+            cluster.kill(restless)
+            cluster.pass(.seconds(2))
+            try cluster.start(restless)
+            cluster.pass(.seconds(13))
+        }
+        #expect(try !cluster.voters(of: group).contains(UInt16(dead + 1)))
+    }
+
     @Test("The table has the voters that an operator ordered", .needsOptimizer)
     func followsOrders() throws {
         var cluster = try serving(4, replicas: 3)

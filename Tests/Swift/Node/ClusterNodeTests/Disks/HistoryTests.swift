@@ -242,6 +242,28 @@ struct HistoryTests {
         }
     }
 
+    @Test(.needsOptimizer)
+    func `on a hanging disk delays a removal until the node is stopped, as advised`() throws {
+        var story = try Story()
+        for node in 0..<3 {
+            story.cluster.nodes[node].instance?.beginMonitoring(pages: [], replicasCount: 3)
+        }
+        for work in DiskWork.allCases { story.cluster.hang(work, on: 2) }
+        try story.write(1)
+        let fewer = AdminRoutes.changeSetting(SettingsStatus.Setting(key: "replicas", value: 2))
+        #expect(try story.cluster.ask(fewer, at: 0).status == 200)
+        let removal = AdminRoutes.changeNode(NodeID(3), NodeChange(.remove))
+        #expect(try story.cluster.ask(removal, at: 0).status == 200)
+        func row(after seconds: Int) throws -> RosterNode {
+            story.cluster.pass(.seconds(seconds))
+            let answer = try story.cluster.ask(AdminRoutes.progress(), at: 0)
+            return try #require(try RosterStatus.decode(answer.body)[NodeID(3)])
+        }
+        #expect(try row(after: 60).waitsFor.contains { $0.hasSuffix("stop the node") })
+        story.cluster.kill(2)
+        #expect(try row(after: 20).state == .gone)
+    }
+
     @Test func `keeps a damaged snapshot until the node is a voter again`() throws {
         var story = try Story()
         for node in 0..<3 { story.cluster.kill(node) }
