@@ -49,12 +49,6 @@ class Upgrade(unittest.TestCase):
         earlier, newest = cluster.order("upgrade")["format"], f"format {NEWEST_FORMAT}"
         self.install(NEW, 0, 1, 2)
         self.install(OLD, 0)
-        if earlier == NEWEST_FORMAT:
-            # There is nothing to finish, so the way back stays open.
-            self.assertEqual(cluster.order("upgrade", "finish")["format"], earlier)
-            self.install(OLD, 1, 2)
-            self.assertEqual(cluster.order("status", "--wait", 60)["cluster_id"], cluster_id)
-            return
         self.assert_refused(NEW, "upgrade", "finish", reason=f"n1 is not able to read {newest}")
         cluster.order("backup", cluster.folder / "before")
         self.install(NEW, 0)

@@ -10,7 +10,7 @@ import Testing
 /// Begins with the data directory of a killed node of a release. Ben has archived a chat. After the
 /// last snapshot, Anna has mentioned him in a message and replied to it, so the node must apply
 /// these two commands by the rules of that release.
-@Suite("The upgrade from formats 4 and 5")
+@Suite("The upgrade from formats 4 to 6")
 struct ReleasedDirectoryTests {
     /// The answers that the release gave.
     struct Directory: CustomTestStringConvertible {
@@ -31,6 +31,9 @@ struct ReleasedDirectoryTests {
         // The chat was archived until a message, and the mention makes Ben follow the thread.
         Directory(
             format: .fifth, id: "0000000000000000-465a6a830b20a15f", chat: 1, head: 10,
+            isArchived: false, threadsCount: 1),
+        Directory(
+            format: .sixth, id: "0000000000000000-35dfd14853883ce3", chat: 1, head: 10,
             isArchived: false, threadsCount: 1),
     ]
 
