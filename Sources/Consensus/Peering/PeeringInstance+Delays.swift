@@ -67,7 +67,8 @@ extension PeeringInstance {
     /// The link has opened. The last exchange of its greeting is the first sample.
     mutating func beginMeasuring(_ index: Int, greetedAt: Instant, now: Instant) {
         guard links[index].channel == .consensus else { return }
-        meters[links[index].peer] = RoundTripMeter(greetedAt: greetedAt, now: now)
+        let peer = links[index].peer
+        meters[peer] = RoundTripMeter(replacing: meters[peer], greetedAt: greetedAt, now: now)
     }
 
     // MARK: Greetings

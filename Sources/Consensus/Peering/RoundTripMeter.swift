@@ -7,9 +7,12 @@ import Base
 struct RoundTripMeter: Sendable {
     /// A stamp waits for the next report of each side before it comes back.
     private static let waitMaximum: Duration = .seconds(3)
+    private static let samplesCount = 4
 
-    /// The last four, the oldest first.
+    /// The latest of this connection, the oldest first.
     private var samples: [Duration]
+    /// The round trip of the connection that this one has replaced.
+    private let earlier: Duration
     /// The newest own stamp that has given a sample.
     private var sampledStamp: Int64
     private var received: (stamp: Int64, at: Instant)?
@@ -17,20 +20,25 @@ struct RoundTripMeter: Sendable {
     private(set) var peerDelays: NodeDelays?
 
     /// - Parameter sentAt: when this node sent the frame whose answer has opened the link.
-    init(greetedAt sentAt: Instant, now: Instant) {
+    init(replacing old: RoundTripMeter?, greetedAt sentAt: Instant, now: Instant) {
+        earlier = old?.roundTrip ?? .zero
         samples = [now - sentAt]
         sampledStamp = sentAt.nanoseconds
     }
 
+    /// A link that is slow in spells is replaced again and again, and each new connection opens
+    /// between two spells. So the earlier round trip counts until there are enough new samples.
+    var roundTrip: Duration { samples.count < Self.samplesCount ? max(sampled, earlier) : sampled }
+
     /// The second longest sample. One pause of either process does not count, but a spell of two
     /// samples stays visible for long enough that a reading each second cannot miss it.
-    var roundTrip: Duration { samples.sorted()[max(samples.count - 2, 0)] }
+    private var sampled: Duration { samples.sorted()[max(samples.count - 2, 0)] }
 
-    /// The round trip, or more if an echo is overdue: a link that falls further and further behind
-    /// gives its samples late. Nil if the peer sends no reports.
+    /// The round trip of this connection, or more if an echo is overdue: a link that falls further
+    /// and further behind gives its samples late. Nil if the peer sends no reports.
     func lag(at now: Instant) -> Duration? {
         guard peerDelays != nil else { return nil }
-        return max(roundTrip, now - Instant(nanoseconds: sampledStamp) - Self.waitMaximum)
+        return max(sampled, now - Instant(nanoseconds: sampledStamp) - Self.waitMaximum)
     }
 
     func report(_ own: NodeDelays, at now: Instant) -> DelayReport {
@@ -45,6 +53,7 @@ struct RoundTripMeter: Sendable {
         else { return }
         sampledStamp = echo.stamp
         let time = now - Instant(nanoseconds: echo.stamp) - echo.held
-        samples = samples.suffix(3) + [min(max(time, .zero), NodeDelays.timeMaximum)]
+        let sample = min(max(time, .zero), NodeDelays.timeMaximum)
+        samples = samples.suffix(Self.samplesCount - 1) + [sample]
     }
 }

@@ -73,6 +73,28 @@ import Testing
         }
     }
 
+    /// A link that is slow in spells is replaced again and again, and each new connection opens
+    /// between two spells. Its node must not count as fast because of that.
+    @Test("a new connection has the round trip of the last one until it has four samples")
+    func replacedConnection() throws {
+        var pair = connected()
+        for _ in 0..<2 {
+            pair.dead = [two]
+            pair.advance(.milliseconds(1))
+            let stamp = pair.now.monotonic.nanoseconds
+            pair.advance(.milliseconds(300))
+            try receive(report(echo: stamp), in: &pair)
+        }
+        pair.dead = []
+        pair.replace(two)
+        var seen: [Duration] = []
+        for _ in 0..<8 {
+            pair.pass(seconds: 1)
+            seen += [pair.nodes[one]?.responsivePeers.first?.roundTrip].compactMap(\.self)
+        }
+        #expect(seen.first == .milliseconds(300) && seen.last == .zero, "\(seen)")
+    }
+
     @Test("impossible stamps are ignored, and times are bounded", arguments: [Int64.min, .max])
     func bounds(echo: Int64) throws {
         var pair = connected()
