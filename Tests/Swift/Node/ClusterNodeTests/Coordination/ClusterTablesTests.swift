@@ -170,15 +170,19 @@ struct ClusterTablesTests {
 
     @Test("A voter is replaced although the controller keeps restarting", .needsOptimizer)
     func replacesVotersAcrossControllers() throws {
-        var cluster = try serving(6, replicas: 5) { $0.controller.replicaGrace = .seconds(20) }
+        var cluster = try serving(6, replicas: 5) {
+            $0.controller.replicaGrace = .seconds(20)
+            $0.controller.balanceDelay = .seconds(3_600)
+        }
         let (tree, group) = (GroupNumbers.coordination, cluster.groups[2].id)
-        let restless = try #require(cluster.leader(of: tree))
-        let dead = restless == 0 ? 1 : 0
+        let dead = try cluster.follower(of: tree)
+        try #require(try cluster.voters(of: group).contains(UInt16(dead + 1)))
         cluster.kill(dead)
         for _ in 0..<4 {
-            cluster.kill(restless)
+            let controller = try #require(cluster.leader(of: tree))
+            cluster.kill(controller)
             cluster.pass(.seconds(2))
-            try cluster.start(restless)
+            try cluster.start(controller)
             cluster.pass(.seconds(13))
         }
         #expect(try !cluster.voters(of: group).contains(UInt16(dead + 1)))

@@ -24,7 +24,8 @@ struct HistoryTests {
         var drafts: [Bytes] = []
 
         init(nodes: Int = 3, formats: ClosedRange<ClusterFormat> = ClusterFormat.supported) throws {
-            var plans = Cluster.plans(nodes, shards: 1) {
+            var plans = Cluster.plans(nodes, shards: 1, replicas: min(nodes, 3)) {
+                $0.controller.balanceDelay = .seconds(3_600)
                 $0.replica.sealBytes = 600
                 $0.replica.keptEntries = 0
                 $0.history.runsMerged = 4
@@ -244,14 +245,12 @@ struct HistoryTests {
 
     @Test(.needsOptimizer)
     func `on a hanging disk delays a removal until the node is stopped, as advised`() throws {
-        var story = try Story()
-        for node in 0..<3 {
+        var story = try Story(nodes: 4)
+        for node in 0..<4 {
             story.cluster.nodes[node].instance?.beginMonitoring(pages: [], replicasCount: 3)
         }
         for work in DiskWork.allCases { story.cluster.hang(work, on: 2) }
         try story.write(1)
-        let fewer = AdminRoutes.changeSetting(SettingsStatus.Setting(key: "replicas", value: 2))
-        #expect(try story.cluster.ask(fewer, at: 0).status == 200)
         let removal = AdminRoutes.changeNode(NodeID(3), NodeChange(.remove))
         #expect(try story.cluster.ask(removal, at: 0).status == 200)
         func row(after seconds: Int) throws -> RosterNode {
@@ -259,7 +258,8 @@ struct HistoryTests {
             let answer = try story.cluster.ask(AdminRoutes.progress(), at: 0)
             return try #require(try RosterStatus.decode(answer.body)[NodeID(3)])
         }
-        #expect(try row(after: 60).waitsFor.contains { $0.hasSuffix("stop the node") })
+        let waitsFor = try row(after: 60).waitsFor
+        #expect(waitsFor.contains { $0.hasSuffix("stop the node") }, "\(waitsFor)")
         story.cluster.kill(2)
         #expect(try row(after: 20).state == .gone)
     }
