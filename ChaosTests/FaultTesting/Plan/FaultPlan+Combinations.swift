@@ -15,8 +15,9 @@ extension FaultPlan {
             refuse("bucket", beside: addsBucket ? "addsBucket" : nil, "a cluster has one bucket")
         }
         if addsBucket {
+            let keepData: [String] = ["deadNode", "badVoter", "interruptedMove"]
             refuse(
-                "addsBucket", beside: endings.first { $0 != "deadNode" },
+                "addsBucket", beside: endings.first { !keepData.contains($0) },
                 "only \"bucket\" can judge lost data beside a bucket")
         }
         if hasRollingUpgrade {
@@ -39,6 +40,7 @@ extension FaultPlan {
     private var lastEndings: [String] {
         let keys: [(name: String, isSet: Bool)] = [
             ("goesBack", goesBack), ("deadNode", hasDeadNode), ("lastCopies", leavesLastCopies),
+            ("badVoter", hasBadVoter), ("interruptedMove", interruptsMove),
         ]
         return keys.filter(\.isSet).map(\.name)
             + NemesisKind.endings.filter((nemeses ?? []).contains).map(\.rawValue)

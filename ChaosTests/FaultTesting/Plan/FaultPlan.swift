@@ -63,6 +63,10 @@ public struct FaultPlan: Sendable {
     public var leavesLastCopies = false
     /// Whether the run ends with the death of a node, whose replicas must be replaced.
     public var hasDeadNode = false
+    /// Whether the run ends with changes of voters while one node's disk is full or hangs.
+    public var hasBadVoter = false
+    /// Whether the run ends with a move that meets a second event, such as its target's death.
+    public var interruptsMove = false
     /// The share of seeds in which simulated nodes behave as in a large cluster.
     public var largePercent = 0
     /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,

@@ -119,6 +119,12 @@ public struct PlanKey: Sendable {
             "deadNode", .flag(\.hasDeadNode), "one node dies for good at the end",
             drawn: .asEnding),
         PlanKey(
+            "badVoter", .flag(\.hasBadVoter), "voters change beside a bad disk at the end",
+            drawn: .asEnding),
+        PlanKey(
+            "interruptedMove", .flag(\.interruptsMove), "a move meets a second event at the end",
+            drawn: .asEnding),
+        PlanKey(
             "zones", .count(\.zones, 0...100), "zones, of which one is lost at the end",
             drawn: .sometimes([3])),
         PlanKey(

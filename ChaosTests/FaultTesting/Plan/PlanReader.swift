@@ -104,6 +104,8 @@ private struct PlanReader {
         if plan.leavesLastCopies, plan.nodes < 4 || plan.shards != 1 || plan.splits > 0 {
             refuse("lastCopies", "needs four nodes, \"shards\": 1 and no \"splits\"")
         }
+        if plan.hasBadVoter, plan.nodes < 3 { refuse("badVoter", "needs three nodes") }
+        if plan.interruptsMove, plan.nodes < 4 { refuse("interruptedMove", "needs four nodes") }
         if plan.hasCheck { checkSenders() }
         if plan.scenes > 0 { checkScenes() }
         if plan.hasDeletions { checkDeletions() }

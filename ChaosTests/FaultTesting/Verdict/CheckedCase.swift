@@ -37,6 +37,10 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// The keys `rollingUpgrade` and `addsBucket`.
     case rollingUpgrades, bucketsAdded
     case movesEnded, movesTakenBack, repairsBesideMoves
+    /// The key `badVoter`.
+    case votersWithFullDisks, votersWithHangingDisks, ordersBesideBadDisks
+    /// The key `interruptedMove`, and targets that died just after they had become voters.
+    case movesInterrupted, newVotersLost
     /// Commands that were undone while their replies were lost, and lists that `sync` has matched.
     case undoneCommands, convergedLists
     /// Messages that an overloaded shell had refused, and runs in which service then returned.

@@ -132,6 +132,10 @@ public struct Simulation: Sendable {
             perform(LastCopies(self))
         } else if plan.hasDeadNode {
             perform(DeadNode(self))
+        } else if plan.hasBadVoter {
+            perform(BadVoter(self))
+        } else if plan.interruptsMove {
+            perform(InterruptedMove(self))
         } else if plan.goesBack {
             end(with: Rewind(self))
         } else if plan.has(.wipeGroup) {

@@ -12,6 +12,7 @@ import Raft
 /// - *SuccessorsContinue*: a successor's log goes on from its parent's end.
 /// - *ParentsStay*: a voter keeps its replica of a parent as long as the tree assigns it.
 /// - *GoneStaysOut*: a removed node never serves again, and no other node is turned away.
+/// - *NeededVoterStays*: a node is not gone while a group has no majority without its replica.
 /// - *ShardsStay*: a node that serves clients routes by the cluster's groups, not by its file's.
 extension SimulatedCluster {
     /// Call it after each turn, before the checks of Raft.
@@ -67,7 +68,25 @@ extension SimulatedCluster {
             case .leaving: break
             case .gone:
                 count(nodes[id.index].status == .outside ? .lostNodesRemoved : .nodesRemoved)
+                if !isRestored { checkDeparture(of: id) }
             }
+        }
+    }
+
+    /// The cluster refuses the disk of a node that is gone, so nothing can undo this step. The
+    /// voters come from the replicas, because the tree may be behind them.
+    private mutating func checkDeparture(of id: NodeID) {
+        tally.count("NeededVoterStays")
+        for group in growth.assignments.keys {
+            guard let configuration = configurations[group]?.configuration else { continue }
+            let isNeeded = [configuration.voters, configuration.outgoing].contains { voters in
+                let able = voters.count { isInCluster($0.node.index) && nodes[$0.node.index].isUp }
+                return voters.contains { $0.node == id } && 2 * able <= voters.count
+            }
+            guard isNeeded else { continue }
+            violations.append(
+                Violation(
+                    "NeededVoterStays", "\(id) is gone, and \(group) (\(configuration)) needs it"))
         }
     }
 

@@ -10,7 +10,7 @@ extension NemesisKind {
 extension FaultPlan {
     /// Before an ending, the controller must also undo what `changeMembers` has ordered.
     var disturbsPlacement: Bool {
-        NemesisKind.ofPlacement.contains(where: has)
+        NemesisKind.ofPlacement.contains(where: has) || hasBadVoter || interruptsMove
             || hasEnding && (has(.changeMembers) || lateNodes > 0)
     }
 
@@ -18,6 +18,7 @@ extension FaultPlan {
     var hasEnding: Bool {
         goesBack || hasDeadNode || leavesLastCopies || replacesMachines || hasBucket || hasStuckMove
             || hasOneFounder || hasSecondCluster || NemesisKind.endings.contains(where: has)
+            || hasBadVoter || interruptsMove
     }
 
     var hasStuckMove: Bool { has(.cancelMove) && nodes >= StuckMove.nodesMinimum }

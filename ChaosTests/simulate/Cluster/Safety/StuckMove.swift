@@ -45,8 +45,7 @@ struct StuckMove: Caller {
         try rest()
         let group = random.choice(of: cluster.growth.servingGroups)
         let voters = assigned(group)
-        let others = random.shuffled(
-            cluster.members.map(NodeID.init(index:)).filter { !voters.contains($0) })
+        let others = random.shuffled(outsiders(of: group))
         let obstacle = random.choice(of: Obstacle.allCases + [.filesHang, .filesHang])
         // Two lost nodes could be the majority of a group.
         let isAlone = obstacle == .logHangs || obstacle == .targetDies || random.chance(0.3)
@@ -69,10 +68,6 @@ struct StuckMove: Caller {
         try rest()
     }
 
-    private func assigned(_ group: ReplicaGroupID) -> [NodeID] {
-        cluster.growth.assignments[group]?.voters ?? []
-    }
-
     /// How long the controller may wait before it takes the move back.
     private func seconds(for obstacle: Obstacle) -> Int64 {
         switch obstacle {
@@ -80,17 +75,6 @@ struct StuckMove: Caller {
         case .filesHang, .logHangs: 2 * settings.moveStallTimeout.components.seconds
         case .targetDies: Self.sessionSeconds + settings.leaderGrace.components.seconds
         case .diskLow, .cancelled: 0
-        }
-    }
-
-    /// Returns when the node's session has ended, so that its `replicaGrace` begins now.
-    private mutating func lose(_ victim: NodeID) throws(Violation) {
-        stop([victim.index])
-        try wait(seconds: 15) { move in
-            let isKnown = move.cluster.nodes.allSatisfy {
-                $0.process.first?.registeredNodes?.contains(victim) != true
-            }
-            return isKnown ? nil : Violation("ChangesEnd", "\(victim) stays registered")
         }
     }
 
@@ -132,22 +116,10 @@ struct StuckMove: Caller {
         if controller == firstController { cluster.count(.repairsBesideMoves) }
     }
 
-    private var controller: Int? {
-        cluster.nodes.indices.first { cluster.leads($0, GroupNumbers.coordination) }
-    }
-
     private func unended(_ group: ReplicaGroupID, to target: NodeID) -> Violation? {
         guard assigned(group).contains(target), cluster.voters(of: group) != assigned(group) else {
             return nil
         }
         return Violation("ChangesEnd", "\(group) still moves to \(target)")
-    }
-
-    private mutating func heal(_ node: Int) {
-        cluster.nodes[node].capacityBytes = nil
-        // The end of a sync that hangs is scheduled for the far future.
-        let hangs = cluster.nodes[node].lanes.contains { $0.stalledUntil > cluster.now }
-        if hangs { cluster.end(node, by: .kill) }
-        start(node, after: 1)
     }
 }

@@ -77,6 +77,7 @@ struct PlanTests {
             ("nodes: '3'", "not a string"), ("nemeses: ['rain']", "unknown nemesis \"rain\""),
             ("nemeses: ['kilOne']", "did you mean \"killOne\""), ("nemeses: [3]", "a list like"),
             ("smallLimitsProbability: 2", "0 to 1"), ("lateNodes: 3", "less than"),
+            ("badVoter: true, nodes: 2", "three nodes"), ("interruptedMove: true", "four nodes"),
             ("lastCopies: true, nodes: 4", "\"shards\": 1"),
             ("bucket: true, nemeses: []", "needs three nodes and \"splits\""),
             ("bucket: true, splits: 1", "without jumps of clocks"),
