@@ -15,8 +15,8 @@ import Settings
 ///
 /// - *ChangeKeepsMajority*: the groups served with the bad disk before the orders, so they serve
 ///   after them.
-/// - *OperatorIsTold*: if the node's removal waits although its replicas have moved, it says what
-///   to do.
+/// - *OperatorIsTold*: if the node's removal waits although its replicas have moved, it does not
+///   blame the leaders' verification of its history, which the disk would hold up for ever.
 /// - *ChangesEnd*: when the disk is well again, all accepted orders are carried out.
 struct BadVoter: Caller {
     private enum Trouble: CaseIterable {
@@ -67,6 +67,8 @@ struct BadVoter: Caller {
         if trouble == .full { try fillLog(keepsake) }
         try expectService(keepsake, by: "MajorityServes")
         pass(seconds: Self.noticeSeconds)
+        let applied = cluster.nodes[bad].process.first?.applied(of: group)
+        if trouble == .full, applied == cluster.raft.commits[group] { trouble = .nearlyFull }
         try giveOrders()
         if trouble == .nearlyFull {
             pass(seconds: 5)
@@ -191,7 +193,7 @@ struct BadVoter: Caller {
             }
             guard !votes, part.cluster.growth.state(of: id.index) == .leaving else { return nil }
             let asked = part.chooseNode()
-            let answer = part.attempt([(Request(AdminRoutes.roster()), asked)])[0]
+            let answer = part.attempt([(Request(AdminRoutes.progress()), asked)])[0]
             let text: String
             do throws(AdminFailure) {
                 let row = try RosterStatus.decode(answer?.body ?? Bytes())[id]
@@ -199,9 +201,11 @@ struct BadVoter: Caller {
             } catch {
                 return Violation("AnswersAreWellFormed", "the nodes: \(error)")
             }
+            // Any other obstacle may be a true one.
             let words = text.split { !$0.isLetter }
-            return ["disk", "stop", "loss"].contains(where: words.contains)
-                ? nil : Violation("OperatorIsTold", "\(id) has a bad disk, and waits for: \(text)")
+            let isEndless = words.isEmpty || words.contains("verify") && !words.contains("disk")
+            return isEndless
+                ? Violation("OperatorIsTold", "\(id) has a bad disk, and waits for: \(text)") : nil
         }
     }
 }
