@@ -13,12 +13,25 @@ struct SlackMarkup {
         // A person's blocks repeat the text. An app's blocks say more than it.
         let blocks = message.list("blocks")
         if text.isEmpty || blocks.contains(where: { $0.words("type") != "rich_text" }) {
-            let whole = String(parts: blocks.map(block))
-            if whole.has(text) { text = "" }
-            text = String(parts: [text, text.has(whole) ? nil : whole])
+            text = Self.merging(blocks.map(block), into: text)
         }
         let cards = message.list("attachments")
         return cards.isEmpty ? text : String(parts: [text] + cards.map(card))
+    }
+
+    /// The text and its blocks differ in marks and white space, so only their words are compared.
+    private static func merging(_ blocks: [String], into text: String) -> String {
+        let whole = String(parts: blocks)
+        if whole.has(text) { return whole }
+        func words(of text: String) -> Set<Substring> {
+            Set(text.split { !$0.isLetter && !$0.isNumber })
+        }
+        let known = words(of: text)
+        let further = blocks.filter { block in
+            let own = words(of: block)
+            return own.isEmpty ? !text.has(block) : !own.isSubset(of: known)
+        }
+        return String(parts: [text] + further)
     }
 
     func plain(_ text: String) -> String {

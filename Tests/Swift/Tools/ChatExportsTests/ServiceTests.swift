@@ -35,6 +35,15 @@ struct ServiceTests {
             (#""text":"cut \ud83d""#, "cut \u{FFFD}"),
             (#""attachments":[{"title":"T","fields":[{"title":"a","value":"1"}]}]"#, "T\na: 1"),
             (#""text":"Hi","blocks":[{"type":"section","text":{"text":"Hi all"}}]"#, "Hi all"),
+            (
+                #""text":"Run `it` Via X","blocks":[{"type":"rich_text","elements":["Run it"]},"#
+                    + #"{"type":"context","elements":["Via X"]},{"text":"More"}]"#,
+                "Run `it` Via X\nMore"
+            ),
+            (
+                #""text":"Ticket","blocks":[{"text":"No. 7"},{"type":"rich_text","text":"Help"}]"#,
+                "Ticket\nNo. 7\nHelp"
+            ),
             (#""files":[{"id":"F1","name":"a.png"}]"#, "[a.png]"),
         ])
     func slackTexts(members: String, text: String) throws {
