@@ -182,14 +182,13 @@ struct NotificationBatch: Sendable {
             let (member, total) = (notice.member, totals?[index].messages)
             guard total != nil || !member.needsTotal else { return [] }
             let sender = senders.first { $0.user == notice.message?.entry.from }
-            let name = sender?.shownName ?? ""
             return notice.devices.map { device in
                 var receiver = HookEvent.Receiver(user: member.user, device: device)
                 receiver.isSilent = member.isSilent
                 receiver.isRequest = notice.message?.isRequest == true
                 receiver.madeAt = member.needsTime ? beganAt : nil
                 return notice.message.map {
-                    target.event($0, in: member.chat, from: name, for: receiver, total: total)
+                    target.event($0, in: member.chat, from: sender, for: receiver, total: total)
                 } ?? target.event(read: member.after, in: member.chat, for: receiver, total: total)
             }
         }

@@ -42,10 +42,10 @@ struct NotificationTarget: Sendable {
     }
 
     func event(
-        _ message: NoticeMessage, in chat: ChatID, from name: String,
+        _ message: NoticeMessage, in chat: ChatID, from sender: Profile?,
         for receiver: HookEvent.Receiver, total: UInt64?
     ) -> HookEvent {
-        let entry = message.entry
+        let (entry, name) = (message.entry, sender?.shownName ?? "")
         guard entry.kind != .join else {
             let group = PushNotice.Invitation.Group(
                 chat, joinedAt: entry.seq, title: message.chatTitle, isRequest: receiver.isRequest)
@@ -60,6 +60,7 @@ struct NotificationTarget: Sendable {
             chat: chat, seq: entry.seq, time: entry.time, sender: entry.from)
         (shown.senderName, shown.chatTitle) = (name, message.chatTitle)
         (shown.isRequest, shown.isUntitledGroup) = (receiver.isRequest, message.isUntitledGroup)
+        shown.isFromBot = sender?.app.isBot == true
         shown.attachmentsCount = entry.body?.attachments.count ?? 0
         if push.showsTexts, let text = entry.body?.text {
             let start = text.slice(0..<min(text.count, Self.textBytesMaximum))

@@ -91,7 +91,8 @@ extension PushNotice.Message {
     }
 
     fileprivate var alert: JSONValue {
-        let (name, text) = (shortName, MarkdownMarks.removed(from: shortText))
+        let name: String = shortName
+        let text: String = isFromBot ? MarkdownMarks.removed(from: shortText) : shortText
         let title: String = isUntitledGroup ? "Group" : shortTitle
         let body = text.isEmpty ? summary : text
         guard !name.isEmpty else {

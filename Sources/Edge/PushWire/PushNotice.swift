@@ -10,6 +10,8 @@ public struct PushNotice: Hashable, Sendable {
         public var time: WallTime
         public var sender: UserID
         public var senderName = ""
+        /// Clients read only the texts of bots as Markdown.
+        public var isFromBot: Bool = false
         /// Empty for a direct chat.
         public var chatTitle = ""
         /// Tells a group whose title is empty from a direct chat.

@@ -246,9 +246,11 @@ struct RequestTests {
         ("See [**the** map](https://example.org/a_(b)).", "See the map."),
         ("**[`a`](http://example.org)**, 已**发货**", "`a`, 已发货"),
     ])
-    func onlyTheFinishedBodyLosesTheMarksOfMarkdown(text: String, body: String) throws {
-        let notice = Samples.message(text)
+    func onlyTheFinishedBodyOfABotLosesItsMarkdown(text: String, body: String) throws {
+        let notice = Samples.message(text, isFromBot: true)
         #expect(try JSONValue.parse(apns(notice).body)["aps"]?["alert"]?["body"]?.string == body)
+        let personal = try JSONValue.parse(apns(Samples.message(text)).body)
+        #expect(personal["aps"]?["alert"]?["body"]?.string == text)
         let source = try #require(notice.webPushPayload)
         #expect(try JSONValue.parse(source)["text"]?.string == text)
     }
@@ -258,7 +260,7 @@ struct RequestTests {
         "calls[0](x)", "[cut](https://exa…", "well\n:-|", "a\n```b```", "```", "**",
     ])
     func whatIsNoMarkStaysInTheBody(text: String) throws {
-        let payload = try JSONValue.parse(apns(Samples.message(text)).body)
+        let payload = try JSONValue.parse(apns(Samples.message(text, isFromBot: true)).body)
         #expect(payload["aps"]?["alert"]?["body"]?.string == text)
     }
 

@@ -31,12 +31,13 @@ enum Samples {
 
     static func message(
         _ text: String? = "Hello", name: String = "Anna", title: String = "", files: Int = 0,
-        chat: UInt64 = 17
+        chat: UInt64 = 17, isFromBot: Bool = false
     ) -> PushNotice {
         var message = PushNotice.Message(
             chat: ChatID(chat), seq: SequenceNumber(3041), time: WallTime(milliseconds: 5),
             sender: UserID(1))
         message.senderName = name
+        message.isFromBot = isFromBot
         message.chatTitle = title
         message.text = text
         message.attachmentsCount = files
