@@ -292,6 +292,32 @@ class Buckets(unittest.TestCase):
         self.bucket.fault = lambda _, key: key and refusal(403, "AccessDenied")
         self.assertIn("s3:ListBucket", self.control("restore", ADDRESS, "--check", status=1))
 
+    def test_a_backup_warns_of_a_rule_unless_that_spares_current_objects(self):
+        announcement = 'expiry-date="Sat, 01 May 2100 00:00:00 GMT", rule-id="old"'
+        self.bucket.fields = {"x-amz-expiration": announcement, "x-amz-version-id": "v1"}
+        rule = "<Rule><ID>old</ID><{0}Expiration><{1}Days>7</{1}Days></{0}Expiration></Rule>"
+        for rules, warning in [
+            ((200, rule.format("", "").encode()), announcement),
+            (refusal(403, "AccessDenied"), "s3:GetLifecycleConfiguration"),
+            ((200, rule.format("NoncurrentVersion", "Noncurrent").encode()), None),
+        ]:
+            self.bucket.rules = rules
+            self.control("backup", ADDRESS)
+            self.assertIn(warning or "", self.warnings)
+            self.assertEqual("remove that rule" in self.warnings, bool(warning))
+
+    def test_a_backup_reads_its_oldest_files_although_the_listing_shows_no_archive(self):
+        self.control("backup", ADDRESS)
+        old, archived = set(self.bucket.objects), refusal(403, "InvalidObjectState")
+        self.bucket.fault = lambda _, key: archived if key in old and "/history-" in key else None
+        self.assertIn("archived", self.control("backup", ADDRESS, status=1))
+
+    def test_a_backup_outlasts_the_failure_of_a_proxy(self):
+        failures = [(522, b"")]
+        self.bucket.fault = lambda *_: failures.pop() if failures else None
+        self.control("backup", ADDRESS)
+        self.assertEqual(failures, [])
+
     def test_an_archived_file_fails_the_backup_and_is_not_missing(self):
         self.bucket.name, address = "my_backups", "s3://my_backups/chat"
         self.control("backup", address)

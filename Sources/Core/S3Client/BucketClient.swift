@@ -53,6 +53,9 @@ public final class BucketClient {
     private var waiting: [(pending: Pending, due: Instant)] = []
     private var running: [(pending: Pending, timeLeft: Duration)] = []
     private var finished: [Finished] = []
+    private var rules: [String: ExpiryRules] = [:]
+    /// For each bucket whose rules are being read, the answers that wait for them.
+    private var ruleLookups: [String: (id: HTTPTransfer.ID, answers: [Finished])] = [:]
     private var roleKey: RoleKey?
     /// Nil unless the key of a role is being fetched.
     private var renewal: (identity: WebIdentity, deadline: Instant)?
@@ -82,11 +85,14 @@ public final class BucketClient {
     ///
     /// - Parameter bucket: nil for that of the environment.
     public func start(_ request: BucketRequest, in bucket: String? = nil) -> HTTPTransfer.ID {
+        enqueue(request, in: environment.presentName(of: bucket ?? environment.bucket))
+    }
+
+    private func enqueue(_ request: BucketRequest, in bucket: String) -> HTTPTransfer.ID {
         startedCount += 1
         let (id, now) = (HTTPTransfer.ID(rawValue: startedCount), SystemClock.instant())
         let pending = Pending(
-            id: id, request: request,
-            bucket: environment.presentName(of: bucket ?? environment.bucket), start: now,
+            id: id, request: request, bucket: bucket, start: now,
             deadline: policy.totalMaximum.map { now + $0 }, server: environment.server.url)
         waiting.append((pending, now))
         return id
@@ -107,8 +113,38 @@ public final class BucketClient {
         }
         // Transfers share the link, so each is charged its share of the time.
         endSlowTransfers(charging: (SystemClock.instant() - now) / sharersCount)
+        endRuleLookups()
         defer { finished = [] }
         return finished
+    }
+
+    // MARK: Lifecycle rules
+
+    /// An answer that announces a doubtful expiry waits until the bucket's rules are known.
+    private func finish(_ answer: Finished, from bucket: String) {
+        var answer = answer
+        if answer.lifecycle.doubtfulRule != nil, ruleLookups[bucket]?.id != answer.id {
+            guard let known = rules[bucket], SystemClock.instant() < known.endsAt else {
+                let id = ruleLookups[bucket]?.id ?? enqueue(.rules, in: bucket)
+                return ruleLookups[bucket, default: (id, [])].answers.append(answer)
+            }
+            answer.lifecycle = known.correcting(answer.lifecycle)
+        }
+        finished.append(answer)
+    }
+
+    private func endRuleLookups() {
+        for (bucket, lookup) in ruleLookups {
+            guard let index = finished.firstIndex(where: { $0.id == lookup.id }) else { continue }
+            let body: [UInt8]? =
+                switch finished.remove(at: index).result {
+                case .success(let body): body
+                case .failure: nil
+                }
+            rules[bucket] = ExpiryRules(body, at: SystemClock.instant())
+            ruleLookups[bucket] = nil
+            for answer in lookup.answers { finish(answer, from: bucket) }
+        }
     }
 
     // MARK: Attempts
@@ -185,7 +221,8 @@ public final class BucketClient {
         case .success(let answer) where (200..<300).contains(answer.status):
             successesCount += 1
             let lifecycle = LifecycleFields(answer.fields)
-            finished.append(Finished(id: id, result: .success(answer.body), lifecycle: lifecycle))
+            let ended = Finished(id: id, result: .success(answer.body), lifecycle: lifecycle)
+            finish(ended, from: pending.bucket)
         case .success(let answer): serverDidRefuse(pending, BucketRefusal(answer))
         case .failure(let failure): repeatOrFail(pending, after: FailedAttempt(failure))
         }

@@ -33,8 +33,10 @@ struct BucketRefusal: CustomStringConvertible {
             "IDPCommunicationError", "Throttling", "ConditionalRequestConflict",
             "InvalidIdentityToken",
         ]
+        // Proxies such as Cloudflare have statuses of their own, from 520 on.
+        let isServersFault: Bool = status >= 500 && !isUnsupported
         return !isFull
-            && ([408, 429, 500, 502, 503, 504].contains(status) || codes.contains(code ?? ""))
+            && (isServersFault || [408, 429].contains(status) || codes.contains(code ?? ""))
     }
 
     /// Each server has its own code for that.

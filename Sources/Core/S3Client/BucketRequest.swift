@@ -13,6 +13,8 @@ public enum BucketRequest: Sendable {
     /// A server without `If-None-Match` always writes, which the caller must test.
     case create(key: String, ObjectBody)
     case delete(key: String)
+    /// The bucket's lifecycle rules. `ExpiryRules` reads the answer.
+    case rules
 
     /// A page has 1,000 keys.
     private static let pageBytesMaximum = 8 << 20
@@ -23,7 +25,7 @@ public enum BucketRequest: Sendable {
     /// How many bytes must travel, as far as that is known.
     var bytes: Int {
         switch self {
-        case .list, .read, .delete: 0
+        case .list, .read, .delete, .rules: 0
         case .readRange(_, let range): range.count
         case .download(_, let bytes, _): bytes
         case .write(_, let body), .create(_, let body): body.bytes
@@ -37,12 +39,13 @@ public enum BucketRequest: Sendable {
         case .read(let key, _), .readRange(let key, _), .download(let key, _, _): ("read", key)
         case .write(let key, _), .create(let key, _): ("write", key)
         case .delete(let key): ("delete", key)
+        case .rules: ("read", "?lifecycle")
         }
     }
 
     var method: HTTPTransfer.Method {
         switch self {
-        case .list, .read, .readRange, .download: .get
+        case .list, .read, .readRange, .download, .rules: .get
         case .write, .create: .put
         case .delete: .delete
         }
@@ -64,6 +67,9 @@ public enum BucketRequest: Sendable {
                 ("continuation-token", token ?? ""),
             ]
             query.removeAll { $0.value.isEmpty }
+        case .rules:
+            path = environment.bucketPath.isEmpty ? "/" : environment.bucketPath
+            query = [("lifecycle", "")]
         case .readRange(_, let range):
             headers.append(("range", "bytes=\(range.lowerBound)-\(range.upperBound - 1)"))
         case .write(_, let body), .create(_, let body):
@@ -85,7 +91,7 @@ public enum BucketRequest: Sendable {
 
     private func setBodies(of transfer: inout HTTPTransfer) {
         switch self {
-        case .list: transfer.answerBytesMaximum = Self.pageBytesMaximum
+        case .list, .rules: transfer.answerBytesMaximum = Self.pageBytesMaximum
         case .read(_, let bytes): transfer.answerBytesMaximum = bytes
         case .readRange(_, let range):
             transfer.answerBytesMaximum = max(transfer.answerBytesMaximum, range.count)

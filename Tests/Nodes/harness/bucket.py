@@ -31,7 +31,7 @@ class Requests(http.server.BaseHTTPRequestHandler):
         bucket, _, key = url.path[1:].partition("/")
         if self.server.is_named_in_host:
             bucket, key = "backups", url.path[1:]
-        query = dict(urllib.parse.parse_qsl(url.query))
+        query = dict(urllib.parse.parse_qsl(url.query, keep_blank_values=True))
         checksum = base64.b64encode(hashlib.md5(body).digest()).decode()
         if self.command == "POST":
             status, content = self.server.assume_role(dict(urllib.parse.parse_qsl(body.decode())))
@@ -109,6 +109,7 @@ class MockBucket(http.server.ThreadingHTTPServer):
         self.has_conditions = True
         # Further header fields of each answer.
         self.fields: dict[str, str] = {}
+        self.rules: Answer = refusal(404, "NoSuchLifecycleConfiguration")
         self.archived: set[str] = set()
         self.region = "us-east-1"
         # Then the bucket is called "localhost", which needs no name server.
@@ -143,6 +144,8 @@ class MockBucket(http.server.ThreadingHTTPServer):
         if method == "DELETE":
             self.objects.pop(key, None)
             return 204, b""
+        if "lifecycle" in query:
+            return self.rules
         if not key:
             return 200, self.listing(query).encode()
         if key in self.archived:

@@ -148,6 +148,18 @@ public struct SeriesWriter<Store: ObjectStore> {
         return isNeeded
     }
 
+    /// The oldest run and the oldest part that the backup takes from earlier ones. A lifecycle rule
+    /// reaches these first, and a listing does not always show that.
+    public func oldestReusedKeys(of manifest: BackupManifest) -> [String] {
+        let written = { (file: BackupFile) in listing.objects[file.name.text]?.modified }
+        let run = manifest.statesAndRuns.compactMap { file in written(file).map { ($0, file) } }
+            .min { $0.0 < $1.0 }?.1
+        let part = manifest.parts.filter(listing.parts.contains).min { $0.seal < $1.seal }
+        return [run, part.map(BackupFile.init)].compactMap {
+            $0.map { series.key(of: $0.name.text) }
+        }
+    }
+
     /// Makes the backup count, and returns its name.
     ///
     /// A backup that began later does not know this one, and may prune its files. So the check is

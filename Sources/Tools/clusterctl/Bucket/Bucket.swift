@@ -23,6 +23,8 @@ final class Bucket: ObjectStore {
     let address: BucketAddress
     /// Renewed while requests run, because one upload can take longer than the nodes wait.
     var lease: BackupLease?
+    /// The first deletion by a lifecycle rule that an answer has announced.
+    private(set) var expiry: String?
 
     private let client: BucketClient
     private let prefix: String
@@ -96,6 +98,11 @@ final class Bucket: ObjectStore {
     func matches(_ key: String, fileAt path: String, in range: Range<Int>) throws -> Bool {
         let stored = try perform(.readRange(key: prefix + key, range))
         return try stored == OpenFile(path, .read).read(range).array
+    }
+
+    /// Reads a byte of each object. That fails for an archived one, and shows an expiry.
+    func probe(_ keys: [String]) throws(ControlFailure) {
+        try run(keys.map { .readRange(key: prefix + $0, 0..<1) }) { _, _ in }
     }
 
     /// Returns the indexes of the objects that do not exist.
@@ -188,6 +195,7 @@ final class Bucket: ObjectStore {
             case .success(let body): answers.append((finished.id, body))
             case .failure(let failure): throw .bad("\(failure)")
             }
+            expiry = expiry ?? finished.lifecycle.expiry
             guard let path = uploads.removeValue(forKey: finished.id)?.path else { continue }
             let name = String(path.split(separator: "/").last ?? "")
             _ = try address.access { try Folder(path).parent.remove(name) }

@@ -75,6 +75,7 @@ final class BucketTarget: BackupTarget {
     func complete(_ manifest: BackupManifest) throws(ControlFailure) {
         for group in manifest.groups { try store(group.state) }
         try bucket.finishUploads()
+        try bucket.probe(writer.oldestReusedKeys(of: manifest))
         // From here on each step asks the nodes itself, and knows what to do if it is superseded.
         guard let lease = bucket.lease else { unreachable("a backup without a capture") }
         lease.endsWhenSuperseded = false
@@ -94,11 +95,16 @@ final class BucketTarget: BackupTarget {
         }
     }
 
-    var warning: String? {
-        writer.reasonForNewSeries.map {
+    var warnings: [String] {
+        let expiry = bucket.expiry.map {
+            "a rule of the bucket deletes its objects (\(Table.printable($0))). The newest backup"
+                + " needs the oldest files, so remove that rule"
+        }
+        let newSeries = writer.reasonForNewSeries.map {
             "this backup begins a new series, because \($0). The other series keep their backups,"
                 + " and so the texts that users erase, until you delete them"
         }
+        return [expiry, newSeries].compactMap(\.self)
     }
 
     /// Adds what only a bucket has to say.

@@ -77,7 +77,7 @@ struct BackupCommand: Command {
             address, cluster: cluster, id: endpoints.clusterID, keeping: keptCount,
             buckets.with(endpoints.configuration))
         var summary = try backUp(endpoints, to: bucket, &console)
-        if let warning = bucket.warning { console.writeError(warning) }
+        for warning in bucket.warnings { console.writeError(warning) }
         if let failure = bucket.pruningFailure { throw failure }
         bucket.describe(in: &summary)
         summary.write(options, &console)
