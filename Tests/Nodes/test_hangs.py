@@ -105,6 +105,19 @@ class HangingDisk(unittest.TestCase):
         self.assertIn("n1 the node's thread has hung for 5 s", self.cluster.log())
 
 
+class SlowStart(unittest.TestCase):
+    def test_a_reload_does_not_end_a_node_that_still_reads_its_configuration(self) -> None:
+        pipe = self.enterContext(tempfile.TemporaryDirectory()) + "/cluster.json5"
+        os.mkfifo(pipe)
+        command = [nodes.PROGRAMS / "chatnode", "--node", "1", "--config", pipe]
+        node = self.enterContext(subprocess.Popen(command, stderr=subprocess.DEVNULL))
+        self.addCleanup(node.kill)
+        # The pipe opens when the node has begun to read it.
+        with open(pipe, "wb"):
+            node.send_signal(signal.SIGHUP)
+        self.assertEqual(node.wait(60), 78)
+
+
 class BlockedLog(unittest.TestCase):
     def setUp(self) -> None:
         self.cluster = self.enterContext(nodes.Cluster())

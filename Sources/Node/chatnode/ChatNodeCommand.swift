@@ -54,6 +54,7 @@ enum ChatNodeCommand {
         """
 
     static func run(_ arguments: [String]) {
+        ProcessSignals.deferReloads()
         switch ChatNodeArguments.parse(Array(arguments.dropFirst())) {
         case .help:
             print(help, terminator: "")

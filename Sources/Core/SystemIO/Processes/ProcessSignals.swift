@@ -15,6 +15,16 @@ public struct ProcessSignals: ~Copyable, Pollable {
 
     public let descriptor: Int32
 
+    /// Keeps a SIGHUP waiting until `init`. It would otherwise end a process that is still starting,
+    /// and systemd takes that for a clean end.
+    public static func deferReloads() {
+        var set = sigset_t()
+        sigemptyset(&set)
+        sigaddset(&set, SIGHUP)
+        // It fails only for an invalid first argument.
+        pthread_sigmask(SIG_BLOCK, &set, nil)
+    }
+
     public init() throws(SystemCallFailure) {
         signal(SIGPIPE, SIG_IGN)
         var set = sigset_t()

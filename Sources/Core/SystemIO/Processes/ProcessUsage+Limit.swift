@@ -71,7 +71,10 @@ extension ProcessUsage {
         -> [Substring]
     {
         var limits: [Substring] = []
-        for group in groups { limits += try lines(of: "memory.max", in: group) }
+        // Above `memory.high` the kernel throttles a process until it almost stands still.
+        for file in ["memory.max", "memory.high"] {
+            for group in groups { limits += try lines(of: file, in: group) }
+        }
         return limits
     }
 

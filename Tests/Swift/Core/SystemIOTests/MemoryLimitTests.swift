@@ -24,6 +24,9 @@ struct MemoryLimitTests {
             "version 2 takes the lowest of nested limits", "0::/a/b/c",
             ["a/memory.max": "4096", "a/b/memory.max": "8192", "a/b/c/memory.max": "max"],
             limit: 4096),
+        Layout(
+            "version 2 throttles below its limit", "0::/",
+            ["memory.max": "8192", "memory.high": "4096"], limit: 4096),
         Layout("version 2 in a container", "0::/", ["memory.max": "4096"], limit: 4096),
         Layout("version 2 without a limit", "0::/a", ["a/memory.max": "max"], limit: nil),
         Layout(
