@@ -136,6 +136,16 @@ class Monitoring(unittest.TestCase):
         }
         self.assert_fires('alertname="RookeryNodeTooSlow",severity="critical"', series, job="slow")
 
+    @unittest.skipUnless(shutil.which("promtool"), "needs promtool of the package prometheus")
+    def test_a_critical_alert_fires_when_a_warning_has_become_critical(self):
+        self.assertIn("critical_problems", self.cluster.metrics())
+        series = {
+            'rookery_critical_problems{job="lost",code="bucket_failing"}': "0x18 1 1",
+            'rookery_critical_problems{job="warned",code="bucket_failing"}': "0x20",
+            'rookery_critical_problems{job="has_own_rule",code="disk_full"}': "0x18 1 1",
+        }
+        self.assert_fires('alertname="RookeryProblemCritical",severity="critical"', series, "lost")
+
     def assert_fires(self, labels, series, job):
         """After 20 minutes of `series`, one alert with these labels fires, and only for `job`."""
         rules = self.cluster.run("clusterctl", "metrics", "--alerts").stdout

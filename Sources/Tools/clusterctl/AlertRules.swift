@@ -1,8 +1,8 @@
 import AdminWire
 import Base
 
-/// Rules for Prometheus: one for each problem code, one for a cluster that cannot report, and a
-/// critical one beside the warnings of slow disks and links.
+/// Rules for Prometheus: one for each problem code, one for a cluster that cannot report, and
+/// critical ones for the problems that are usually warnings.
 enum AlertRules {
     /// Each cluster is a job. A job counts as Rookery's if it has delivered Rookery's metrics in
     /// the last 30 days, so the jobs of other programs raise no alert here.
@@ -19,13 +19,23 @@ enum AlertRules {
             "node_too_slow", "max by (job) (\(Metric.nodesTooSlow.name)) > 0", .critical,
             summary: "A node's disk or link is too slow for an election.",
             description: "Stop no other node. `clusterctl problems` names the slow one.")
+        // The other rules cover these codes, and nobody wants to be woken twice.
+        let covered =
+            ProblemCode.allCases.filter { $0.severity == .critical } + [.diskSlow, .linkSlow]
+        let selector: String = "code!~\"\(covered.map(\.rawValue).joined(separator: "|"))\""
+        let critical = rule(
+            "problem_critical",
+            "max by (job, code) (\(Metric.criticalProblems.name){\(selector)}) > 0", .critical,
+            summary: "A problem that is usually a warning has become critical.",
+            description: "`clusterctl problems` says what to do.")
         let problems = ProblemCode.allCases.filter { $0.severity != .notice }.map { code in
             rule(
                 code.rawValue,
                 "max by (job, code) (\(Metric.problems.name){code=\"\(code.rawValue)\"}) > 0",
                 code.severity, summary: code.when, description: "\(code.means) \(code.todo)")
         }
-        return "groups:\n  - name: rookery\n    rules:\n" + absent + problems.joined() + tooSlow
+        let rules: [String] = [absent] + problems + [tooSlow, critical]
+        return "groups:\n  - name: rookery\n    rules:\n" + rules.joined()
     }
 
     /// It waits a minute, so that a restart raises no alert.

@@ -1,6 +1,7 @@
 /// The table of metrics. `/metrics`, `clusterctl metrics` and the dashboard are made from it.
 public enum Metric: String, CaseIterable, Sendable {
     case problems = "rookery_problems"
+    case criticalProblems = "rookery_critical_problems"
     case nodesTooSlow = "rookery_nodes_too_slow"
     case messages = "rookery_messages_total"
     case sendSeconds = "rookery_send_seconds"
@@ -75,6 +76,7 @@ public enum Metric: String, CaseIterable, Sendable {
     private var row: (kind: Kind, labels: [String], help: String) {
         switch self {
         case .problems: (.gauge, ["code"], "Problems of the whole cluster, as this node sees them.")
+        case .criticalProblems: (.gauge, ["code"], "Those of the problems that are critical.")
         case .nodesTooSlow: (.gauge, [], "Nodes whose disk or link is too slow for an election.")
         case .messages:
             (.counter, ["result"], "Messages that groups answered: accepted, duplicate, refused.")

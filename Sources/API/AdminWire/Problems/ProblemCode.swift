@@ -123,7 +123,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A group's snapshot is over twice the size at which `controller.splitStateBytes` splits it."
         case .nodeDraining: "An operator has drained a node, or removes it."
         case .diskFullSoon:
-            "A disk is nearly full, or will be in 24 hours at the rate of the last hour. It is critical below two segments of the log."
+            "A disk is nearly full, or will be in 24 hours at the rate of the last hour. It is critical below two segments of the log, and while uploads are refused."
         case .diskSlow:
             "Syncs of the log have taken over 20 ms on average for a minute, or over 200 ms for 10 s. It is critical above 2 s. It also appears if reads of old messages or attachments have taken over 200 ms for 10 s."
         case .linkSlow:
@@ -248,7 +248,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Stop the node that differs from the majority, move its data directory away and"
                 + " start it. Keep that directory until a backup into a new folder succeeds. Check"
                 + " the node's memory and disk."
-        case .diskFull: "Free or add space or inodes. The node notices it within a second."
+        case .diskFull: "Free or add space or inodes. The node notices it within about ten seconds."
         case .diskStalled:
             "Check the disk and the kernel's log. The node goes on when its disk answers again."
         case .historyKept:

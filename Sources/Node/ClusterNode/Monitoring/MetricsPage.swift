@@ -34,7 +34,10 @@ struct MetricsPage {
             readings.hooks.entriesWaiting(for: destination, in: replicas)
         }
         switch metric {
-        case .problems: return problems
+        case .problems: return counts(of: overview.problems)
+        case .criticalProblems:
+            let critical: String = ProblemCode.Severity.critical.rawValue
+            return counts(of: overview.problems.filter { $0.severity == critical })
         case .nodesTooSlow:
             return .count(Set(overview.problems.filter(\.isTooSlowToElect).map(\.node)).count)
         case .messages: return messages
@@ -104,9 +107,9 @@ struct MetricsPage {
         .counts(readings.bucket.groups.map { ($0.group.digits, value($0)) })
     }
 
-    private var problems: MetricsText.Reading {
+    private func counts(of problems: [Problem]) -> MetricsText.Reading {
         let codes = ProblemCode.allCases.map(\.rawValue)
-        return .counts(codes.map { code in (code, overview.problems.count { $0.code == code }) })
+        return .counts(codes.map { code in (code, problems.count { $0.code == code }) })
     }
 
     private var messages: MetricsText.Reading {

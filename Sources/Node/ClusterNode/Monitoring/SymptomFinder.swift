@@ -140,9 +140,12 @@ struct SymptomFinder {
         switch readings.spaceLevel {
         case .full: seen.append(own(.diskFull, shortage(log)))
         case .low:
-            var symptom = own(.diskFullSoon, shortage(log))
+            let effect: String = readings.refusesUploads ? "uploads are refused: " : ""
+            var symptom = own(.diskFullSoon, effect + shortage(log))
             // A disk that others have filled counts as full only when the log needs its next file.
-            symptom.isCritical = readings.space?.usableBytes ?? .max < 2 * log.segmentBytes
+            symptom.isCritical =
+                readings.refusesUploads
+                || readings.space?.usableBytes ?? .max < 2 * log.segmentBytes
             seen.append(symptom)
         case .ample:
             if let left = secondsUntilDiskIsFull, left < Threshold.diskSeconds {

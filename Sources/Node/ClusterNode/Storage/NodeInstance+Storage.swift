@@ -180,7 +180,7 @@ extension NodeInstance {
 
     /// Deleting files or moving them into a bucket takes commands, a seal and a snapshot, so full
     /// disks could never free themselves. Uploads therefore stop when no majority has ample space.
-    private func refusesUploads(in group: ReplicaGroupID) -> Bool {
+    func refusesUploads(in group: ReplicaGroupID) -> Bool {
         let keepsSpace =
             !plan.settings.gateway.attachments.mayFillDisks
             || replicas.withMachine(of: group, { $0.bucketLedger?.isLeaving == false }) == true

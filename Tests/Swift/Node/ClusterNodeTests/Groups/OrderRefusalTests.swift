@@ -58,6 +58,21 @@ struct OrderRefusalTests {
         return Diagnosis.problems(in: overview.survey).filter { $0.code == code }
     }
 
+    @Test("low disks are critical once they stop uploads", arguments: [1, 2])
+    func refusedUploads(lowCount: Int) throws {
+        var cluster = try cluster(3)
+        for node in 0..<lowCount {
+            cluster.tell(node, .diskMeasured(DiskSpace(freeBytes: 1 << 29, totalBytes: 1 << 40)))
+        }
+        cluster.pass(.seconds(5))
+        let found = try problems("disk_full_soon", &cluster)
+        #expect(found.count == lowCount)
+        for problem in found {
+            #expect((problem.severity == "critical") == (lowCount == 2))
+            #expect(problem.what.contains("uploads are refused") == (lowCount == 2))
+        }
+    }
+
     @Test("a cluster of format 2 takes no orders")
     func oldFormat() throws {
         var cluster = try cluster(1) { $1.formats = .first ... .rules }
