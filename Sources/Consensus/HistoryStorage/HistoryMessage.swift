@@ -29,6 +29,19 @@ public struct HistoryMessage: Hashable, Sendable {
         case offerReply(OfferReply)
         /// At this seal the part is cold or removed. Unlike `gone`, a later seal can return it.
         case unneeded(atSeal: UInt64)
+
+        // Since format 7:
+
+        /// Like `wantRun`, but a damaged run will do if no intact one covers the seal.
+        case wantAnyRun(seal: UInt64)
+        /// Like `wantPiece`, but also of a damaged run. The replica that asks checks each block.
+        case wantAnyPiece(RunName, offset: Int, count: Int)
+
+        var acceptsDamage: Bool {
+            if case .wantAnyRun = self { return true }
+            if case .wantAnyPiece = self { return true }
+            return false
+        }
     }
 
     public static let pieceBytesMaximum = 1 << 20
@@ -48,15 +61,16 @@ extension HistoryMessage: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(job.rawValue)
         switch content {
-        case .wantRun(let seal):
-            writer.write(UInt8(0))
+        case .wantRun(let seal), .wantAnyRun(let seal):
+            writer.write(UInt8(content.acceptsDamage ? 15 : 0))
             writer.write(seal)
         case .run(let run):
             writer.write(UInt8(1))
             writer.write(run.name)
             writer.writeVarint(count: run.bytes)
-        case .wantPiece(let name, let offset, let count):
-            writer.write(UInt8(2))
+        case .wantPiece(let name, let offset, let count),
+            .wantAnyPiece(let name, let offset, let count):
+            writer.write(UInt8(content.acceptsDamage ? 16 : 2))
             writer.write(name)
             writer.writeVarint(count: offset)
             writer.writeVarint(count: count)
@@ -113,9 +127,19 @@ extension HistoryMessage: ByteCodable {
             case 12: .offer(try reader.readOfferedFiles())
             case 13: .offerReply(try reader.read())
             case 14: .unneeded(atSeal: try reader.read())
+            case 15: .wantAnyRun(seal: try reader.read())
+            case 16:
+                .wantAnyPiece(
+                    try reader.read(), offset: try reader.readSize(),
+                    count: try reader.readSize(upTo: Self.pieceBytesMaximum))
             case let tag: throw reader.unknown("message about runs", tag: tag)
             }
     }
+}
+
+extension ClusterFormat {
+    /// Replicas understand `wantAnyRun` and `wantAnyPiece`.
+    public static let damagedRunsLent: ClusterFormat = .seventh
 }
 
 extension ByteReader {

@@ -1,27 +1,52 @@
 import Base
 
 /// Reads runs of this node side by side, and finds their chunks by ascending chat and position.
+/// It leaves out the pages and blocks that are damaged, and reads no page before the first place.
 struct DonorChunks: Sendable {
     typealias Place = (chat: ChatID, seq: SequenceNumber)
 
     private struct Donor: Sendable {
-        /// Nil at the end.
-        var scanner: RunScanner?
+        let file: RunFile
+        /// Nil before the first read.
+        var pages: ArraySlice<PagePlace>?
         var chunks: ArraySlice<EntryChunk> = []
 
-        /// Drops the chunks before `place`. Returns false if the next page may have more of them.
-        mutating func drop(before place: Place) -> Bool {
+        /// Drops the chunks before `place`, and reads pages until one has a later chunk.
+        mutating func advance(to place: Place, in files: some RunFiles) {
             chunks = chunks.drop { ($0.chat, $0.first) < place }
-            return !chunks.isEmpty || scanner == nil
+            while chunks.isEmpty, let page = nextPage(from: place, in: files) {
+                chunks = intactChunks(of: page, in: files).drop { ($0.chat, $0.first) < place }
+            }
         }
 
-        mutating func readPage(in files: some RunFiles) {
-            do throws(RunDamage) {
-                chunks = try scanner?.nextChunks(from: files)[...] ?? []
-                if scanner?.isAtEnd == true { scanner = nil }
-            } catch {
-                // What a damaged or removed run cannot give is fetched.
-                scanner = nil
+        private mutating func nextPage(from place: Place, in files: some RunFiles) -> PagePlace? {
+            if pages == nil {
+                let table = unlessDamaged { () throws(RunDamage) in try file.table(from: files) }
+                pages = (table ?? [])[...]
+            }
+            pages = pages?.drop { ($0.chat, $0.end) <= place }
+            return pages?.popFirst()
+        }
+
+        private func intactChunks(of page: PagePlace, in files: some RunFiles) -> [EntryChunk] {
+            let blocks = unlessDamaged { () throws(RunDamage) in
+                try file.blocks(of: page, in: try file.read(page.range, from: files))
+            }
+            // After an error of the disk, each block is read alone.
+            let all = unlessDamaged { () throws(RunDamage) in
+                try file.read(page.blocks, from: files)
+            }
+            return (blocks ?? []).flatMap { block -> [EntryChunk] in
+                let start = block.range.lowerBound - page.blocks.lowerBound
+                let chunks = unlessDamaged { () throws(RunDamage) -> [EntryChunk] in
+                    guard let all else {
+                        return try file.chunks(
+                            of: block, in: try file.read(block.range, from: files))
+                    }
+                    return try file.chunks(
+                        of: block, in: all.slice(start..<start + block.range.count))
+                }
+                return chunks ?? []
             }
         }
     }
@@ -29,17 +54,7 @@ struct DonorChunks: Sendable {
     private var donors: [Donor]
 
     init(_ runs: [Run], cluster: UInt64) {
-        donors = runs.map { Donor(scanner: RunScanner(RunFile($0, cluster: cluster))) }
-    }
-
-    /// Reads at most one page of each run. Returns whether all have reached `place`.
-    mutating func skipSome(before place: Place, in files: some RunFiles) -> Bool {
-        var isThere = true
-        for index in donors.indices where !donors[index].drop(before: place) {
-            donors[index].readPage(in: files)
-            isThere = false
-        }
-        return isThere
+        donors = runs.map { Donor(file: RunFile($0, cluster: cluster)) }
     }
 
     /// The first bytes of the block, as far as its chunks are here.
@@ -55,13 +70,23 @@ struct DonorChunks: Sendable {
 
     private mutating func chunk(at place: Place, in files: some RunFiles) -> EntryChunk? {
         for index in donors.indices {
-            while !donors[index].drop(before: place) { donors[index].readPage(in: files) }
+            donors[index].advance(to: place, in: files)
             guard let chunk = donors[index].chunks.first, (chunk.chat, chunk.first) == place else {
                 continue
             }
             donors[index].chunks.removeFirst()
             return chunk
         }
+        return nil
+    }
+}
+
+/// Reads from a source that may be damaged or removed. Nil means that another one must be tried.
+func unlessDamaged<Value>(_ read: () throws(RunDamage) -> Value) -> Value? {
+    do throws(RunDamage) {
+        return try read()
+    } catch {
+        // The caller takes the bytes from another run or replica.
         return nil
     }
 }

@@ -1,32 +1,59 @@
 import Base
 import LogStorage
 
-/// Makes another replica's run from the chunks that this node has in other runs, and from as few
-/// of its bytes as possible.
+/// Makes a run from what this node has of it, and from as few bytes of other replicas as possible.
+/// It checks every byte, so it need not trust any source, and each source may be damaged.
 ///
-/// The run's directory lists the entries and the checksum of each block. A block begins with the
-/// chunks that are here, and only the rest of it is fetched. If its checksum is wrong then, the
-/// chunks were of another history or purge, and the whole block is fetched.
+/// - If this node has a damaged copy of the run, the table and each page and block come from that
+///   copy, unless their checksum is wrong.
+/// - Otherwise a block begins with the chunks that other runs of this node have, and only its rest
+///   is fetched. If its checksum is wrong then, the chunks may be of another history or purge, and
+///   the whole block is fetched.
+/// - What was fetched whole and is wrong stays wanted, so that the next replica can supply it.
 ///
-///     footer ──▶ table ──▶ skipping ──▶ directories ◀──▶ segments
+///     own table ──▶ footer ◀──▶ table ──▶ directories ◀──▶ blocks ──▶ end
 struct RunAssembler: Sendable {
-    private enum Stage: Sendable {
-        case footer
-        case table(Range<Int>, footer: Bytes)
-        /// The donors pass what an earlier attempt has written.
-        case skipping(through: PagePlace)
-        case directories([PagePlace])
-        case segments([Segment])
+    /// What a step has made of the fetched bytes.
+    enum Verdict: Sendable {
+        /// The table, or all pages or blocks of the step, are intact.
+        case accepted
+        case undecided
+        /// The replica that sent them has a damaged copy.
+        case damaged
     }
 
-    /// Bytes of the run, of which the first are known.
-    private struct Segment: Sendable {
+    /// The page or block at which an attempt has ended.
+    struct Obstacle: Sendable {
+        let run: Run
+        fileprivate let donors: [Run]
+        fileprivate let segment: Segment
+    }
+
+    private enum Stage: Sendable {
+        case obstacle(Segment)
+        case ownTable
+        case footer
+        case table(Range<Int>)
+        case directories([PagePlace], [Segment])
+        case blocks([Segment])
+        case end
+    }
+
+    /// Bytes of the run under one checksum, of which the first are known.
+    fileprivate struct Segment: Sendable {
         let range: Range<Int>
-        var known: Bytes
-        /// Of a block that begins with this node's chunks.
-        var checksum: UInt32?
+        let checksum: UInt32
+        /// Checked if it has all bytes.
+        private(set) var known = Bytes()
 
         var missing: Range<Int> { range.lowerBound + known.count..<range.upperBound }
+
+        /// Appends the bytes. If that completes the segment wrongly, all of it is missing again.
+        mutating func add(_ bytes: Bytes) {
+            guard !bytes.isEmpty else { return }
+            known = known.isEmpty ? bytes : Bytes(known.array + bytes.array)
+            if missing.isEmpty, CRC32C.checksum(of: known) != checksum { known = Bytes() }
+        }
     }
 
     /// The end of a run, in the place of its file.
@@ -42,33 +69,61 @@ struct RunAssembler: Sendable {
 
     private let file: RunFile
     private let stepBytes: Int
-    private var donors: DonorChunks
-    private var stage = Stage.footer
+    private let donors: [Run]
+    /// Whether this node has a file with the run's name.
+    private let hasCopy: Bool
+    private var chunks: DonorChunks
+    private var stage = Stage.ownTable
     /// The bytes before it are written.
     private var offset: Int
     private var pages: ArraySlice<PagePlace> = []
-    /// The table and the footer.
-    private var tail: Segment?
+    /// One copy may have the right footer, and another one the right table.
+    private var footers: [Bytes] = []
+    /// The table and the footer, once they agree.
+    private var tail = Bytes()
+    private(set) var verdict = Verdict.undecided
 
-    init(_ file: RunFile, from offset: Int, donors: [Run], stepBytes: Int) {
+    /// - Parameter obstacle: it is asked for first, unless the donors have changed. So a block that
+    ///   all replicas have lost does not make each attempt write the blocks before it again.
+    init(_ file: RunFile, from offset: Int, donors: [Run], obstacle: Obstacle?, stepBytes: Int) {
         self.file = file
         self.offset = offset
-        self.donors = DonorChunks(donors, cluster: file.cluster)
+        self.donors = donors
         self.stepBytes = stepBytes
+        hasCopy = donors.contains { $0.name == file.run.name }
+        chunks = DonorChunks(donors.filter { $0.name != file.run.name }, cluster: file.cluster)
+        if let obstacle, obstacle.donors == donors { stage = .obstacle(obstacle.segment) }
     }
 
     /// What the next step needs of the run, ascending.
     var wanted: [Range<Int>] {
         switch stage {
-        case .footer: [max(0, tableEnd)..<file.run.bytes]
-        case .table(let range, _): [range]
-        case .skipping: []
-        case .directories(let pages): pages.map(\.range)
-        case .segments(let segments): segments.map(\.missing)
+        case .ownTable, .obstacle, .directories, .blocks: segments.map(\.missing)
+        case .footer: [footerRange]
+        case .table(let range): [range]
+        // The question tells the source to let the run go. A repair must not depend on the answer.
+        case .end: hasCopy ? [] : [footerRange]
         }
     }
 
-    private var tableEnd: Int { file.run.bytes - RunLayout.footerBytes }
+    /// Nil unless a page or a block is wanted.
+    var obstacle: Obstacle? {
+        segments.first { !$0.missing.isEmpty }.map {
+            Obstacle(run: file.run, donors: donors, segment: $0)
+        }
+    }
+
+    private var segments: [Segment] {
+        switch stage {
+        case .obstacle(let segment): [segment]
+        case .directories(_, let segments), .blocks(let segments): segments
+        case .ownTable, .footer, .table, .end: []
+        }
+    }
+
+    private var footerRange: Range<Int> {
+        max(0, file.run.bytes - RunLayout.footerBytes)..<file.run.bytes
+    }
 
     /// Returns the next bytes of the run, which may be none.
     ///
@@ -76,83 +131,119 @@ struct RunAssembler: Sendable {
     mutating func nextPiece(
         with fetched: Bytes, from files: some RunFiles
     ) throws(RunDamage) -> Bytes {
+        let segments = fill(with: fetched)
+        let isFilled = verdict == .accepted
         switch stage {
+        case .obstacle: stage = isFilled ? .ownTable : .obstacle(segments[0])
+        case .ownTable:
+            footers = [ownBytes(at: footerRange, in: files)]
+            if !takeTable(from: files, files) { (stage, verdict) = (.footer, .undecided) }
         case .footer:
-            let tail = Tail(offset: tableEnd, bytes: fetched)
-            stage = .table(try file.tablePlace(from: tail).range, footer: fetched)
-        case .table(let range, let footer):
-            let bytes = Bytes(fetched.array + footer.array)
-            let table = try file.table(from: Tail(offset: range.lowerBound, bytes: bytes))
-            // The footer is fetched again at the end. That tells the source to let the run go.
-            tail = Segment(range: range.lowerBound..<file.run.bytes, known: fetched)
-            pages = table.drop { $0.range.upperBound <= offset }
-            if let last = table[..<pages.startIndex].last {
-                stage = .skipping(through: last)
-            } else {
-                beginPages()
+            if !footers.contains(fetched) { footers.append(fetched) }
+            if takeTable(from: files, files) { break }
+            let range = footers.compactMap(tableRange).max { $0.count < $1.count }
+            (stage, verdict) = range.map { (.table($0), .undecided) } ?? (.footer, .damaged)
+        case .table(let range):
+            let source = Tail(offset: range.lowerBound, bytes: fetched)
+            if !takeTable(from: source, files) { (stage, verdict) = (.footer, .damaged) }
+        case .directories(let pages, _):
+            stage =
+                isFilled ? .blocks(try plan(pages, segments, files)) : .directories(pages, segments)
+        case .blocks:
+            guard isFilled else {
+                stage = .blocks(segments)
+                break
             }
-        case .skipping(let page):
-            if donors.skipSome(before: (page.chat, page.end), in: files) { beginPages() }
-        case .directories(let pages): stage = .segments(try plan(pages, fetched, files))
-        case .segments(let segments): return complete(segments, with: fetched)
+            beginPages(in: files)
+            return piece(of: segments.map { ($0.range.lowerBound, $0.known) })
+        case .end: return piece(of: [(file.run.bytes - tail.count, tail)])
         }
         return Bytes()
     }
 
-    private var header: Segment {
-        let bytes = RunLayout.header(of: file.run.name, cluster: file.cluster)
-        return Segment(range: 0..<bytes.count, known: bytes)
-    }
-
-    private mutating func beginPages() {
-        guard let start = pages.first?.blocks.lowerBound else {
-            stage = .segments([header] + [tail].compactMap(\.self))
-            return
-        }
-        let next = pages.prefix { $0.blocks.lowerBound - start < stepBytes }
-        pages = pages.dropFirst(next.count)
-        stage = .directories(Array(next))
-    }
-
-    private mutating func plan(
-        _ pages: [PagePlace], _ fetched: Bytes, _ files: some RunFiles
-    ) throws(RunDamage) -> [Segment] {
-        var (segments, rest) = ([header], fetched)
-        for page in pages {
-            let directory = rest.slice(0..<page.range.count)
-            rest = rest.suffix(from: directory.count)
-            for block in try file.blocks(of: page, in: directory) {
-                let known = donors.beginning(of: block, in: files)
-                segments.append(
-                    Segment(
-                        range: block.range, known: known,
-                        checksum: known.isEmpty ? nil : block.checksum))
-            }
-            segments.append(Segment(range: page.range, known: directory))
+    /// Returns the segments of the stage with the fetched bytes, and sets the verdict.
+    private mutating func fill(with fetched: Bytes) -> [Segment] {
+        var (segments, rest) = (segments, fetched)
+        verdict = .accepted
+        for (index, before) in segments.enumerated() where !before.missing.isEmpty {
+            segments[index].add(rest.slice(0..<before.missing.count))
+            rest = rest.suffix(from: before.missing.count)
+            guard !segments[index].missing.isEmpty, verdict != .damaged else { continue }
+            verdict = before.known.isEmpty ? .damaged : .undecided
         }
         return segments
     }
 
-    private mutating func complete(_ segments: [Segment], with fetched: Bytes) -> Bytes {
-        var (segments, rest) = (segments, fetched)
-        for (index, segment) in segments.enumerated() {
-            let added = rest.slice(0..<segment.missing.count)
-            rest = rest.suffix(from: added.count)
-            var bytes = segment.known.isEmpty ? added : segment.known
-            if bytes.count < segment.range.count { bytes = Bytes(bytes.array + added.array) }
-            let isRight = segment.checksum.map { $0 == CRC32C.checksum(of: bytes) } ?? true
-            segments[index] = Segment(range: segment.range, known: isRight ? bytes : Bytes())
+    /// None if this node has no copy, or cannot read them.
+    private func ownBytes(at range: Range<Int>, in files: some RunFiles) -> Bytes {
+        guard hasCopy else { return Bytes() }
+        return unlessDamaged { () throws(RunDamage) in try file.read(range, from: files) }
+            ?? Bytes()
+    }
+
+    private func ownSegment(
+        _ range: Range<Int>, checksum: UInt32, in files: some RunFiles
+    ) -> Segment {
+        var segment = Segment(range: range, checksum: checksum)
+        segment.add(ownBytes(at: range, in: files))
+        return segment
+    }
+
+    private func tableRange(namedBy footer: Bytes) -> Range<Int>? {
+        unlessDamaged { () throws(RunDamage) in
+            try file.tablePlace(from: Tail(offset: footerRange.lowerBound, bytes: footer)).range
         }
-        guard segments.allSatisfy(\.missing.isEmpty) else {
-            stage = .segments(segments)
-            return Bytes()
+    }
+
+    /// Begins with the pages if one of the footers agrees with the table in `source`.
+    private mutating func takeTable(from source: some RunFiles, _ files: some RunFiles) -> Bool {
+        for footer in footers {
+            guard let range = tableRange(namedBy: footer) else { continue }
+            let found = unlessDamaged { () throws(RunDamage) -> (Bytes, [PagePlace]) in
+                let bytes = Bytes(try file.read(range, from: source).array + footer.array)
+                return (bytes, try file.table(from: Tail(offset: range.lowerBound, bytes: bytes)))
+            }
+            guard let (bytes, table) = found else { continue }
+            (tail, pages) = (bytes, table.drop { $0.range.upperBound <= offset })
+            beginPages(in: files)
+            return true
         }
-        var piece = ByteWriter(reserving: segments.reduce(0) { $0 + $1.range.count })
-        for segment in segments where segment.range.upperBound > offset {
-            piece.writeRaw(segment.known.suffix(from: offset - segment.range.lowerBound))
-            offset = segment.range.upperBound
+        return false
+    }
+
+    private mutating func beginPages(in files: some RunFiles) {
+        let start = pages.first?.blocks.lowerBound ?? 0
+        let next = Array(pages.prefix { $0.blocks.lowerBound - start < stepBytes })
+        pages = pages.dropFirst(next.count)
+        let directories = next.map { ownSegment($0.range, checksum: $0.checksum, in: files) }
+        stage = next.isEmpty ? .end : .directories(next, directories)
+    }
+
+    private mutating func plan(
+        _ pages: [PagePlace], _ directories: [Segment], _ files: some RunFiles
+    ) throws(RunDamage) -> [Segment] {
+        var segments: [Segment] = []
+        for (page, directory) in zip(pages, directories) {
+            for block in try file.blocks(of: page, in: directory.known)
+            where block.range.upperBound > offset {
+                var segment = ownSegment(block.range, checksum: block.checksum, in: files)
+                if segment.known.isEmpty { segment.add(chunks.beginning(of: block, in: files)) }
+                segments.append(segment)
+            }
+            segments.append(directory)
         }
-        beginPages()
+        return segments
+    }
+
+    /// Joins what is not written yet of the header and of these consecutive bytes.
+    private mutating func piece(of parts: [(start: Int, bytes: Bytes)]) -> Bytes {
+        let parts =
+            [(start: 0, bytes: RunLayout.header(of: file.run.name, cluster: file.cluster))] + parts
+        var piece = ByteWriter(reserving: parts.reduce(0) { $0 + $1.bytes.count })
+        for (start, bytes) in parts where start + bytes.count > offset {
+            piece.writeRaw(bytes.suffix(from: offset - start))
+            offset = start + bytes.count
+        }
         return piece.take()
     }
 }

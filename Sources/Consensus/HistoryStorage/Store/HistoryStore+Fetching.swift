@@ -8,6 +8,9 @@ import Settings
 ///          ▲          ▲ │                        │
 ///          └──────────│─┘                        │   another replica goes on with the same run
 ///                     └──────────────────────────┘
+///
+/// If no replica supplies an intact copy, all are asked again for their damaged ones. Only then
+/// does a seal count as unsupplied.
 extension HistoryStore {
     struct Fetching: Sendable {
         let group: ReplicaGroupID
@@ -20,7 +23,11 @@ extension HistoryStore {
         var damagedCount = 0
         /// Whether the next or open question is for the name of a run.
         var isNaming = true
+        /// Whether the replicas are asked the second time, for damaged copies too.
+        var acceptsDamage = false
         var download: Download?
+        /// Where the last attempt to assemble each run has ended.
+        var obstacles: [RunAssembler.Obstacle] = []
 
         /// False for a late answer to an earlier question.
         func awaits(_ answer: HistoryMessage.Content) -> Bool {
@@ -39,8 +46,10 @@ extension HistoryStore {
         var isConfirmed = true
         /// Runs of this node with some of its chunks.
         var donors: [RunName] = []
-        /// Nil without donors, and while a worker has it.
+        /// Nil if an intact copy is fetched without donors, and while a worker has it.
         var assembler: RunAssembler?
+        /// The nodes that have sent damaged bytes for what the assembler still wants.
+        var damagedSources: [NodeID?] = []
         var wanted = WantedBytes([], pieceBytes: 1)
     }
 
@@ -113,20 +122,17 @@ extension HistoryStore {
         case .woke: askForPieces(job, fetching, at: now)
         case .worked(.assembled(let assembler, let piece)):
             fetching.download?.assembler = assembler
+            if assembler.verdict == .damaged { return askNextForBadBytes(job, fetching, at: now) }
+            if assembler.verdict == .accepted { fetching.download?.damagedSources = [] }
             if piece.isEmpty { return wantMore(job, fetching, at: now) }
             write(piece, isLast: false, job, fetching)
         case .worked(.checked(let scanner)):
             guard scanner.isAtEnd else { return work(job, .check(scanner), .sealing) }
             write(Bytes(), isLast: true, job, fetching)
         case .worked(.damaged):
-            // The damage may be in the other replica's copy, so the next one is asked. Only the
-            // last check reads what was written.
-            let isWritten = fetching.download.map { $0.output.bytes == $0.run.bytes } == true
-            if let name = fetching.download?.run.name, isFifthFormat {
-                directives.append(
-                    .announce(fetching.group, HistoryMessage(job: job, .suspect(name))))
-            }
-            if isWritten { dropDownload(of: &fetching) } else { setAside(&fetching) }
+            // The damage may be in the other replica's copy, so the next one is asked.
+            announceSuspicion(job, fetching)
+            dropDownload(of: &fetching)
             fetching.damagedCount += 1
             fail(job, fetching, at: now)
         case .outOfSpace:
@@ -146,9 +152,10 @@ extension HistoryStore {
             return end(job, of: fetching.group, at: now)
         }
         jobs[job] = .fetching(fetching)
+        let seal = fetching.seal
         ask(
-            job, .wantRun(seal: fetching.seal), of: fetching.group, attempt: fetching.attempt,
-            at: now)
+            job, fetching.acceptsDamage ? .wantAnyRun(seal: seal) : .wantRun(seal: seal),
+            of: fetching.group, attempt: fetching.attempt, at: now)
     }
 
     /// A replica has named the run that covers the seal.
@@ -175,11 +182,13 @@ extension HistoryStore {
                 fetching.failures = 0
                 return retry(job, fetching, at: now)
             }
-            fetching.download = beginDownload(of: run, for: fetching.group, beside: runs)
+            fetching.download = beginDownload(of: run, for: fetching, beside: runs)
         }
         guard run.bytes - (fetching.download?.output.bytes ?? 0) < space.freeBytes else {
             directives.append(.observe(.outOfSpace(run.name)))
             setAside(&fetching)
+            // Nothing shows that damaged copies make a whole run, so the loss must be reported.
+            if fetching.acceptsDamage { return fail(job, fetching, at: now) }
             return retry(job, fetching, at: now)
         }
         fetching.download?.isConfirmed = true
@@ -190,8 +199,9 @@ extension HistoryStore {
     }
 
     private mutating func beginDownload(
-        of run: Run, for group: ReplicaGroupID, beside runs: RunSet
+        of run: Run, for fetching: Fetching, beside runs: RunSet
     ) -> Download {
+        let group = fetching.group
         var download = Download(run: run, output: RunOutput(fetching: run.name))
         for (id, state) in groups {
             guard let partial = state.partial,
@@ -204,12 +214,14 @@ extension HistoryStore {
                 remove([partial.file])
             }
         }
-        // A much larger donor costs too much reading, and a few small ones save too little.
-        let donors = runs.donors(for: run.name).filter { $0.bytes / 16 <= run.bytes }
-        guard donors.reduce(0, { $0 + $1.bytes }) > run.bytes / 32 else { return download }
+        // A few small donors save too little. Only an assembler can use damaged copies.
+        let donors = runs.donors(for: run.name)
+        guard fetching.acceptsDamage || donors.reduce(0, { $0 + $1.bytes }) > run.bytes / 32
+        else { return download }
         download.donors = donors.map(\.name)
         download.assembler = RunAssembler(
             RunFile(run, cluster: cluster), from: download.output.bytes, donors: donors,
+            obstacle: fetching.obstacles.first { $0.run == run },
             stepBytes: max(settings.stepBytes, roundBytes))
         return download
     }
@@ -254,9 +266,11 @@ extension HistoryStore {
         var fetching = fetching
         guard let name = fetching.download?.run.name else { unreachable("pieces of no run") }
         for range in fetching.download?.wanted.nextQuestions(bytesMaximum: roundBytes) ?? [] {
-            ask(
-                job, .wantPiece(name, offset: range.lowerBound, count: range.count),
-                of: fetching.group, attempt: fetching.attempt, at: now)
+            let question: HistoryMessage.Content =
+                fetching.acceptsDamage
+                ? .wantAnyPiece(name, offset: range.lowerBound, count: range.count)
+                : .wantPiece(name, offset: range.lowerBound, count: range.count)
+            ask(job, question, of: fetching.group, attempt: fetching.attempt, at: now)
         }
         jobs[job] = .fetching(fetching)
     }
@@ -273,6 +287,32 @@ extension HistoryStore {
 
     // MARK: Failures
 
+    /// The assembler has found damage in fetched bytes. When a replica has sent such bytes twice,
+    /// all others have had their turn. The next one may then name another run with the seal.
+    private mutating func askNextForBadBytes(
+        _ job: HistoryJob, _ fetching: Fetching, at now: Instant
+    ) {
+        var fetching = fetching
+        guard var download = fetching.download else { unreachable("bad bytes of no run") }
+        guard !download.damagedSources.contains(download.source) else {
+            setAside(&fetching)
+            fetching.damagedCount += 1
+            return fail(job, fetching, at: now)
+        }
+        announceSuspicion(job, fetching)
+        download.damagedSources.append(download.source)
+        download.wanted = WantedBytes(download.assembler?.wanted ?? [], pieceBytes: pieceBytes)
+        fetching.download = download
+        retry(job, fetching, at: now)
+    }
+
+    /// A copy that was lent as intact has arrived damaged.
+    private mutating func announceSuspicion(_ job: HistoryJob, _ fetching: Fetching) {
+        guard let name = fetching.download?.run.name, isFifthFormat, !fetching.acceptsDamage
+        else { return }
+        directives.append(.announce(fetching.group, HistoryMessage(job: job, .suspect(name))))
+    }
+
     /// A replica was silent, lacks the run, or has a damaged one.
     private mutating func fail(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
         var fetching = fetching
@@ -280,14 +320,18 @@ extension HistoryStore {
         if fetching.failures >= Self.failuresMaximum
             || fetching.damagedCount >= Self.damagedCopiesMaximum
         {
+            setAside(&fetching)
+            if asksForDamagedRuns, !fetching.acceptsDamage {
+                (fetching.acceptsDamage, fetching.failures, fetching.damagedCount) = (true, 0, 0)
+                return retry(job, fetching, at: now)
+            }
             // A run that no replica has must not hold up the others.
             let (group, seal) = (fetching.group, fetching.seal)
-            setAside(&fetching)
             groups.update(group) { if !$0.unsupplied.contains(seal) { $0.unsupplied.append(seal) } }
             let seals = groups[group]?.runs.sealsToAskFor ?? []
             fetching = Fetching(
                 group: group, seal: seals.first { $0 > seal } ?? seals.first ?? seal,
-                attempt: fetching.attempt)
+                attempt: fetching.attempt, obstacles: fetching.obstacles)
             searchIfDue(group)
             retry(job, fetching, at: now)
             // An awaited snapshot may do without the run.
@@ -308,6 +352,10 @@ extension HistoryStore {
 
     /// Keeps the file for the time when a replica names its run again.
     private mutating func setAside(_ fetching: inout Fetching) {
+        if let obstacle = fetching.download?.assembler?.obstacle {
+            fetching.obstacles.removeAll { $0.run == obstacle.run }
+            fetching.obstacles.append(obstacle)
+        }
         guard let output = fetching.download.take()?.output, output.bytes > 0 else { return }
         if let older = groups[fetching.group]?.partial { remove([older.file]) }
         groups.update(fetching.group) { $0.partial = output }

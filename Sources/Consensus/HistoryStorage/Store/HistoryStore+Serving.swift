@@ -25,14 +25,16 @@ extension HistoryStore {
         _ question: HistoryMessage, of group: ReplicaGroupID, to peer: RunPeer, at now: Instant
     ) {
         let runs = groups[group]?.runs ?? RunSet()
-        let orphaned = orphanedRuns(wantedBy: group)
+        var others = orphanedRuns(wantedBy: group)
+        if question.content.acceptsDamage { others += runs.damaged }
         var answer = HistoryMessage.Content.nothing
         switch question.content {
-        case .wantRun(let seal):
-            let run = (runs.intact + orphaned).first { $0.name.seals.contains(seal) }
+        case .wantRun(let seal), .wantAnyRun(let seal):
+            let run = (runs.intact + others).first { $0.name.seals.contains(seal) }
             answer = run.map { .run($0) } ?? denial(ofSeal: seal, in: group)
-        case .wantPiece(let name, let offset, let count):
-            guard let run = runs.lendable(name) ?? orphaned.first(where: { $0.name == name }),
+        case .wantPiece(let name, let offset, let count),
+            .wantAnyPiece(let name, let offset, let count):
+            guard let run = runs.lendable(name) ?? others.first(where: { $0.name == name }),
                 offset < run.bytes
             else { break }
             let job = nextJob()

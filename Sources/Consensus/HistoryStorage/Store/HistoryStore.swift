@@ -155,6 +155,8 @@ public struct HistoryStore: Sendable {
     public internal(set) var counts = HistoryCounts()
     /// Whether the last attempt to write a seal found no space.
     public internal(set) var isOutOfSpace = false
+    /// Whether the cluster has the format `damagedRunsLent`.
+    public var asksForDamagedRuns = false
     /// Merging slows down while this is set.
     public var isLogSlow = false
     /// No merge begins and no part is removed while this is set: a backup needs the files of its
@@ -363,7 +365,8 @@ public struct HistoryStore: Sendable {
         _ message: HistoryMessage, of group: ReplicaGroupID, from peer: RunPeer, at now: Instant
     ) {
         switch message.content {
-        case .wantRun, .wantPiece, .wantChunks: serve(message, of: group, to: peer, at: now)
+        case .wantRun, .wantAnyRun, .wantPiece, .wantAnyPiece, .wantChunks:
+            serve(message, of: group, to: peer, at: now)
         case .searched: beginIndexing(of: group, at: now)
         case .suspect(let name): verify([.run(name)], of: group, for: nil, at: now)
         case .offer(let files):

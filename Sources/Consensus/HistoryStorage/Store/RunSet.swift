@@ -105,7 +105,7 @@ struct RunSet: Sendable {
 
     /// The runs that may have chunks of this one. They need not be trusted: checksums decide.
     func donors(for name: RunName) -> [Run] {
-        (intact + ahead).filter { $0.name.seals.overlaps(name.seals) && $0.name != name }
+        (readable + ahead).filter { $0.name.seals.overlaps(name.seals) }
     }
 
     /// Whether a file that was put into the directory fills a hole, and fits all that is known of

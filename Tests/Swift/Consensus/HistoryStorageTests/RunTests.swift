@@ -138,6 +138,7 @@ struct RunTests {
             .wantRun(seal: 3), .run(Run(name, bytes: 900)), .wantPiece(name, offset: 7, count: 100),
             .piece(name, offset: 7, "bytes"), .chunks("bytes"), .nothing, .searched, .lost(2...5),
             .suspect(name), .unneeded(atSeal: 3), .offer([.run(name)]),
+            .wantAnyRun(seal: 3), .wantAnyPiece(name, offset: 7, count: 100),
             .wantChunks(SealedPlace(chat: ChatID(1), seq: SequenceNumber(2), seal: 3)),
         ]
         for message in contents.map({ HistoryMessage(job: HistoryJob(5), $0) }) {

@@ -45,6 +45,9 @@ struct TestStore: ListedRunFiles {
     private(set) var ignoredRuns: Set<RunName> = []
     /// How often the store has asked and then waited.
     private(set) var roundsCount = 0
+    private(set) var questions: [HistoryMessage.Content] = []
+    /// Of all files, also those that were removed again.
+    private(set) var writtenBytes = 0
     /// For all other replicas.
     private(set) var announcements: [HistoryMessage] = []
     private var answers: [HistoryMessage] = []
@@ -184,9 +187,10 @@ struct TestStore: ListedRunFiles {
     }
 
     private mutating func ask(_ question: HistoryMessage, attempt: Int) {
+        questions.append(question.content)
         guard !peer.isEmpty else { return store.unanswered(question.job, at: now) }
-        let other = RunPeer(node: NodeID(2), replica: ReplicaID(2))
         let index = attempt % peer.count
+        let other = RunPeer(node: NodeID(2 + .init(index)), replica: ReplicaID(2))
         if index == silentPeer, case .wantPiece(let name, _, _) = question.content {
             ignoredRuns.insert(name)
             return
@@ -207,6 +211,7 @@ struct TestStore: ListedRunFiles {
             array.replaceSubrange(
                 offset..<min(offset + bytes.count, array.count), with: bytes.array)
             files[name] = Bytes(array)
+            writtenBytes += bytes.count
         case .rename(let name, let other): files[other] = files.removeValue(forKey: name)
         case .remove(let name): files[name] = nil
         case .synchronize, .synchronizeDirectory: break
