@@ -121,6 +121,7 @@ public struct NodeInstance: Sendable {
         case .storageCompleted(let token):
             if token.purpose == .log { storage.syncs.value.batchEnded(at: moment.monotonic) }
             storage.completed(token)
+            if purge.completed(token) { reportPurgeIfFinished() }
         case .storageOutOfSpace(let token):
             storage.ranOutOfSpace(token, at: moment.monotonic)
             if token.purpose == .history { history.ranOutOfSpace(token, at: moment.monotonic) }

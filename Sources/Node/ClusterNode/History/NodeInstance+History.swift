@@ -56,8 +56,7 @@ extension NodeInstance {
             case .logChecked(let damage): for file in damage { repair(file, at: moment) }
             case .observe(.purged):
                 storage.log.renewFiles()
-                purge.runsWerePurged()
-                reportPurgeIfFinished()
+                purge.runsWerePurged(removals: storage.awaitRemovals())
             case .observe(let observation):
                 repairs.note(observation, at: moment.wall)
                 directives.append(.observe(.history(observation)))

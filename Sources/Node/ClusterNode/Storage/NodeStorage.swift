@@ -388,6 +388,14 @@ package struct NodeStorage: Sendable {
         perform(files.map(StorageDirective.remove) + [.synchronizeDirectory], on: .bulk)
     }
 
+    /// Returns a token that is completed when all earlier removals of the bulk lane are durable,
+    /// also those that a full disk has refused at first.
+    mutating func awaitRemovals() -> StorageToken {
+        let token = nextFileToken()
+        perform([.complete(token)], on: .bulk)
+        return token
+    }
+
     private mutating func nextFileToken() -> StorageToken {
         lastSnapshotToken += 1
         return StorageToken(.snapshot, number: lastSnapshotToken)

@@ -6,7 +6,7 @@ public import SystemIO
 public enum DiskReport: Hashable, Sendable {
     /// Everything before the token was carried out.
     case completed(StorageToken)
-    /// The disk had no space for what stands before the token. It was given up in the middle.
+    /// The disk had no space for the file before the token. It was given up in the middle.
     case outOfSpace(StorageToken)
     /// A system call failed. The worker has stopped, and so must the node: what is on the disk is
     /// unknown until the next start reads it.
@@ -31,7 +31,8 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
     public enum FullDisk: Sendable {
         /// As after any other failure: for the log, which has a reserve.
         case fail
-        /// Skips the rest of the directives that belong together, and reports their token.
+        /// Gives up the file that is being written, and reports its token. All other directives
+        /// are repeated, with the next work and once a second; see `DiskBacklog`.
         case skip
     }
 
@@ -74,42 +75,39 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
 
     /// Runs on the worker's thread; see `WorkerThread.start`.
     public func run() {
+        do throws(SystemCallFailure) {
+            try performUntilStopped()
+        } catch {
+            reports.post(Message(.failed(error)))
+        }
+    }
+
+    private func performUntilStopped() throws(SystemCallFailure) {
         var lane = DiskLane(folder: folder)
         var works = ContiguousArray<Work>()
         var pace = DiskProgressPace()
+        var backlog = DiskBacklog()
+        func attempt(_ directive: StorageDirective) throws(SystemCallFailure) {
+            let token = try lane.perform(directive) { reportProgress(&pace) }
+            reportProgress(&pace)
+            if let token { reports.post(Message(.completed(token))) }
+        }
         while true {
-            inbox.receive(into: &works)
+            inbox.wakeUp.wait(timeout: backlog.isEmpty ? nil : .seconds(1))
+            inbox.drain(into: &works)
+            try backlog.retry(by: attempt)
             for work in works {
                 switch work {
+                case .perform(let directives) where fullDisk == .fail:
+                    for directive in directives { try attempt(directive) }
                 case .perform(let directives):
-                    guard perform(directives, in: &lane, &pace) else { return }
+                    let token = try backlog.perform(directives, by: attempt)
+                    if let token { reports.post(Message(.outOfSpace(token))) }
                 case .keepParts(let layout): lane.keepParts(in: layout)
                 case .stop: return
                 }
             }
         }
-    }
-
-    /// - Returns: whether the lane may go on.
-    private func perform(
-        _ directives: [StorageDirective], in lane: inout DiskLane, _ pace: inout DiskProgressPace
-    ) -> Bool {
-        for directive in directives {
-            do throws(SystemCallFailure) {
-                let token = try lane.perform(directive) { reportProgress(&pace) }
-                reportProgress(&pace)
-                if let token { reports.post(Message(.completed(token))) }
-            } catch  where error.isOutOfSpace && fullDisk == .skip {
-                if case .complete(let token)? = directives.last {
-                    reports.post(Message(.outOfSpace(token)))
-                }
-                return true
-            } catch {
-                reports.post(Message(.failed(error)))
-                return false
-            }
-        }
-        return true
     }
 
     private func reportProgress(_ pace: inout DiskProgressPace) {
@@ -145,7 +143,8 @@ public struct DiskLane: ~Copyable {
     /// Carries out one directive, and returns the token of a `complete`.
     ///
     /// - Parameter afterPiece: called after each piece of a large write.
-    /// - Throws: the failed system call. Nothing may be carried out afterwards.
+    /// - Throws: the failed system call. Nothing may be carried out afterwards, unless the disk
+    ///   only lacked space.
     public mutating func perform(
         _ directive: StorageDirective, afterPiece: () -> Void = {}
     ) throws(SystemCallFailure) -> StorageToken? {

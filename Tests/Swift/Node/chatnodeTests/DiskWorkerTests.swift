@@ -164,6 +164,25 @@ struct DiskWorkerTests {
         thread.join()
     }
 
+    @Test("removes a file although an earlier directive of its list found no space")
+    func removalAfterRefusal() throws {
+        let data = try DataDirectory()
+        #expect(symlink("/dev/full", data.folder.path(of: "spare")) == 0)
+        try data.folder.replace("purged", by: "a deleted text")
+        let names = try ["spare", "purged"].map { try #require(FileName($0)) }
+        let reports = try Mailbox<Message>()
+        let worker = try DiskWorker(folder: data.folder, onFullDisk: .skip, reports: reports)
+        let thread = try WorkerThread.start(name: "disk", worker)
+        let token = StorageToken(.upkeep, number: 1)
+        worker.perform([
+            .create(names[0], zeroFilledBytes: 10), .remove(names[1]), .complete(token),
+        ])
+        #expect(next(reports) == [.disk(.outOfSpace(token))])
+        worker.stop()
+        thread.join()
+        #expect(try data.folder.names() == ["spare"])
+    }
+
     @Test("nests new parts, keeps earlier ones in place, and removes a part from both places")
     func nestedParts() throws {
         let data = try DataDirectory()

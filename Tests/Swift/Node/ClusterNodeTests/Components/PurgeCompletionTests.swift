@@ -1,12 +1,15 @@
 import Base
 import ClusterNode
+import LogStorage
 import Testing
 
 struct PurgeCompletionTests {
     /// - Parameter moments: the numbers of doomed parts by group, after the runs were purged.
     private func reports(_ moments: [UInt32: Int]...) -> [Bool] {
         var purge = PurgeCompletion()
-        purge.runsWerePurged()
+        let token = StorageToken(.snapshot, number: 1)
+        purge.runsWerePurged(removals: token)
+        _ = purge.completed(token)
         return moments.map { purge.finish($0.map { (ReplicaGroupID($0.key), $0.value) }) }
     }
 

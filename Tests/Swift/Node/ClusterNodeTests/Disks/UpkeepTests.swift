@@ -27,4 +27,28 @@ struct UpkeepTests {
         #expect(cluster.files(with: "a secret") == [])
         #expect(cluster.nodes[0].observations.contains(.history(.purged)))
     }
+
+    /// A disk that has refused a removal reports no later token until the file is gone.
+    @Test func `reports a purge only when the disk has confirmed its removals`() throws {
+        var cluster = try Cluster(1, shards: 1) { $0.history.purgeDelay = .seconds(4) }
+        let anna = try cluster.register("anna")
+        let chat = try cluster.createGroup(anna, [], at: 0)
+        let sent = try cluster.post(1, "a secret", to: chat, by: anna, at: 0)
+        try cluster.delete(sent.seq.rawValue, in: chat, by: anna)
+
+        var isRunRemoved = false
+        for _ in 0..<30 where !isRunRemoved {
+            let runs = cluster.nodes[0].files.keys.compactMap(RunName.init)
+            cluster.resume(.writing, on: 0)
+            cluster.hang(.writing, on: 0)
+            cluster.pass(.seconds(1))
+            isRunRemoved = runs.contains { cluster.nodes[0].files[$0.file] == nil }
+        }
+        try #require(isRunRemoved)
+        cluster.pass(.seconds(2))
+        #expect(!cluster.nodes[0].observations.contains(.history(.purged)))
+        cluster.resume(.writing, on: 0)
+        cluster.settle()
+        #expect(cluster.nodes[0].observations.contains(.history(.purged)))
+    }
 }
