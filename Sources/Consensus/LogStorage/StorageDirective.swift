@@ -4,7 +4,8 @@ public import Base
 ///
 /// If one fails, nothing after it may be carried out, and it may not be tried again: what is on the
 /// disk is unknown until the next start reads it (`consensus.md` 5.2: a failed sync marks the
-/// kernel's pages clean).
+/// kernel's pages clean). Only a lack of space on the bulk lane is survived. A file that was being
+/// written is then given up, and all other directives are repeated.
 public enum StorageDirective: Hashable, Sendable {
     /// Create the file, or cut it to nothing; write that many zeros; sync it.
     case create(FileName, zeroFilledBytes: Int)
