@@ -4,6 +4,7 @@ import contextlib
 import http.client
 import http.server
 import json
+import os
 import shutil
 import signal
 import subprocess
@@ -15,6 +16,24 @@ from harness import nodes, uploads
 from harness.chatting import ChatCluster
 from harness.folders import flip_byte, runs
 from harness.nodes import attempts
+from harness.places import COMPILER, needs_compiler
+
+# While the file $FULL exists, the disk has no space to finish a run or a part.
+NO_SPACE = r"""
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+int rename(const char *old, const char *new) {
+    if ((strstr(new, "history-") || strstr(new, "attachment-")) && !access(getenv("FULL"), F_OK)) {
+        errno = ENOSPC;
+        return -1;
+    }
+    return ((int (*)(const char *, const char *))dlsym(RTLD_NEXT, "rename"))(old, new);
+}
+"""
 
 
 class Relay(http.server.BaseHTTPRequestHandler):
@@ -23,7 +42,10 @@ class Relay(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if self.path == "/admin/v1/backup":
-            self.server.before(self.server.node, json.loads(body))
+            request = json.loads(body)
+            self.server.before(self.server.node, request)
+            body = json.dumps(request).encode()
+            self.headers.replace_header("Content-Length", str(len(body)))
         client = http.client.HTTPConnection(*self.server.target, timeout=30)
         # If the node is down, the connection ends without an answer.
         with contextlib.closing(client), contextlib.suppress(OSError, http.client.HTTPException):
@@ -38,7 +60,7 @@ class Relay(http.server.BaseHTTPRequestHandler):
     do_POST = do_GET
 
 
-def back_up_with(cluster, folder, is_due, action, timeout=12):
+def back_up_with(cluster, folder, is_due, action, timeout=12, options=()):
     """Calls `action` with the node that is about to get the first step that `is_due`."""
     once, struck, relayed = threading.Lock(), [], []
 
@@ -58,7 +80,10 @@ def back_up_with(cluster, folder, is_due, action, timeout=12):
         config.write_text(json.dumps(cluster.settings | {"nodes": relayed}))
         words = ["--config", config, "backup", folder, "--json", "--timeout", str(timeout)]
         result = subprocess.run(
-            [nodes.PROGRAMS / "clusterctl", *words], capture_output=True, text=True, timeout=200
+            [nodes.PROGRAMS / "clusterctl", *words, *options],
+            capture_output=True,
+            text=True,
+            timeout=200,
         )
     assert struck, result.stderr
     return result
@@ -200,6 +225,75 @@ class Damage(Filled):
         new.run("clusterctl", "restore", self.folder).check_returncode()
         new.start()
         self.assertEqual(len(new.entries(new.log_in("anna"), self.chat)), last)
+
+
+class FullCluster(ChatCluster):
+    def __init__(self) -> None:
+        super().__init__(1, shards=1)
+        command = [str(COMPILER), "-shared", "-fPIC", "-o", "full.so", "-xc", "-", "-ldl"]
+        subprocess.run(command, input=NO_SPACE.encode(), cwd=self.folder, check=True)
+        (self.folder / "full").touch()
+
+    def environment(self, node: int) -> dict[str, str]:
+        paths = {"LD_PRELOAD": self.folder / "full.so", "FULL": self.folder / "full"}
+        return os.environ | {name: str(path) for name, path in paths.items()}
+
+
+@needs_compiler
+class FullDisk(unittest.TestCase):
+    CONTENT = b"a picture" * 1000
+
+    def setUp(self) -> None:
+        cluster = self.cluster = self.enterContext(FullCluster())
+        cluster.start()
+        anna = cluster.register("anna")
+        self.chat, self.folder = cluster.create(anna), cluster.folder / "backup"
+        self.file = uploads.Files(cluster, anna["token"]).upload(self.CONTENT)
+        for _ in range(4):
+            cluster.post(anna, self.chat, 3000)
+        self.entries = cluster.entries(anna, self.chat)
+        for _ in attempts("two seals without a run"):
+            if json.loads(cluster.ask("/admin/v1/storage")[1])["groups"][0]["unwritten_seals"] > 1:
+                break
+
+    def test_the_backup_has_what_the_node_could_not_write(self) -> None:
+        self.assertEqual(self.cluster.control("backup", self.folder)["lost"], [])
+        new = self.enterContext(ChatCluster(1, shards=1))
+        new.run("clusterctl", "restore", self.folder).check_returncode()
+        new.start()
+        anna = new.log_in("anna")
+        self.assertEqual(new.entries(anna, self.chat), self.entries)
+        self.assertEqual(uploads.Files(new, anna["token"]).get(self.file), (200, self.CONTENT))
+
+    def test_a_run_that_waits_for_space_is_no_loss(self) -> None:
+        def withhold(request: dict[str, str]) -> bool:
+            """Like a program before format 7, the node does not supply the run."""
+            is_run = step("run", "history-")(request)
+            if is_run:
+                request["name"] = "another"
+            return is_run
+
+        result = back_up_with(
+            self.cluster, self.folder, withhold, lambda _: None, options=["--accept-loss"]
+        )
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("messages of g100 wait in the memory of n1", result.stderr)
+        self.assertFalse((self.folder / "manifest").exists())
+
+
+class Attachments(Filled):
+    def test_a_missing_file_needs_a_second_capture_unless_all_nodes_held(self) -> None:
+        cluster = self.fill(3, 0)
+        file = uploads.Files(cluster, self.anna["token"]).upload(b"a map")
+        body = nodes.message("look") | {"attachments": [file]}
+        cluster.do(self.anna, "POST", f"/v1/chats/{self.chat}/messages", body)
+        cluster.do(self.anna, "DELETE", f"/v1/attachments/{file}")
+        self.await_nodes()
+        for _ in attempts("a backup within the hold"):
+            if cluster.control("backup", self.folder)["captures"] == 1:
+                break
+        cluster.kill(2)
+        self.assertEqual(cluster.control("backup", self.folder)["captures"], 2)
 
 
 class Completion(Filled):

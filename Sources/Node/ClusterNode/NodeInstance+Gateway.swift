@@ -112,6 +112,9 @@ extension NodeInstance {
             let purpose = RequestPurpose.post(request, sender: post.sender)
             return submit(command, about: chat, for: purpose, at: moment)
         }
+        if case .command(.attachment(let command), _) = wanted, command.precedesUse {
+            return submit(wanted, for: .attachmentHold(request), at: moment)
+        }
         if case .mark = wanted { return submit(wanted, for: .gateway(request), at: moment) }
         if case .query(let query, let chat) = wanted,
             readOwnPart(query, of: group(of: chat), for: request, at: moment)

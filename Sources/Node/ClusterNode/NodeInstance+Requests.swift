@@ -109,7 +109,7 @@ extension NodeInstance {
         case .heads(let list, _): chatRequests.mayDeferQuery(for: list)
         case .gateway, .post, .subrequest, .step, .notes, .blocks, .applyChange, .removeRecord,
             .revocations, .audit, .registrations, .admin, .treeRead, .backup, .barrier, .renewal,
-            .sweep, .upkeep, .reconciliation, .unawaited:
+            .sweep, .upkeep, .reconciliation, .attachmentHold, .unawaited:
             false
         }
     }
@@ -118,7 +118,7 @@ extension NodeInstance {
     /// the rest has a limit of its own or follows from commands that were carried out.
     private mutating func origin(of purpose: RequestPurpose) -> RequestHandling.Origin {
         switch purpose {
-        case .gateway, .deferrable, .post, .subrequest, .step: .user
+        case .gateway, .deferrable, .post, .attachmentHold, .subrequest, .step: .user
         case .list(let list), .heads(let list, _):
             admin.read { $0.awaitsList(list) } ? .node : .user
         case .hook, .notes, .blocks, .marks, .applyChange, .removeRecord, .revocations, .audit,
@@ -282,6 +282,7 @@ extension NodeInstance {
                 return answer(request, with: response, at: moment)
             }
             answer(request, of: sender, with: &posted, at: moment)
+        case .attachmentHold(let request): passOn(.attachmentHold(request, response), at: moment)
         case .hook(let request): hooks.handle(response, for: request, at: agreed(moment))
         case .subrequest(let whole, let group):
             switch mergedQueries.received(response, from: group, tables.partitions, for: whole) {
@@ -305,9 +306,7 @@ extension NodeInstance {
         case .removeRecord(let chat, let version):
             outboxes.recordRemoved(response, of: chat, version: version, at: now)
         case .admin(let connection): continueOperation(of: connection, with: response, at: moment)
-        case .sweep:
-            let wanted = sweeps.call { $0.answered(response, replicas, tables.partitions) }
-            carryOut(wanted, at: moment)
+        case .sweep: passOn(.sweep(response), at: moment)
         case .upkeep(let ticket):
             continueBucket(
                 ticket, with: .proposed(isApplied: response == .message(.marked)), at: moment)
@@ -322,7 +321,7 @@ extension NodeInstance {
         case .registrations(let requester):
             revocations.mustApply(response.treeIndex, for: requester)
         case .backup(let number, let group):
-            backup.confirmed(group, backup: number, by: response, in: replicas)
+            backup.confirmed(group, backup: number, by: response, history, replicas)
         case .barrier(let barrier): barrierEnded(barrier, response.treeIndex, at: moment)
         case .renewal(let sentAt, let epoch):
             coordination?.renewalAnswered(

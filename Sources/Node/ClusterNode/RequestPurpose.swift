@@ -11,6 +11,8 @@ enum RequestPurpose: Sendable {
     case deferrable(RequestID)
     /// A message that a client sends. Its answer must not name those who have blocked the sender.
     case post(RequestID, sender: UserID)
+    /// A hold or a claim of the gateway on an attachment. A backup delays its response.
+    case attachmentHold(RequestID)
     case hook(RequestID)
     /// A subrequest of one of the `MergedQueries`.
     case subrequest(of: RequestID, ReplicaGroupID)

@@ -29,6 +29,7 @@ public struct CutCheck: Sendable {
     private var histories: [(group: BackupManifest.Group, timelines: Timelines)] = []
     public private(set) var mismatches: [Mismatch] = []
     public private(set) var noteMismatches: [NoteMismatch] = []
+    public private(set) var attachments = AttachmentCut()
     /// The parts that the backup's cluster had in a bucket.
     public private(set) var coldParts: [AttachmentPart] = []
     /// The newest format of the states.
@@ -131,12 +132,14 @@ public struct CutCheck: Sendable {
                 expected[groups.messages.group(of: chat), default: []].append((chat, versions))
             }
             compare(accounts.noteCut, of: group.id)
+            attachments.add(accounts)
             return nil
         }
         let messages = try group.machine(MessageMachine.self, in: image)
         canUseBucket = canUseBucket && image.rules.format >= .fifth
         if let address = messages.bucket?.address { buckets.append(address) }
         coldParts += messages.coldParts
+        attachments.add(messages)
         for (chat, versions) in expected.removeValue(forKey: group.id) ?? [] {
             let applied = messages.membersVersion(of: chat)
             guard !versions.contains(applied) else { continue }

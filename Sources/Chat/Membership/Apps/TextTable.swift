@@ -25,6 +25,11 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
         return texts?.place(of: text) { rows[$0].text }.map { rows[$0].id }
     }
 
+    /// Also shows the empty texts of those that were removed.
+    func visitAll(_ body: (ID, Bytes) -> Void) {
+        for place in 0..<rows.count { body(rows[place].id, rows[place].text) }
+    }
+
     /// An empty text removes the present one.
     ///
     /// - Precondition: no other id has the text, if texts are unique.

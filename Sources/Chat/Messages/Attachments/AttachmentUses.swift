@@ -65,6 +65,10 @@ struct AttachmentUses: Sendable {
         places[Use(attachment: attachment, chat: chat, seq: seq)] != nil
     }
 
+    func visitAll(_ body: (AttachmentID, ChatID) -> Void) {
+        places.visitAll { use, _ in body(use.attachment, use.chat) }
+    }
+
     private func message(_ seq: SequenceNumber, in chat: ChatID) -> Message? {
         messages[Position(chat: chat, seq: seq)].map(Message.unpack)
     }

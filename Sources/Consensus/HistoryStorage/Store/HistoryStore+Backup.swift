@@ -1,12 +1,43 @@
 public import Base
 public import LogStorage
 
+/// The runs of seals that still wait for the disk. A backup cannot wait for a disk that is full or
+/// hangs, so a worker makes the same bytes in memory.
+public struct UnwrittenRuns: Sendable {
+    public static let none = UnwrittenRuns(sealers: [])
+
+    let sealers: [(name: RunName, sealer: RunSealer)]
+
+    /// Ascending. It takes time for each entry, and reads no file.
+    public func encode() -> [(run: Run, bytes: Bytes)] {
+        sealers.map { name, first in
+            var (sealer, file) = (first, ByteWriter())
+            while !sealer.writer.isFinished { file.writeRaw(sealer.nextPiece()) }
+            let bytes = file.take()
+            return (Run(name, bytes: bytes.count), bytes)
+        }
+    }
+}
+
 /// A backup copies runs as they are.
 extension HistoryStore {
     /// The runs that a snapshot at `seal` needs; nil while one is being written or fetched.
-    public func runs(of group: ReplicaGroupID, through seal: Seal) -> [Run]? {
-        let runs = groups[group]?.runs.intact.filter { $0.name.last.number <= seal.number } ?? []
+    ///
+    /// - Parameter unwritten: the last ones, which need not be on the disk yet. Ascending.
+    public func runs(
+        of group: ReplicaGroupID, through seal: Seal, endingWith unwritten: [Run] = []
+    ) -> [Run]? {
+        let end = unwritten.first?.name.first ?? seal.number + 1
+        let written = groups[group]?.runs.intact.filter { $0.name.last.number < end } ?? []
+        let runs = written + unwritten
         return runs.cover(through: seal) ? runs : nil
+    }
+
+    /// The runs that `write` will make of these seals of the group.
+    public func runs(
+        of group: ReplicaGroupID, for sealings: [any MachineSealing]
+    ) -> UnwrittenRuns {
+        UnwrittenRuns(sealers: sealings.map { sealer(for: $0, of: group) })
     }
 
     /// The runs that the replica reads, whether or not they cover all seals.

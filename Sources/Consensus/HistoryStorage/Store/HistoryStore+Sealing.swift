@@ -18,9 +18,8 @@ extension HistoryStore {
             !isOutOfSpace || space.freeBytes > 2 * settings.stepBytes
         else { return }
         let job = nextJob()
-        let name = RunName(group: group, first: next.seal.number, last: next.seal)
+        let (name, sealer) = sealer(for: next, of: group)
         groups.update(group) { ($0.sealing, $0.sealedAt) = (job, now) }
-        let sealer = RunSealer(next, into: name, cluster: cluster, settings: settings)
         let parts = next.changes.addedParts
         var sealing = Sealing(output: RunOutput(name, by: job))
         if parts.isEmpty {
@@ -32,6 +31,13 @@ extension HistoryStore {
             writeParts(of: &sealing, by: job, at: now)
         }
         jobs[job] = .sealing(sealing)
+    }
+
+    func sealer(
+        for sealing: any MachineSealing, of group: ReplicaGroupID
+    ) -> (name: RunName, sealer: RunSealer) {
+        let name = RunName(group: group, first: sealing.seal.number, last: sealing.seal)
+        return (name, RunSealer(sealing, into: name, cluster: cluster, settings: settings))
     }
 
     private mutating func writeParts(of sealing: inout Sealing, by job: HistoryJob, at now: Instant)

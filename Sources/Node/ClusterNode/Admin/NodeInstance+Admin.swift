@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ClusterRequests
+import CrossGroup
 import Gateway
 import HistoryStorage
 
@@ -160,6 +161,20 @@ extension NodeInstance {
         history.isMergingPaused = backup.isOpen
     }
 
+    /// Gives the response to its caller, as soon as no backup holds it.
+    mutating func passOn(_ response: BackupSource.HeldResponse, at moment: Moment) {
+        if !backup.holds(response) { resume(response, at: moment) }
+    }
+
+    private mutating func resume(_ held: BackupSource.HeldResponse, at moment: Moment) {
+        switch held {
+        case .attachmentHold(let request, let response): answer(request, with: response, at: moment)
+        case .sweep(let response):
+            let wanted = sweeps.call { $0.answered(response, replicas, tables.partitions) }
+            carryOut(wanted, at: moment)
+        }
+    }
+
     mutating func carryOutBackup(at moment: Moment, into directives: inout [NodeDirective]) {
         for directive in backup.takeDirectives() {
             switch directive {
@@ -181,9 +196,10 @@ extension NodeInstance {
                 let purpose = BackupWork.copying(for: connection, orElse: nil)
                 startWork(.bucket(object), for: .backup(purpose), into: &directives)
             case .remove(let change): removeFromOutbox(change, at: moment)
-            case .encode(let state, let group, let number):
+            case .resume(let response): resume(response, at: moment)
+            case .encode(let encoding, let group, let number):
                 startWork(
-                    .encode(state), for: .backup(.encoding(group, backup: number)),
+                    .restore(encoding), for: .backup(.encoding(group, backup: number)),
                     into: &directives)
             case .release(let state): startWork(.release(state), for: .release, into: &directives)
             }

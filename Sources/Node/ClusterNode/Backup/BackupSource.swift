@@ -15,13 +15,18 @@ import Settings
 /// This node's share of a backup: the states that it has captured, until an operator has read them.
 ///
 ///     begin ──▶ message groups captured ──▶ membership groups captured ──▶ pieces are read ──▶ end
-///       └──────────── outboxes and notes are held ────────────┘
+///       └────── outboxes, notes and attachments are held ──────┘
 ///
 /// While an outbox is held, changes reach their message groups but do not leave it. So a change
 /// that the state of a message group lacks is in the outbox of its membership group's state.
 ///
 /// Notes are neither sent nor removed. So a receiver has only notes that were queued before the
 /// hold, and one that it lacks is still in the sender's queue, also if it was on its way.
+///
+/// An attachment and its claims are in the uploader's group, and a message that uses it is often in
+/// another. A call may use an attachment only after the response to its `AttachmentHold`, and the
+/// sweep releases a claim only after the response that the claim is unused. Both responses wait. So
+/// the claim of each captured use was made before all captures, and is released after them.
 package struct BackupSource: Sendable {
     package enum Directive: Sendable {
         /// Make a linearizable read of the group, and report to `confirmed`.
@@ -38,8 +43,10 @@ package struct BackupSource: Sendable {
         case fetch(ObjectRequest, for: ConnectionID)
         /// The change may leave the outbox now.
         case remove(HeldChange)
-        /// For a worker. Report to `encoded`.
-        case encode(CapturedState, ReplicaGroupID, backup: UInt64)
+        /// The response may go on to its caller now.
+        case resume(HeldResponse)
+        /// For a worker. Report to `completed`.
+        case encode(any MachineRestoration, ReplicaGroupID, backup: UInt64)
         case release(any Sendable)
     }
 
@@ -56,6 +63,12 @@ package struct BackupSource: Sendable {
         }
     }
 
+    package enum HeldResponse: Sendable {
+        /// For a call of the gateway that is about to use an attachment.
+        case attachmentHold(RequestID, ClusterResponse)
+        case sweep(ClusterResponse)
+    }
+
     package enum Piece: Hashable, Sendable {
         case bytes(Bytes)
         /// A worker encodes the state.
@@ -64,7 +77,7 @@ package struct BackupSource: Sendable {
     }
 
     private enum Content: Sendable {
-        case captured(CapturedState)
+        case captured(Encoding)
         case encoding
         case encoded(Bytes)
         case sent
@@ -74,6 +87,22 @@ package struct BackupSource: Sendable {
         let index: LogIndex
         let seal: Seal
         var content: Content
+        /// The runs of the state that were not on the disk at the capture. Encoded with the state.
+        var unwritten: [(run: Run, bytes: Bytes)] = []
+    }
+
+    private struct Encoding: MachineRestoration {
+        struct Outcome: Sendable {
+            let state: Bytes
+            let unwritten: [(run: Run, bytes: Bytes)]
+        }
+
+        let state: CapturedState
+        let unwritten: UnwrittenRuns
+
+        func restore() -> any Sendable {
+            Outcome(state: state.encode(), unwritten: unwritten.encode())
+        }
     }
 
     package static let holdMaximum = BackupRequest.holdMaximum
@@ -82,7 +111,8 @@ package struct BackupSource: Sendable {
 
     @OnHeap private var open: (backup: UInt64, until: Instant)?
     private var holdsUntil: Instant?
-    private var held: [HeldChange] = []
+    /// What follows when the hold ends.
+    private var held: [Directive] = []
     /// The request to capture that has no answer yet, and the groups that it waits for.
     private var request: (connection: ConnectionID, groups: [ReplicaGroupID])?
     private var groups: SortedMap<ReplicaGroupID, Capture> = SortedMap()
@@ -131,29 +161,65 @@ package struct BackupSource: Sendable {
         case .state(let group, let offset): return answer(.piece(piece(of: group, from: offset)))
         case .runs(let group):
             guard let seal = seal(of: group) else { return answer(.piece(.missing)) }
-            guard let found = history.runs(of: group, through: seal) else {
+            let last = unwrittenRuns(of: group)
+            guard let found = history.runs(of: group, through: seal, endingWith: last) else {
                 return answer(.piece(.later))
             }
             runs = found.map { BackupStatus.File(name: $0.name.description, bytes: $0.bytes) }
         case .allRuns(let group):
-            runs = history.allRuns(of: group).map { run, isDamaged in
+            let last = unwrittenRuns(of: group)
+            let written = history.allRuns(of: group).filter { !last.contains($0.run) }
+            runs = (written + last.map { ($0, false) }).map { run, isDamaged in
                 .init(name: run.name.description, bytes: run.bytes, isDamaged: isDamaged)
             }
         case .run(let name, let offset):
-            let part = FileName(name).flatMap(AttachmentPart.init)
-            let step =
-                part.map { history.copying($0) }
-                ?? FileName(name).flatMap(RunName.init).flatMap {
-                    history.copying($0, from: offset, count: BackupRequest.pieceBytes)
+            let file = FileName(name)
+            let directive: Directive? =
+                if let part = file.flatMap(AttachmentPart.init) {
+                    Self.copy(part, from: history, replicas, for: connection)
+                } else {
+                    file.flatMap(RunName.init).flatMap {
+                        copy($0, at: offset, from: history, for: connection)
+                    }
                 }
-            guard let step else { return answer(.piece(.missing)) }
-            let object = part.flatMap { Self.object(of: $0, in: replicas) }
-            return directives.append(.copy(step, orElse: object, for: connection))
+            return directives.append(directive ?? .answer(.piece(.missing), to: connection))
         case .keep: endHold()
         case .end: end()
         case .completed: return directives.append(.noteCompletion(for: connection))
         }
         directives.append(.respond(to: connection, runs: runs))
+    }
+
+    private func unwrittenRuns(of group: ReplicaGroupID) -> [Run] {
+        groups[group]?.unwritten.map(\.run) ?? []
+    }
+
+    /// Nil if the run is neither in memory nor on the disk, or ends before `offset`.
+    private func copy(
+        _ name: RunName, at offset: Int, from history: HistoryStore, for connection: ConnectionID
+    ) -> Directive? {
+        let count = BackupRequest.pieceBytes
+        guard let bytes = groups[name.group]?.unwritten.first(where: { $0.run.name == name })?.bytes
+        else {
+            let step = history.copying(name, from: offset, count: count)
+            return step.map { .copy($0, orElse: nil, for: connection) }
+        }
+        guard offset < bytes.count else { return nil }
+        let piece = bytes.slice(offset..<min(offset + count, bytes.count))
+        return .answer(.piece(.bytes(piece)), to: connection)
+    }
+
+    /// A replica keeps a part in memory until its file is durable.
+    private static func copy(
+        _ part: AttachmentPart, from history: HistoryStore, _ replicas: ReplicaSet,
+        for connection: ConnectionID
+    ) -> Directive {
+        for group in replicas.groups {
+            if case let bytes?? = replicas.withMachine(of: group, { $0.unwrittenBytes(of: part) }) {
+                return .answer(.piece(.bytes(bytes)), to: connection)
+            }
+        }
+        return .copy(history.copying(part), orElse: object(of: part, in: replicas), for: connection)
     }
 
     /// Responds with the part's file, for `bucket check`. No backup needs to be open.
@@ -188,18 +254,21 @@ package struct BackupSource: Sendable {
     /// The read of `confirm` has ended.
     mutating func confirmed(
         _ group: ReplicaGroupID, backup: UInt64, by response: ClusterResponse,
-        in replicas: ReplicaSet
+        _ history: HistoryStore, _ replicas: ReplicaSet
     ) {
         if case .failed = response { return confirmed(group, backup: backup, state: nil) }
         // The group may have ended since the read. Its successors then have newer states.
         let serves = replicas.isLeader(of: group) && replicas.loggedRules(of: group)?.end == nil
-        confirmed(group, backup: backup, state: serves ? replicas.captured(group) : nil)
+        let sealings = replicas.withMachine(of: group) { $0.unwrittenSeals } ?? []
+        confirmed(
+            group, backup: backup, state: serves ? replicas.captured(group) : nil,
+            unwritten: history.runs(of: group, for: sealings))
     }
 
     mutating func completed(_ work: BackupWork, with result: WorkResult) {
         switch (work, result) {
-        case (.encoding(let group, let number), .encoded(let bytes)):
-            encoded(bytes, of: group, backup: number)
+        case (.encoding(let group, let number), .restored(let outcome as Encoding.Outcome)):
+            encoded(outcome.state, unwritten: outcome.unwritten, of: group, backup: number)
         case (.copying(let connection, let object?), .history(let result))
         where result.copied == nil:
             directives.append(.fetch(object, for: connection))
@@ -248,14 +317,19 @@ package struct BackupSource: Sendable {
     }
 
     /// Returns false if the change may leave the outbox at once.
-    package mutating func holds(_ change: HeldChange) -> Bool {
+    package mutating func holds(_ change: HeldChange) -> Bool { postpone(.remove(change)) }
+
+    /// Returns false if the response may go on to its caller at once.
+    package mutating func holds(_ response: HeldResponse) -> Bool { postpone(.resume(response)) }
+
+    private mutating func postpone(_ directive: Directive) -> Bool {
         guard holdsUntil != nil else { return false }
-        held.append(change)
+        held.append(directive)
         return true
     }
 
     package mutating func endHold() {
-        for change in held { directives.append(.remove(change)) }
+        for directive in held { directives.append(directive) }
         (holdsUntil, held) = (nil, [])
     }
 
@@ -271,11 +345,13 @@ package struct BackupSource: Sendable {
 
     /// - Parameter state: nil if the read failed, the group has ended, or another node leads it.
     package mutating func confirmed(
-        _ group: ReplicaGroupID, backup: UInt64, state: CapturedState?
+        _ group: ReplicaGroupID, backup: UInt64, state: CapturedState?,
+        unwritten: UnwrittenRuns = .none
     ) {
         guard open?.backup == backup, request?.groups.contains(group) == true else { return }
         if let state, groups[group] == nil {
-            groups[group] = Capture(index: state.index, seal: state.seal, content: .captured(state))
+            let content = Content.captured(Encoding(state: state, unwritten: unwritten))
+            groups[group] = Capture(index: state.index, seal: state.seal, content: content)
         }
         // Only `keep` says that other nodes have captured their membership groups too.
         if group == GroupNumbers.membership { endHold() }
@@ -303,9 +379,9 @@ package struct BackupSource: Sendable {
     package mutating func piece(of group: ReplicaGroupID, from offset: Int) -> Piece {
         guard let open, let content = groups[group]?.content else { return .missing }
         switch content {
-        case .captured(let state):
+        case .captured(let encoding):
             groups[group]?.content = .encoding
-            directives.append(.encode(state, group, backup: open.backup))
+            directives.append(.encode(encoding, group, backup: open.backup))
             return .later
         case .encoding: return .later
         case .encoded(let bytes):
@@ -319,11 +395,14 @@ package struct BackupSource: Sendable {
         }
     }
 
-    package mutating func encoded(_ bytes: Bytes, of group: ReplicaGroupID, backup: UInt64) {
+    package mutating func encoded(
+        _ bytes: Bytes, unwritten: [(run: Run, bytes: Bytes)] = [], of group: ReplicaGroupID,
+        backup: UInt64
+    ) {
         guard open?.backup == backup, case .encoding? = groups[group]?.content else {
-            return directives.append(.release(bytes))
+            return directives.append(.release((bytes, unwritten)))
         }
-        groups[group]?.content = .encoded(bytes)
+        groups.update(group) { ($0.content, $0.unwritten) = (.encoded(bytes), unwritten) }
     }
 }
 
@@ -371,6 +450,17 @@ extension AdminAnswer {
         case .later: return AdminAnswer(status: BackupRequest.laterStatus, body: Bytes())
         case .missing:
             return .refusal(404, "not_found", "this node has no such piece of the backup")
+        }
+    }
+}
+
+extension AttachmentCommand {
+    /// Whether a call may wait for it before it uses the attachment. Before format 3 there are no
+    /// holds, and calls wait for their claims.
+    var precedesUse: Bool {
+        switch self {
+        case .hold, .claim: true
+        case .create, .append, .release, .withdraw, .delete, .bucket: false
         }
     }
 }

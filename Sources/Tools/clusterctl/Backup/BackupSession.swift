@@ -35,6 +35,9 @@ struct BackupSession {
     private var captured: BackupGroups?
     /// Whether the last capture ended before any node could end its hold.
     private(set) var wasHeld = false
+    /// Whether that is true of all the cluster's nodes: any node that serves clients could have let
+    /// a message take an attachment.
+    private(set) var wasHeldEverywhere = false
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
 
@@ -75,6 +78,8 @@ struct BackupSession {
             let missing = newest.firstIndex { $0 == nil }
             if let groups, missing == nil {
                 captured = groups
+                // The first of two nodes that have captured `g1` has ended its hold too early.
+                wasHeldEverywhere = wasHeld && absentNodes.isEmpty && sources.count == ids.count
                 return (groups, newest.compactMap(\.self))
             }
             // Wait only for a cluster that was there: a wrong address or token stays wrong.
@@ -177,6 +182,26 @@ struct BackupSession {
     }
 
     // MARK: Reading
+
+    /// The nodes that have one of these seals of the group in memory and in the log, but no run.
+    mutating func nodes(
+        yetToWrite seals: [ClosedRange<UInt64>], of group: ReplicaGroupID
+    ) throws(ControlFailure) -> [NodeID] {
+        var found: [NodeID] = []
+        for answer in try endpoints.ask(all: nodes, AdminRoutes.storage()) {
+            do throws(AdminCallFailure) {
+                let replicas = try answer.shape(StorageStatus.self).groups
+                guard let replica = replicas.first(where: { $0.group == group }) else { continue }
+                let written = replica.seals - min(replica.seals, replica.unwrittenSeals)
+                if seals.contains(where: { $0.overlaps(written + 1..<replica.seals + 1) }) {
+                    found.append(answer.node.id)
+                }
+            } catch {
+                drop(answer.node, for: error)
+            }
+        }
+        return found
+    }
 
     /// The body of a node's answer. Asks again while the node says "later".
     mutating func read(

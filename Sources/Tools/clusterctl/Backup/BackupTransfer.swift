@@ -21,6 +21,10 @@ struct BackupTransfer {
     private var setback = ""
     /// Whether a group of the last capture keeps attachments in a bucket.
     private var usesBucket = false
+    /// Of the last capture whose states were all copied.
+    private var attachments = AttachmentCut()
+    /// Whether that capture has each attachment that it uses, unless its owner had deleted it.
+    private var hasAttachments = false
 
     /// Whether files that no node can supply may be left out.
     var acceptsLoss = false
@@ -64,7 +68,9 @@ struct BackupTransfer {
             guard var groups = try copyStates(of: layout, from: sources) else { continue }
             // A difference that two captures share does not come from their moments.
             // Those of notes have no numbers, so two holds that failed could give the same.
-            guard before.include(differences), differences.notes.isEmpty || session.wasHeld else {
+            guard before.include(differences), differences.notes.isEmpty || session.wasHeld,
+                hasAttachments
+            else {
                 setback =
                     "the states of the groups did not fit together: nodes must answer within a"
                     + " second or two, see \"clusterctl status\""
@@ -135,6 +141,11 @@ struct BackupTransfer {
             groups.append(group)
         }
         (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
+        // Most clusters have deleted uploads, which must not cost each backup a second capture.
+        hasAttachments =
+            session.wasHeldEverywhere && check.format >= .heldAttachments
+            || check.attachments.isComplete(after: attachments)
+        attachments = check.attachments
         try target.choosePrevious(for: check)
         if target.previous != previous { history = HistoryTransfer(to: target) }
         return groups

@@ -71,12 +71,29 @@ struct HistoryTransfer {
             guard gaps.contains(where: { choice.failures(in: $0).isEmpty }), !session.hasLostNode,
                 !session.hasLostGroup, SystemClock.instant() < end
             else {
+                try Self.expectLoss(of: gaps, in: group.id, &session)
                 rescuedRuns += runs.filter { choice.holder(of: $0) == .folder }
                 missing += Self.describe(gaps, of: group.id, choice, session)
                 return runs
             }
             try pause(.milliseconds(50))
         }
+    }
+
+    /// Throws if a node still has to write one of these seals, which are then not lost. It offers
+    /// such a run only if it has captured the group, and never with a program before format 7.
+    private static func expectLoss(
+        of gaps: [ClosedRange<UInt64>], in group: ReplicaGroupID, _ session: inout BackupSession
+    ) throws(ControlFailure) {
+        // Otherwise the groups are captured again.
+        guard !gaps.isEmpty, !session.hasLostNode, !session.hasLostGroup else { return }
+        let nodes = try session.nodes(yetToWrite: gaps, of: group).map { "\($0)" }
+        guard !nodes.isEmpty else { return }
+        throw .bad(
+            "messages of \(group) wait in the memory of \(nodes.joined(separator: ", ")) for a disk"
+                + " that is full or hangs. They are not lost, so --accept-loss does not leave them"
+                + " out.\nNo backup was made. Free space or repair the disk, as \"clusterctl"
+                + " problems\" says. Then run the command again: it keeps what it has copied.")
     }
 
     private func list(

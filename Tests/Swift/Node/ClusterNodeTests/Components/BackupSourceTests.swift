@@ -47,6 +47,7 @@ struct BackupSourceTests {
                 case .copy: "copy"
                 case .fetch: "fetch"
                 case .remove(let change): "remove \(change.chat)"
+                case .resume: "resume"
                 case .encode(_, let group, _): "encode \(group)"
                 case .release: "release"
                 }
