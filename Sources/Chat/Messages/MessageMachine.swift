@@ -40,6 +40,7 @@ public struct MessageMachine: ReplicatedMachine {
     var chats = ChatTable()
     var attachments = AttachmentTable()
     var uses = AttachmentUses()
+    public private(set) var stamps = SealStamps()
     private(set) var userChats = UserChats()
     private(set) var departures = Departures()
     private(set) var hooks = HookPositions()
@@ -75,7 +76,7 @@ public struct MessageMachine: ReplicatedMachine {
         chats = ChatTable(
             open: snapshot.open ?? [], sheets: snapshot.sheets, lastSeal: snapshot.lastSeal)
         (attachments, uses) = (snapshot.appendix.attachments, snapshot.appendix.uses)
-        chats.erasures = snapshot.appendix.erasures
+        (chats.erasures, stamps) = (snapshot.appendix.erasures, snapshot.appendix.stamps)
         rules.erased = chats.erasures.users
         newestSealedID = recentIDs.newestID
     }
@@ -160,7 +161,7 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     var appendix: Appendix {
-        Appendix(attachments: attachments, uses: uses, erasures: chats.erasures)
+        Appendix(attachments: attachments, uses: uses, erasures: chats.erasures, stamps: stamps)
     }
 
     // MARK: Seals
@@ -184,7 +185,7 @@ public struct MessageMachine: ReplicatedMachine {
     public var sealedContents: SealedContents {
         var contents = SealedContents()
         contents.descent = descent
-        contents.purge = purge
+        (contents.purge, contents.stamps) = (purge, stamps)
         listParts(in: &contents)
         return contents
     }
@@ -233,7 +234,8 @@ public struct MessageMachine: ReplicatedMachine {
         chats.erasures.seal(seal.number, expiringFrom: expired)
         var changes = attachments.seal(seal.number)
         changes.removedParts = takeRemovedPartsIfDue()
-        changes.purge = purge
+        if rules.format >= .recordedStamps || !stamps.isEmpty { stamps.append(seal) }
+        (changes.purge, changes.stamps) = (purge, stamps)
         sealBucket(seal.number, into: &changes)
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
         (totals.openMessages, totals.openBytes, openScans) = (0, 0, OpenScans())
@@ -508,6 +510,11 @@ public struct MessageMachine: ReplicatedMachine {
             chats: UInt64(totals.chats), entries: UInt64(clamping: totals.entries),
             remembered: UInt64(totals.openMessages))
     }
+}
+
+extension ClusterFormat {
+    /// A message group keeps the stamp of each seal, and a purged run names that of its purge.
+    public static let recordedStamps: ClusterFormat = .seventh
 }
 
 extension MembershipChange.Action {

@@ -1,16 +1,19 @@
 internal import Base
 
-/// What a group knows of attachments and deleted texts.
+/// What a group knows of attachments, deleted texts and its earlier seals.
 struct Appendix: Sendable {
     var attachments = AttachmentTable()
     var uses = AttachmentUses()
     var erasures = Erasures()
+    var stamps = SealStamps()
 
+    /// The stamps do not count, because a snapshot has them in a place of their own.
     var isEmpty: Bool { attachments.isEmpty && uses.isEmpty && erasures.isEmpty }
 
     /// About its size in a snapshot.
     var bytesEstimate: Int {
         144 * attachments.records.count + 32 * uses.count + (attachments.bucket?.bytesEstimate ?? 0)
+            + 8 * stamps.values.count
     }
 }
 
@@ -24,7 +27,8 @@ struct Appendix: Sendable {
 /// | 4 | the same as 3, before the first seal | the same |
 ///
 /// A group writes the oldest version that can express its state. If the top bit of the version is
-/// set, an `Appendix` stands before the partitions.
+/// set, an `Appendix` stands before the partitions. If the next bit is set, the stamps of the seals
+/// follow it.
 struct MessageSnapshot: MachineSnapshot {
     private enum Version: UInt8, ByteCodable {
         case whole = 1, hooks = 2, sealed = 3, rows = 4
@@ -33,6 +37,7 @@ struct MessageSnapshot: MachineSnapshot {
     }
 
     private static let appendixBit: UInt8 = 0x80
+    private static let stampsBit: UInt8 = 0x40
 
     let applied: AppliedPosition
     let hooks: HookPositions
@@ -75,7 +80,9 @@ struct MessageSnapshot: MachineSnapshot {
     }
 
     private func encodeHeader(as version: Version, into writer: inout ByteWriter) {
-        writer.write(version.rawValue | (appendix.isEmpty ? 0 : Self.appendixBit))
+        writer.write(
+            version.rawValue | (appendix.isEmpty ? 0 : Self.appendixBit)
+                | (appendix.stamps.isEmpty ? 0 : Self.stampsBit))
         writer.write(applied.index, applied.time)
         switch version {
         case .whole: break
@@ -84,9 +91,11 @@ struct MessageSnapshot: MachineSnapshot {
             writer.write(lastSeal)
             writer.write(optional: hooks.isEmpty ? nil : hooks)
         }
-        guard !appendix.isEmpty else { return }
-        appendix.attachments.encode(sealedThrough: lastSeal.number, into: &writer)
-        writer.write(appendix.uses, appendix.erasures)
+        if !appendix.isEmpty {
+            appendix.attachments.encode(sealedThrough: lastSeal.number, into: &writer)
+            writer.write(appendix.uses, appendix.erasures)
+        }
+        if !appendix.stamps.isEmpty { writer.writeList(appendix.stamps.values) { $0.write($1) } }
     }
 
     /// Writes the chats in order of their ids, so that equal states give equal bytes.
@@ -117,7 +126,7 @@ extension MessageSnapshot {
     init(decoding bytes: Bytes, visit: (ChatState) -> Void) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
         let number = try reader.read(UInt8.self)
-        guard let version = Version(rawValue: number & ~Self.appendixBit) else {
+        guard let version = Version(rawValue: number & ~(Self.appendixBit | Self.stampsBit)) else {
             throw .invalid(what: "snapshot format \(number)", offset: reader.offset)
         }
         applied = AppliedPosition(index: try reader.read(), time: try reader.read())
@@ -129,12 +138,22 @@ extension MessageSnapshot {
         case .hooks: hooks = try reader.read()
         case .sealed, .rows: hooks = try reader.readOptional() ?? HookPositions()
         }
-        appendix =
+        var appendix =
             number & Self.appendixBit == 0
             ? Appendix()
             : Appendix(
                 attachments: try AttachmentTable(sealedThrough: lastSeal.number, from: &reader),
                 uses: try reader.read(), erasures: try reader.read())
+        if number & Self.stampsBit != 0 {
+            let values = try reader.readList { (reader) throws(DecodeFailure) in
+                try reader.read(UInt64.self)
+            }
+            try reader.expect(
+                values.last == lastSeal.stamp && values.count <= lastSeal.number,
+                "the stamps of \(lastSeal.number) seals")
+            appendix.stamps = SealStamps(values, through: lastSeal.number)
+        }
+        self.appendix = appendix
         var (sheets, open) = ([Sheet](), [MessagePartition]())
         for id in (0..<Limits.partitionsCount).map(PartitionID.init(rawValue:)) {
             let hasRows = version.hasRows

@@ -20,7 +20,8 @@ struct SuccessorSnapshot: MachineSnapshot {
         let appendix = Appendix(
             attachments: parent.appendix.attachments.keeping(partitions),
             uses: parent.appendix.uses.keeping(partitions),
-            erasures: rules.format >= .dividedErasures ? erasures.keeping(partitions) : erasures)
+            erasures: rules.format >= .dividedErasures ? erasures.keeping(partitions) : erasures,
+            stamps: parent.appendix.stamps)
         MessageSnapshot(
             applied: parent.applied, hooks: parent.hooks.keeping(partitions), appendix: appendix,
             lastSeal: parent.lastSeal, sheets: sheets, open: open

@@ -8,6 +8,8 @@ public enum HistoryObservation: Hashable, Sendable {
     case damaged(FileName, what: String)
     /// The file is whole again, or others have replaced it.
     case repaired(FileName)
+    /// A file in the data directory is not used, such as a copy from another history's backup.
+    case refused(FileName, reason: String)
     /// No replica could read an entry, so a request was refused.
     case unreadable(ReplicaGroupID, SealedPlace)
     /// The bucket has not supplied a cold part.
@@ -38,6 +40,10 @@ extension HistoryObservation: Loggable {
                 .file(file.text), .reason(what))
         case .repaired(let file):
             .info("history.repaired_file", "repaired \(file)", .file(file.text))
+        case .refused(let file, let reason):
+            .warn(
+                "history.refused_file", "cannot use \(file): \(reason)",
+                .file(file.text), .reason(reason))
         case .unreadable(let group, let place):
             .error(
                 "history.failed_read",

@@ -146,7 +146,7 @@ public struct HistoryWorker: Sendable {
         do throws(UnreadableFile) {
             let names = try files.fileNames()
             parts = names.compactMap(AttachmentPart.init)
-            for name in names.compactMap(RunName.init) where scope.includes(name) {
+            for name in names.compactMap(RunName.init) where scope.groups.contains(name.group) {
                 runs.append(Run(name, bytes: try files.byteCount(of: name.file)))
             }
         } catch {

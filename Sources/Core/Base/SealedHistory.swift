@@ -35,6 +35,39 @@ extension Seal: ByteCodable {
     }
 }
 
+/// The stamps of a group's seals, from the first one that it made in format 7 to its last.
+///
+/// A merged run names only its last seal, and a lost run names none. So without this list nothing
+/// could tell whether a run from a backup has the group's own seals. `KnownHistory` compares them.
+public struct SealStamps: Hashable, Sendable {
+    /// The oldest first.
+    public private(set) var values: [UInt64] = []
+    private var last: UInt64 = 0
+
+    public init() {}
+
+    /// - Parameter last: the number of the seal that the last value belongs to.
+    public init(_ values: [UInt64], through last: UInt64) {
+        self.values = values
+        self.last = values.isEmpty ? 0 : last
+    }
+
+    public var isEmpty: Bool { values.isEmpty }
+
+    /// Nil if the seal with this number is older or newer than the list.
+    public subscript(number: UInt64) -> UInt64? {
+        guard number <= last, last - number < values.count else { return nil }
+        return values[values.count - 1 - Int(last - number)]
+    }
+
+    /// - Precondition: the list is empty, or ends with the seal before this one.
+    public mutating func append(_ seal: Seal) {
+        invariant(isEmpty || seal.number == last + 1, "seal \(seal.number) after \(last)")
+        values.append(seal.stamp)
+        last = seal.number
+    }
+}
+
 /// Consecutive entries of one chat from one seal. Only the state machine can read the bytes.
 public struct EntryChunk: Hashable, Sendable {
     public let chat: ChatID
@@ -170,6 +203,8 @@ public struct SealChanges: Sendable {
     public var isLeavingBucket = false
     /// The newest one, also if it was ordered earlier.
     public var purge: (any HistoryPurge)?
+    /// Of this seal and the earlier ones.
+    public var stamps = SealStamps()
 
     public init() {}
 }
@@ -186,6 +221,7 @@ public struct SealedContents: Sendable {
     public var bucket: String?
     public var isLeavingBucket = false
     public var purge: (any HistoryPurge)?
+    public var stamps = SealStamps()
 
     public init() {}
 }

@@ -10,8 +10,8 @@ public enum NodeStartFailure: Error, Hashable, Sendable {
     case damaged([LogDamage])
     /// This program cannot decode an undamaged snapshot, which is the only replica of its group.
     case snapshot(FileName, DecodeFailure)
-    /// The run is of another history than the snapshot of its group.
-    case otherLineage(FileName)
+    /// The run is of another history than the snapshot of its group, or than another run.
+    case otherLineage(FileName, reason: String)
     /// A new log and its reserve do not fit on the disk.
     case noSpace(freeBytes: Int, neededBytes: Int)
 }

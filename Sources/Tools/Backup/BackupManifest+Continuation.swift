@@ -1,4 +1,6 @@
 public import Base
+import HistoryStorage
+import Messages
 import Placement
 import Replication
 import Settings
@@ -26,14 +28,23 @@ extension BackupManifest {
     ) throws -> Bool {
         guard earlier.allSatisfy({ $0.cluster == cluster }) else { return false }
         return try groups.allSatisfy { group in
-            let timelines = try group.image(in: readState(group)).rules.timelines
-            return earlier.allSatisfy { $0.group(continuedBy: group, timelines: timelines) != nil }
+            let image = try group.image(in: readState(group))
+            let messages =
+                group.seal.number > 0 ? try group.machine(MessageMachine.self, in: image) : nil
+            return earlier.allSatisfy {
+                $0.group(
+                    continuedBy: group, timelines: image.rules.timelines, stamps: messages?.stamps)
+                    != nil
+            }
         }
     }
 
     /// This backup's entry for the group or for an ancestor, if the timelines of the group's state
     /// lead through it; nil if the state has another history.
-    func group(continuedBy group: Group, timelines: Timelines) -> Group? {
+    ///
+    /// A return to copied data directories begins no timeline, so only the seals show it.
+    func group(continuedBy group: Group, timelines: Timelines, stamps: SealStamps?) -> Group? {
+        let history = KnownHistory(in: group.scope, through: group.seal, stamps: stamps)
         let own = Ancestor(group.share, lastIndex: group.index, lastSeal: group.seal)
         let line = (group.descent?.ancestors ?? []) + [own]
         return groups.first { known in
@@ -42,6 +53,7 @@ extension BackupManifest {
             else { return false }
             if isPlanted(.otherTimelineOverwritten) { return true }
             return timelines.contain(known.index, of: known.timeline, at: group.index)
+                && (known.seal.number == 0 || history.includes(known.seal))
         }
     }
 }

@@ -81,10 +81,10 @@ public struct BackupManifest: Hashable, Sendable {
     public static let file = FileName(made: "manifest")
     private static let statePrefix = "state-"
     private static let magic: UInt64 = 0x0A4B_4142_4B4F_4F52  // "ROOKBAK\n"
-    /// Version 1 has no parts, version 2 no timelines, version 3 no successors, and version 4 no
-    /// losses. A backup is written in the oldest version from 2 on that can express it: programs of
-    /// format 2 read 2.
-    private static let newestVersion: UInt8 = 5
+    /// Version 1 has no parts, version 2 no timelines, version 3 no successors, version 4 no
+    /// losses, and version 5 no stamps of purges. A backup is written in the oldest version from 2
+    /// on that can express it: programs of format 2 read 2.
+    private static let newestVersion: UInt8 = 6
 
     public let cluster: String
     /// The backup has everything that was acknowledged before.
@@ -155,7 +155,8 @@ public struct BackupManifest: Hashable, Sendable {
     // MARK: Bytes
 
     private var version: UInt8 {
-        if hasLosses { return Self.newestVersion }
+        if runs.contains(where: { $0.name.purgeStamp != nil }) { return Self.newestVersion }
+        if hasLosses { return 5 }
         if groups.contains(where: { $0.descent != nil }) { return 4 }
         return groups.contains { $0.timeline != .unnamed } ? 3 : 2
     }

@@ -1,4 +1,5 @@
 public import Base
+public import HistoryStorage
 import Membership
 import MessageWire
 import Messages
@@ -27,6 +28,7 @@ public struct CutCheck: Sendable {
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
     private var cuts: [(group: ReplicaGroupID, notes: NoteCut)] = []
     private var histories: [(group: BackupManifest.Group, timelines: Timelines)] = []
+    private var stamps: SortedMap<ReplicaGroupID, SealStamps> = SortedMap()
     public private(set) var mismatches: [Mismatch] = []
     public private(set) var noteMismatches: [NoteMismatch] = []
     /// The parts that the backup's cluster had in a bucket.
@@ -62,11 +64,21 @@ public struct CutCheck: Sendable {
         added.timeline = image.rules.timelines.current?.id ?? .unnamed
         added.descent = image.rules.descent
         let timelines = image.rules.timelines
-        if let previous, previous.group(continuedBy: added, timelines: timelines) == nil {
+        stamps[id] = messages?.stamps
+        if let previous,
+            previous.group(continuedBy: added, timelines: timelines, stamps: stamps[id]) == nil
+        {
             throw .otherHistory(id)
         }
         histories.append((added, timelines))
         return added
+    }
+
+    /// What the added states know of their seals, in their order.
+    public var knownHistories: [KnownHistory] {
+        histories.map { group, _ in
+            KnownHistory(in: group.scope, through: group.seal, stamps: stamps[group.id])
+        }
     }
 
     /// Why the added states may not go into the series that ends with this backup; nil if they may.
@@ -75,7 +87,10 @@ public struct CutCheck: Sendable {
     /// real cluster, whose backups it must not prune.
     public func objection(toSeriesOf backup: BackupManifest) -> String? {
         for (group, timelines) in histories {
-            guard let known = backup.group(continuedBy: group, timelines: timelines) else {
+            guard
+                let known = backup.group(
+                    continuedBy: group, timelines: timelines, stamps: stamps[group.id])
+            else {
                 return "the newest backup has another or a longer history of \(group.id) than the"
                     + " cluster"
             }

@@ -7,8 +7,8 @@ public import Base
 /// getting a new replica. The replica begins with the hole, and goes on asking. A wrong verdict
 /// costs no data, because no file is removed on account of it.
 extension HistoryStore {
-    /// - Parameter hasOneHistory: the group was never recovered, so all runs of its lineage are
-    ///   runs of its present history.
+    /// - Parameter hasOneHistory: the group was never recovered, so all runs that this cluster has
+    ///   written for it are of its present history.
     public mutating func note(hasOneHistory: Bool, of group: ReplicaGroupID) {
         groups.update(group) { $0.hasOneHistory = hasOneHistory && $0.isOpen }
     }
@@ -44,13 +44,13 @@ extension HistoryStore {
     /// After a recovery only an operator can tell whether those runs are of the present history.
     /// Until then the snapshot waits.
     mutating func adoptLastCopies(of group: ReplicaGroupID) {
-        guard groups[group]?.hasOneHistory == true, let wanted = groups[group]?.runs.wanted
-        else { return }
+        guard groups[group]?.hasOneHistory == true else { return }
         for run in unconfirmedLastCopies(of: group) {
-            guard run.name.last.number <= wanted.number else {
-                return directives.append(.outdated(group))
+            switch wantedHistory(of: group).verdict(on: run.name) {
+            case .belongs: groups.update(group) { $0.runs.add(run, isConfirmed: true) }
+            case .ahead: return directives.append(.outdated(group))
+            case .foreign, .unrelated: break
             }
-            groups.update(group) { $0.runs.add(run, isConfirmed: true) }
         }
     }
 

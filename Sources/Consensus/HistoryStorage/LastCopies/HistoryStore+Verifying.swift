@@ -6,7 +6,8 @@ import Settings
 ///
 ///     offer ──▶ reply: what is wanted or unused ──▶ own files read ──▶ reply: what is released
 ///
-/// A replica also verifies a run when another one has received a damaged copy of it.
+/// A replica also verifies a run when another one has received a damaged copy of it, and at a
+/// start before it removes smaller runs in favour of that run.
 extension HistoryStore {
     struct Offer: Sendable {
         let files: [HistoryFile]
@@ -41,14 +42,15 @@ extension HistoryStore {
         to offer: Offer, for group: ReplicaGroupID, having passed: [HistoryFile], at now: Instant
     ) -> [HistoryFile] {
         guard let state = groups[group], state.isOpen else { return [] }
+        let history = history(of: group)
         var reply = OfferReply()
         var unread: [HistoryFile] = []
         for file in offer.files {
-            if let copies = state.copies(of: file, in: scope(of: group)) {
+            if let copies = state.copies(of: file, in: history.scope) {
                 let left = copies.filter { !passed.contains($0) }
                 if left.isEmpty { reply.released.append(file) }
                 unread += left.filter { !unread.contains($0) }
-            } else if state.canUse(file) {
+            } else if state.canUse(file, in: history) {
                 reply.wanted.append(file)
             } else {
                 reply.retained.append(file)
@@ -61,6 +63,27 @@ extension HistoryStore {
         let message = HistoryMessage(job: offer.question, .offerReply(reply))
         directives.append(.answer(group, message, to: offer.peer))
         return unread
+    }
+
+    /// A start may find a run beside smaller ones with its seals. Usually a crash has interrupted a
+    /// merge. But the run may also be a damaged copy that an operator has put there.
+    mutating func verifyDisplacingRuns(of group: ReplicaGroupID, at now: Instant) {
+        let names = groups[group]?.runs.intact.map(\.name) ?? []
+        let larger = names.filter { name in names.contains { $0 != name && name.contains($0) } }
+        verify(larger.map { .run($0) }, of: group, for: nil, at: now)
+    }
+
+    /// The runs that must stay until a larger one with their seals has been read.
+    func runsAwaitingVerification(_ state: Group) -> [RunName] {
+        guard let job = state.verifying, case .verifying(let verifying)? = jobs[job] else {
+            return []
+        }
+        return state.runs.all.map(\.name).filter { name in
+            verifying.waiting.contains { file in
+                guard case .run(let larger) = file else { return false }
+                return larger != name && larger.contains(name)
+            }
+        }
     }
 
     /// Does nothing while the replica verifies other files: the request will be repeated.
@@ -122,7 +145,7 @@ extension HistoryStore {
         }
         end(job)
         groups.update(verifying.group) { $0.verifying = nil }
-        guard let offer = verifying.offer else { return }
+        guard let offer = verifying.offer else { return proceed(at: now) }
         _ = reply(to: offer, for: verifying.group, having: verifying.passed, at: now)
     }
 }
@@ -146,9 +169,9 @@ extension HistoryStore.Group {
 
     /// The name of a part has the hash of its bytes. A run may be of an abandoned history, unless
     /// there is none or the stamp of its last seal is known.
-    fileprivate func canUse(_ file: HistoryFile) -> Bool {
+    fileprivate func canUse(_ file: HistoryFile, in history: KnownHistory) -> Bool {
         guard case .run(let name) = file else { return true }
         let isKnown = name.last == runs.seal || runs.readable.contains { $0.name.last == name.last }
-        return runs.canAdopt(name) && (hasOneHistory || isKnown)
+        return runs.canAdopt(name, into: history) && (hasOneHistory || isKnown)
     }
 }

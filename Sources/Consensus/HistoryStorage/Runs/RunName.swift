@@ -3,8 +3,8 @@ public import LogStorage
 
 /// Says what a run contains. Runs of the same name have the same bytes on all nodes.
 ///
-///     history-<group>-<lineage>-<first seal>-<last seal>-<stamp of the last seal>[-<generation>]
-///         [-p<first partition>-<last partition>]
+///     history-<group>-<lineage>-<first seal>-<last seal>-<stamp of the last seal>
+///         [-<generation>[-<stamp of the purge>]][-p<first partition>-<last partition>]
 public struct RunName: Hashable, Sendable, CustomStringConvertible {
     static let prefix = "history-"
     static let unfinishedSuffix = ".unfinished"
@@ -14,19 +14,23 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     public let last: Seal
     /// The generation of the last purge that the run has been through; 0 if there was none.
     public let generation: UInt64
+    /// The stamp of the seal whose number is `generation`; nil for a seal from before format 7. Two
+    /// histories can purge the same seals at the same number, and remove different texts.
+    public let purgeStamp: UInt64?
     /// The partitions whose chats a trimmed run has. Nil if it has all chats of its group.
     public let partitions: PartitionRange?
 
     /// - Precondition: `1 <= first <= last.number`.
     public init(
         group: ReplicaGroupID, first: UInt64, last: Seal, generation: UInt64 = 0,
-        partitions: PartitionRange? = nil
+        purgeStamp: UInt64? = nil, partitions: PartitionRange? = nil
     ) {
         invariant(first >= 1 && first <= last.number, "a run of seals \(first) to \(last.number)")
         self.group = group
         self.first = first
         self.last = last
         self.generation = generation
+        self.purgeStamp = generation > 0 ? purgeStamp : nil
         self.partitions = partitions
     }
 
@@ -40,23 +44,24 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         guard file.text.hasPrefix(Self.prefix) else { return nil }
         var parts = file.text.split(separator: "-", omittingEmptySubsequences: false)
         var partitions: PartitionRange?
-        if parts.count >= 8 {
+        if parts.count >= 8, parts[parts.count - 2].hasPrefix("p") {
             guard let last = UInt16(parts.removeLast()),
                 let first = UInt16(parts.removeLast().dropFirst()), first <= last,
                 last < Limits.partitionsCount
             else { return nil }
             partitions = first..<last + 1
         }
+        let purgeStamp = parts.count == 8 ? UInt64(parts.removeLast(), radix: 16) : nil
         guard (6...7).contains(parts.count), let group = UInt32(parts[1]),
             let generation = parts.count == 7 ? UInt64(parts[6]) : 0,
             let lineage = UInt64(parts[2], radix: 16), let first = UInt64(parts[3]),
             let last = UInt64(parts[4]), let stamp = UInt64(parts[5], radix: 16), first >= 1,
-            first <= last, last < 1 << 62
+            first <= last, max(last, generation) < 1 << 62
         else { return nil }
         self.init(
             group: ReplicaGroupID(group), first: first,
             last: Seal(lineage: lineage, number: last, stamp: stamp), generation: generation,
-            partitions: partitions)
+            purgeStamp: purgeStamp, partitions: partitions)
         guard self.file == file else { return nil }
     }
 
@@ -72,8 +77,13 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         "\(Self.prefix)\(group.digits)-\(String(last.lineage, radix: 16))-\(first)-\(last.number)"
             + "-\(String(last.stamp, radix: 16))" + (generation > 0 ? "-\(generation)" : "")
+            + (purgeStamp.map { "-\(String($0, radix: 16))" } ?? "")
             + (partitions.map { "-p\($0.lowerBound)-\($0.upperBound - 1)" } ?? "")
     }
+
+    /// The newest seal whose stamp is in the name. Only a state that has this seal can tell whether
+    /// the run is its own.
+    var reach: UInt64 { purgeStamp == nil ? last.number : max(last.number, generation) }
 
     /// The purges up to this seal have nothing left to take out of the run.
     var cleanThrough: UInt64 { max(generation, first - 1) }
@@ -99,6 +109,8 @@ extension RunName: ByteCodable {
     /// Flags in the field `first`, so that names without these additions keep their encoding.
     private static let generationBit: UInt64 = 1 << 63
     private static let partitionsBit: UInt64 = 1 << 62
+    /// The same in the field `generation`.
+    private static let purgeStampBit: UInt64 = 1 << 63
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(group.rawValue)
@@ -106,7 +118,10 @@ extension RunName: ByteCodable {
             first | (generation > 0 ? Self.generationBit : 0)
                 | (partitions == nil ? 0 : Self.partitionsBit))
         writer.write(last)
-        if generation > 0 { writer.write(generation) }
+        if generation > 0 {
+            writer.write(generation | (purgeStamp == nil ? 0 : Self.purgeStampBit))
+        }
+        if let purgeStamp { writer.write(purgeStamp) }
         if let partitions { writer.write(partitions.lowerBound, partitions.upperBound) }
     }
 
@@ -115,7 +130,8 @@ extension RunName: ByteCodable {
         let first = word & ~(Self.generationBit | Self.partitionsBit)
         let last: Seal = try reader.read()
         try reader.expect(first >= 1 && first <= last.number, "seals \(first) to \(last.number)")
-        let generation: UInt64 = word & Self.generationBit == 0 ? 0 : try reader.read()
+        let purge: UInt64 = word & Self.generationBit == 0 ? 0 : try reader.read()
+        let purgeStamp = purge & Self.purgeStampBit == 0 ? nil : try reader.read(UInt64.self)
         var partitions: PartitionRange?
         if word & Self.partitionsBit != 0 {
             let (start, end): (UInt16, UInt16) = try reader.readFields()
@@ -123,8 +139,8 @@ extension RunName: ByteCodable {
             partitions = start..<end
         }
         self.init(
-            group: ReplicaGroupID(group), first: first, last: last, generation: generation,
-            partitions: partitions)
+            group: ReplicaGroupID(group), first: first, last: last,
+            generation: purge & ~Self.purgeStampBit, purgeStamp: purgeStamp, partitions: partitions)
     }
 }
 

@@ -60,12 +60,11 @@ extension [Run] {
     /// The seals up to `seal` that these runs lack. Nil unless the runs are ascending, do not
     /// overlap, and belong to that history.
     public func holes(through seal: Seal, in scope: RunScope) -> [ClosedRange<UInt64>]? {
+        let history = KnownHistory(in: scope, through: seal, stamps: nil)
         var holes: [ClosedRange<UInt64>] = []
         var next: UInt64 = 1
         for name in map(\.name) {
-            guard name.first >= next, scope.includes(name), name.last.lineage == seal.lineage,
-                name.last.number < seal.number || name.last == seal
-            else { return nil }
+            guard name.first >= next, history.verdict(on: name) == .belongs else { return nil }
             if name.first > next { holes.append(next...name.first - 1) }
             next = name.last.number + 1
         }

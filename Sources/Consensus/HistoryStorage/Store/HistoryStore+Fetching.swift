@@ -156,10 +156,13 @@ extension HistoryStore {
         _ run: Run, from node: NodeID?, _ job: HistoryJob, _ fetching: Fetching, at now: Instant
     ) {
         var fetching = fetching
-        guard let runs = groups[fetching.group]?.runs, scope(of: fetching.group).includes(run.name),
-            run.bytes > 0, run.name.last.lineage == runs.wanted.lineage
-        else { return fail(job, fetching, at: now) }
-        guard run.name.last.number <= runs.wanted.number else {
+        guard let runs = groups[fetching.group]?.runs, run.bytes > 0 else {
+            return fail(job, fetching, at: now)
+        }
+        switch wantedHistory(of: fetching.group).verdict(on: run.name) {
+        case .belongs: break
+        case .foreign, .unrelated: return fail(job, fetching, at: now)
+        case .ahead:
             if runs.awaited != nil { directives.append(.outdated(fetching.group)) }
             fetching.failures = min(fetching.failures, Self.failuresBeforeNaming)
             return retry(job, fetching, at: now)

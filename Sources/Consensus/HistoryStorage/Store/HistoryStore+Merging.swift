@@ -38,6 +38,7 @@ extension HistoryStore {
         let name = RunName(
             group: first.group, first: first.first, last: runs[runs.count - 1].name.last,
             generation: purge?.generation ?? 0,
+            purgeStamp: purge.flatMap { state.stamps[$0.generation] },
             partitions: first.group == group ? nil : state.descent?.share.partitions)
         var merger = RunMerger(of: runs, into: name, cluster: cluster, settings: settings)
         let stale = runs.map(\.name).filter { $0.generation < name.generation }

@@ -86,7 +86,7 @@ extension HistoryStore {
             let isNew = run.name.last.number > state.runs.seal.number
             for added in changes.addedParts { state.parts.add(added.part, isNew: isNew) }
             state.parts.remove(changes.removedParts, by: run.name.last.number)
-            if isNew { state.purge = changes.purge }
+            if isNew { (state.purge, state.stamps) = (changes.purge, changes.stamps) }
             state.runs.sealed(run)
             return isNew ? changes : nil
         }

@@ -2,7 +2,7 @@ import Base
 import LogStorage
 
 /// While no replica supplies a run or a part, the node looks for it in its own directory. An
-/// operator may have put a copy from a backup there.
+/// operator may have put a copy from a backup there. The node reports each copy that it refuses.
 ///
 ///     listed ──▶ earlier removals done ──▶ each file checked, and taken ──▶ pause ──▶ again
 extension HistoryStore {
@@ -17,6 +17,8 @@ extension HistoryStore {
         var isRepeat = false
         /// Checks that have failed, before their last step. So damage costs one step each time.
         var failed: [RunScanner] = []
+        /// Each refusal is reported once.
+        var refused: [FileName] = []
     }
 
     private static var searchInterval: Duration { .seconds(5) }
@@ -36,7 +38,9 @@ extension HistoryStore {
         guard let state = groups[searching.group] else { return end(job) }
         switch event {
         case .worked(.listed(let runs, let parts)):
-            searching.runs = runs.filter { state.runs.canAdopt($0.name) }
+            let history = history(of: searching.group)
+            searching.runs = runs.filter { state.runs.canAdopt($0.name, into: history) }
+            refuseOthers(among: runs.map(\.name), than: history, &searching)
             searching.parts = parts.filter(state.parts.missing.contains)
             searching.failed.removeAll { !searching.runs.contains($0.file.run) }
             jobs[job] = .searching(searching)
@@ -49,9 +53,13 @@ extension HistoryStore {
             jobs[job] = .searching(searching)
             return work(job, .check(next), .upkeep)
         case .worked(.checked(let scanner)): adopt(scanner.file.run, for: searching.group, at: now)
-        case .worked(.damaged): searching.failed += [searching.scanner].compactMap(\.self)
+        case .worked(.damaged(let damage)):
+            searching.failed += [searching.scanner].compactMap(\.self)
+            if !state.runs.lists(damage.run) { refuse(damage.run.file, damage.what, &searching) }
         case .worked(.bytes): adopt(searching.parts.removeLast(), for: searching.group, at: now)
-        case .worked(.unreadable): searching.parts.removeLast()
+        case .worked(.unreadable):
+            let part = searching.parts.removeLast()
+            refuse(part.file, "its hash is wrong", &searching)
         case .woke where state.isUnsupplied:
             return work(job, .list(scope(of: searching.group)), .upkeep)
         case .woke:
@@ -60,6 +68,25 @@ extension HistoryStore {
         case .worked, .answered: unreachable("a search for files got \(event)")
         }
         checkNext(job, searching, at: now)
+    }
+
+    /// Reports the runs that would fill a hole, but do not belong to the history. Those that another
+    /// group reads were not meant for this one.
+    private mutating func refuseOthers(
+        among names: [RunName], than history: KnownHistory, _ searching: inout Searching
+    ) {
+        let holes = groups[searching.group]?.runs.holes ?? []
+        for name in names
+        where name.first <= history.seal.number && holes.contains(where: name.seals.overlaps) {
+            guard let reason = history.refusal(of: name), intactRun(name) == nil else { continue }
+            refuse(name.file, reason, &searching)
+        }
+    }
+
+    private mutating func refuse(_ file: FileName, _ reason: String, _ searching: inout Searching) {
+        guard !searching.refused.contains(file) else { return }
+        searching.refused.append(file)
+        directives.append(.observe(.refused(file, reason: reason)))
     }
 
     private mutating func checkNext(_ job: HistoryJob, _ searching: Searching, at now: Instant) {
@@ -79,7 +106,8 @@ extension HistoryStore {
     }
 
     private mutating func adopt(_ run: Run, for group: ReplicaGroupID, at now: Instant) {
-        guard let runs = groups[group]?.runs, runs.canAdopt(run.name) else { return }
+        guard let runs = groups[group]?.runs, runs.canAdopt(run.name, into: history(of: group))
+        else { return }
         groups.update(group) { $0.runs.add(run, isConfirmed: true) }
         // The repair of a damaged run is reported when all its seals are covered.
         if !runs.damaged.contains(where: { $0.name.seals.overlaps(run.name.seals) }) {

@@ -46,17 +46,37 @@ extension HistoryStore {
         let useless = state.runs.takeUselessAhead(
             at: awaited == nil ? state.runs.seal : state.runs.wanted,
             purge: state.purge)
-        let displaced = state.runs.takeDisplaced(sparing: runsInUse(state, at: now))
+        let displaced = state.runs.takeDisplaced(
+            sparing: runsInUse(state, at: now) + runsAwaitingVerification(state))
         let arrived = state.hasArrived ? nil : awaited
         state.hasArrived = state.hasArrived || awaited != nil
         groups[group] = state
-        if !useless.isEmpty { distrust(useless, of: group) }
+        if !useless.isEmpty {
+            distrust(useless, of: group)
+            reportRefusals(among: useless, of: group, holes: holes)
+        }
         release(repaired + useless + displaced)
         for run in repaired where !groups.values.contains(where: { $0.runs.damaged.contains(run) })
         {
             noteRepair(of: run.name.file)
         }
         if let arrived { directives.append(.arrived(group, arrived)) }
+    }
+
+    /// A run that was here at the start, and that the replica gives up, may be an operator's copy.
+    private mutating func reportRefusals(
+        among runs: [Run], of group: ReplicaGroupID, holes: [ClosedRange<UInt64>]
+    ) {
+        let history = history(of: group)
+        for name in runs.map(\.name)
+        where name.last.number <= history.seal.number && history.scope.includes(name) {
+            let isMissed = holes.contains(where: name.seals.overlaps)
+            let early = "it was here before the replica had its seals, so copy it again"
+            guard let reason = history.refusal(of: name) ?? (isMissed ? early : nil) else {
+                continue
+            }
+            directives.append(.observe(.refused(name.file, reason: reason)))
+        }
     }
 
     /// Removes a half-fetched run when others cover its seals, or when a purge covers it.

@@ -75,6 +75,8 @@ public struct HistoryStore: Sendable {
         var runs = RunSet() { didSet { mayHaveWork = true } }
         var parts = PartSet() { didSet { mayHaveWork = true } }
         var purge: (any HistoryPurge)? { didSet { mayHaveWork = true } }
+        /// Up to the seal of `runs`.
+        var stamps = SealStamps()
         /// Nil until the replica knows that users search the group.
         var searches: Searches?
         /// Nil also for a successor that has not received a snapshot with a seal yet.
@@ -228,6 +230,7 @@ public struct HistoryStore: Sendable {
         if !groups.isEmpty { directives.append(.disk([.synchronizeDirectory])) }
         remove(files)
         nextScrub = now + min(settings.scrubInterval, Self.firstScrubDelay)
+        for group in groups.keys { verifyDisplacingRuns(of: group, at: now) }
         proceed(at: now)
     }
 
@@ -239,13 +242,14 @@ public struct HistoryStore: Sendable {
     ) {
         groups[group, default: Group()].isOpen = true
         inherit(contents, after: .none, by: group)
-        let (attempt, scope) = (random.below(64), scope(of: group))
+        let attempt = random.below(64)
+        let history = KnownHistory(in: scope(of: group), through: seal, stamps: contents.stamps)
         groups.update(group) {
             $0.attempt = attempt
             $0.offering = nil
-            $0.runs.open(at: seal, in: scope)
+            $0.runs.open(history)
             $0.parts.replace(with: contents, at: seal.number)
-            $0.purge = contents.purge
+            ($0.purge, $0.stamps) = (contents.purge, contents.stamps)
         }
         if groups[group]?.unpurged.isEmpty == false { isPurging = true }
         resumeIndexing(of: group)
@@ -302,7 +306,7 @@ public struct HistoryStore: Sendable {
             // Only a received snapshot is ahead of the replica's own seals.
             if seal.number > $0.runs.seal.number {
                 $0.parts.replace(with: $0.awaited, at: seal.number)
-                $0.purge = $0.awaited.purge
+                ($0.purge, $0.stamps) = ($0.awaited.purge, $0.awaited.stamps)
             }
             $0.runs.keep(seal)
         }
@@ -326,7 +330,7 @@ public struct HistoryStore: Sendable {
         // A run of the replica's own seals belongs to its history, whatever snapshot comes.
         if let state = groups[group], let job = state.fetching,
             case .fetching(var fetching)? = jobs[job],
-            fetching.download?.run.name.last.number ?? 0 > state.runs.seal.number
+            fetching.download?.run.name.reach ?? 0 > state.runs.seal.number
         {
             fetching.download?.isConfirmed = false
             jobs[job] = .fetching(fetching)

@@ -8,7 +8,7 @@ struct RunSet: Sendable {
     private(set) var intact: [Run] = []
     /// Runs with a damaged block. Their other blocks are still read, until intact runs cover them.
     private(set) var damaged: [Run] = []
-    /// Runs within a larger one that ends at `until`. A start with an older snapshot needs them.
+    /// Runs within a larger one that reaches `until`. A start with an older snapshot needs them.
     private var displaced: [(run: Run, until: UInt64)] = []
     /// Runs that reach beyond `seal`. They may be of a history that has branched off, so nothing
     /// reads them.
@@ -108,22 +108,22 @@ struct RunSet: Sendable {
         (intact + ahead).filter { $0.name.seals.overlaps(name.seals) && $0.name != name }
     }
 
-    /// Whether a file that was put into the directory fills a hole, and fits all that is known of
-    /// the replica's history.
-    func canAdopt(_ name: RunName) -> Bool {
-        let ends = readable.map(\.name.last) + [seal]
-        return name.last.lineage == seal.lineage && name.last.number <= seal.number
-            && !ends.contains { $0.number == name.last.number && $0 != name.last }
-            && !ahead.contains { $0.name == name } && holes.contains { $0.overlaps(name.seals) }
+    /// Whether a file that was put into the directory fills a hole, and belongs to the replica's
+    /// history.
+    func canAdopt(_ name: RunName, into history: KnownHistory) -> Bool {
+        history.verdict(on: name) == .belongs && !ahead.contains { $0.name == name }
+            && holes.contains { $0.overlaps(name.seals) }
     }
 
     // MARK: The replica's state
 
-    /// A replica begins with a snapshot at `seal`. Runs up to there were written for it.
-    mutating func open(at seal: Seal, in scope: RunScope) {
-        (self.seal, keptCount) = (seal, seal.number)
-        var trusted = ahead.filter { scope.includes($0.name) && $0.name.last.number <= seal.number }
-        if isPlanted(.otherLineageAccepted) { trusted = ahead.filter { scope.includes($0.name) } }
+    /// A replica begins with a snapshot of this history, and reads the runs that belong to it.
+    mutating func open(_ history: KnownHistory) {
+        (seal, keptCount) = (history.seal, history.seal.number)
+        var trusted = ahead.filter { history.verdict(on: $0.name) == .belongs }
+        if isPlanted(.otherLineageAccepted) {
+            trusted = ahead.filter { history.scope.includes($0.name) }
+        }
         ahead.removeAll(where: trusted.contains)
         intact = trusted.sorted { $0.name.first < $1.name.first }
     }
@@ -163,7 +163,7 @@ struct RunSet: Sendable {
         ahead.removeAll { $0.name == name }
         confirmed.removeAll { $0 == name }
         displaced.removeAll { $0.run.name == name }
-        guard isConfirmed, name.last.number <= seal.number else {
+        guard isConfirmed, name.reach <= seal.number else {
             if intact.contains(run) { return }
             ahead.append(run)
             if isConfirmed { confirmed.append(name) }
@@ -223,11 +223,11 @@ struct RunSet: Sendable {
         var kept: [Run] = []
         for run in intact {
             if let last = kept.last, last.name.contains(run.name) {
-                displaced.append((run, until: last.name.last.number))
+                displaced.append((run, until: last.name.reach))
                 continue
             }
             while let last = kept.last, run.name.contains(last.name) {
-                displaced.append((kept.removeLast(), until: run.name.last.number))
+                displaced.append((kept.removeLast(), until: run.name.reach))
             }
             kept.append(run)
         }

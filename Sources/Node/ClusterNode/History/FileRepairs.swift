@@ -43,7 +43,8 @@ struct FileRepairs: Sendable {
         case .damaged(let name, let what): (file, text) = (name, "damaged: \(what)")
         case .repaired(let name): (file, text) = (name, "repaired")
         case .fetched(let run, let node): (file, text) = (run.name.file, "fetched from \(node)")
-        case .wrote, .unreadable, .coldReadFailed, .outOfSpace, .indexDropped, .scrubbed, .purged:
+        case .wrote, .refused, .unreadable, .coldReadFailed, .outOfSpace, .indexDropped, .scrubbed,
+            .purged:
             return
         }
         events.append(StorageStatus.Event(time: time, file: file.text, text: text))

@@ -60,9 +60,9 @@ public enum ShellFailure: Error, CustomStringConvertible {
         case .snapshot(let file, let failure):
             "cannot decode the snapshot \(file), which is not damaged: its files stay as they are,"
                 + " start the version of chatnode that wrote it: \(failure)"
-        case .otherLineage(let file):
-            "\(folder.path(of: file.text)) is of another history than the snapshot of its group:"
-                + " all files stay as they are, move the runs of that lineage away and keep them"
+        case .otherLineage(let file, let reason):
+            "cannot use \(folder.path(of: file.text)): \(reason). All files stay as they are: move"
+                + " away the runs that came from another history, and keep them"
         case .noSpace(let free, let needed):
             "a new log needs \(needed) bytes with its reserve, and the disk of \(folder.path) has"
                 + " \(free): make space, or lower log.segmentBytes"

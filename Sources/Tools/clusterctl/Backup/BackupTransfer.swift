@@ -137,6 +137,7 @@ struct BackupTransfer {
         (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
         try target.choosePrevious(for: check)
         if target.previous != previous { history = HistoryTransfer(to: target) }
+        history.known = check.knownHistories
         return groups
     }
 

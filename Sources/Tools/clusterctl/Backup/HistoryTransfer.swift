@@ -16,6 +16,8 @@ struct HistoryTransfer {
     /// A sentence for each file that the last `copy` could not get.
     private var missing: [String] = []
 
+    /// One for each captured group.
+    var known: [KnownHistory] = []
     private(set) var copiedRuns: [Run] = []
     /// The runs that only the target had intact during the last `copy`.
     private(set) var rescuedRuns: [Run] = []
@@ -49,7 +51,10 @@ struct HistoryTransfer {
         of group: BackupManifest.Group, from source: BackupSession.Source,
         in session: inout BackupSession
     ) throws(ControlFailure) -> [Run] {
-        var choice = RunChoice(of: group, earlier: earlier)
+        guard let history = known.first(where: { $0.scope.group == group.id }) else {
+            unreachable("the state of \(group.id) was not read")
+        }
+        var choice = RunChoice(of: history, earlier: earlier)
         var deadline: Instant?
         while true {
             try list(into: &choice, from: source, in: &session)

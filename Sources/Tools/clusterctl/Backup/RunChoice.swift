@@ -1,4 +1,3 @@
-import Backup
 import Base
 import HistoryStorage
 
@@ -29,23 +28,25 @@ struct RunChoice {
         var last: (piece: Piece, after: UInt64)?
     }
 
-    private let group: BackupManifest.Group
-    private var seal: Seal { group.seal }
+    private var history: KnownHistory
+    private var seal: Seal { history.seal }
     private var earlier: [Run]
     private var named: [Run: Holder] = [:]
     /// The runs that could not be had, and why.
     private var failures: [Run: String] = [:]
 
     /// - Parameter earlier: the runs of the backup that the cluster continues.
-    init(of group: BackupManifest.Group, earlier: [Run]) {
-        self.group = group
-        self.earlier = earlier.filter { group.scope.includes($0.name) }
+    init(of history: KnownHistory, earlier: [Run]) {
+        self.history = history
+        self.earlier = earlier.filter { history.scope.includes($0.name) }
         distrustEarlier(ifAgainst: seal)
     }
 
     /// A node has named this run.
     mutating func add(_ run: Run, at holder: Holder) {
         distrustEarlier(ifAgainst: run.name.last)
+        // Another node may still have a replica from before a recovery.
+        if holder == .source, named[run] != .source { history.runs.append(run.name) }
         if holder.rawValue <= (named[run] ?? .folder).rawValue { named[run] = holder }
     }
 
@@ -68,9 +69,7 @@ struct RunChoice {
 
     /// A run that was purged after the capture has a generation that the state does not know.
     private func fits(_ name: RunName) -> Bool {
-        group.scope.includes(name) && name.last.lineage == seal.lineage
-            && name.generation <= seal.number
-            && (name.last.number < seal.number || name.last == seal)
+        history.verdict(on: name) == .belongs && name.generation <= seal.number
     }
 
     /// Ascending. Leaves as few seals in gaps as it can, and then prefers the better holders.

@@ -100,7 +100,7 @@ struct LogEventTests {
             .history(.wrote(run)), .history(.fetched(run, from: peer)), .history(.repaired(file)),
             .history(.damaged(file, what: "x")), .history(.outOfSpace(run.name)),
             .history(.scrubbed(bytes: 9)), .history(.purged),
-            .history(.indexDropped(file, what: "x")),
+            .history(.indexDropped(file, what: "x")), .history(.refused(file, reason: "x")),
             .history(.coldReadFailed(file, what: "x")),
             .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
             .started(NodeID(1), Incarnation(1), id), .identified(id), .stopping, .fenced, .unfenced,
@@ -228,7 +228,7 @@ struct LogEventTests {
                 "gateway.failed_check", "gateway.failed_notice", "gateway.failed_reset_code",
                 "gateway.impossible_change",
                 "history.dropped_index", "history.failed_cold_read", "history.failed_read",
-                "history.postponed_run",
+                "history.postponed_run", "history.refused_file",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_decoding_answer",
                 "node.failed_hashing", "node.failed_issuer_code", "node.failed_issuer_keys",
@@ -356,6 +356,7 @@ struct LogEventTests {
         history.left_bucket info group
         history.postponed_run warn group file
         history.reached_bucket info group
+        history.refused_file warn file reason
         history.repaired_file info file
         history.wrote_run debug file bytes
         hooks.failed warn group hook reason

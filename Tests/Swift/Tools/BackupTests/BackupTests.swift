@@ -272,6 +272,49 @@ struct ContinuationTests {
         #expect(throws: BackupFailure.self) { try backUp(at: 900, again, over: wednesday) }
     }
 
+    /// Both groups at one log index, after seals with these stamps.
+    private func backUp(stamps: [UInt64], over previous: BackupManifest? = nil) throws
+        -> BackupManifest
+    {
+        let rules = MachineRules(version: MachineRules.sixthVersion, revision: 3, shardsCount: 1)
+        var groups = Groups()
+        let position = AppliedPosition(index: LogIndex(50), time: Groups.now, rules: rules)
+        for stamp in stamps {
+            var effects: [AppliedChange] = []
+            let command = groups.messages.sealCommand(stamp: stamp)
+            _ = groups.messages.apply(command, at: position, into: &effects)
+        }
+        var check = CutCheck(of: try Groups.layout(), continuing: previous)
+        let states = [
+            CapturedState(of: groups.accounts, at: position.index, time: Groups.now, rules: rules),
+            CapturedState(of: groups.messages, at: position.index, time: Groups.now, rules: rules),
+        ]
+        let listed = try zip(Groups.layout().ids, states).map {
+            try check.add($0, at: position.index, state: $1.encode())
+        }
+        return BackupManifest(cluster: "harbor", time: Groups.now, groups: listed)
+    }
+
+    @Test("a cluster that went back to copies of its directories continues no later backup")
+    func copies() throws {
+        let tuesday = try backUp(stamps: [1, 2, 3])
+        _ = try backUp(stamps: [1, 2, 3, 4], over: tuesday)
+        for stamps: [UInt64] in [[1, 2], [1, 2, 13], [1, 12, 13, 14]] {
+            #expect(throws: BackupFailure.self) { try backUp(stamps: stamps, over: tuesday) }
+        }
+    }
+
+    @Test("a manifest keeps the stamp of a purge, in a version that older programs refuse")
+    func purged() throws {
+        var groups = try backUp(stamps: [1, 2, 3]).groups
+        let name = RunName(
+            group: groups[1].id, first: 1, last: groups[1].seal, generation: 3, purgeStamp: 3)
+        groups[1].runs = [Run(name, bytes: 99)]
+        let manifest = BackupManifest(cluster: "harbor", time: Groups.now, groups: groups)
+        #expect(try BackupManifest(decoding: manifest.encoded()) == manifest)
+        #expect(manifest.encoded()[8] == 6)
+    }
+
     @Test("a series goes on after a recovery, but not after a restore", arguments: [0, 1])
     func series(earlierTimelines: Int) throws {
         func objection(_ timelines: [Timeline], to backup: BackupManifest) throws -> String? {

@@ -279,7 +279,32 @@ struct HistoryTests {
         story.cluster.kill(1)
         story.cluster.nodes[1].files[foreign] = "entries"
         let files = story.cluster.nodes[1].files
-        #expect(throws: NodeStartFailure.otherLineage(foreign)) { try story.cluster.start(1) }
+        let failure = NodeStartFailure.otherLineage(
+            foreign, reason: "its lineage is not that of g100")
+        #expect(throws: failure) { try story.cluster.start(1) }
         #expect(story.cluster.nodes[1].files == files)
+    }
+
+    /// Before format 7 the node cannot tell which of the two runs is its own.
+    @Test(.needsOptimizer, arguments: [ClusterFormat.sixth, .seventh])
+    func `of an abandoned history displaces nothing at a start`(format: ClusterFormat) throws {
+        var story = try Story(formats: ClusterFormat.supported.lowerBound...format)
+        let own = try #require(RunName(try story.oldestRun(at: 1)))
+        let other = Seal(lineage: own.last.lineage, number: own.last.number, stamp: 0)
+        let foreign = RunName(group: own.group, first: own.first, last: other).file
+        story.cluster.kill(1)
+        story.cluster.nodes[1].files[foreign] = "entries"
+        guard format == .sixth else {
+            try story.cluster.start(1)
+            story.cluster.pass(.seconds(2))
+            #expect(story.runs(at: 1) == story.runs(at: 0))
+            return
+        }
+        let failure = #expect(throws: NodeStartFailure.self) { try story.cluster.start(1) }
+        guard case .otherLineage(let file, let reason)? = failure else {
+            Issue.record("the start ended with \(String(describing: failure))")
+            return
+        }
+        #expect([own.file, foreign].allSatisfy { "\(file) \(reason)".contains($0.text) })
     }
 }

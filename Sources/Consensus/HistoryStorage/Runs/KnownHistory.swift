@@ -1,0 +1,107 @@
+public import Base
+
+/// Decides whether a run belongs to a group's history. A start, a fetch, a file that an operator
+/// supplies and a backup all ask `verdict(on:)`.
+///
+/// The numbers in a run's name prove nothing. Suppose that a backup with 3 seals is restored on a
+/// cluster that had 8. The group then makes the seals 4 to 8 again, with other messages, and may
+/// order another purge at seal 6. A recovery, or a return to copied data directories, does the
+/// same. Only a seal's stamp differs, and it stands for the whole history up to that seal. So a run
+/// belongs to the history if two stamps do: that of its last seal, and that of the seal at which
+/// it was purged.
+///
+/// The state has no stamps of seals from before format 7. For these it compares the group's other
+/// runs, and accepts a run that none of them contradicts.
+public struct KnownHistory: Sendable {
+    public enum Verdict: Hashable, Sendable {
+        case belongs
+        /// The run depends on a seal that the group has not reached, so nothing can be said yet.
+        case ahead
+        /// The run is outside the group's `RunScope`. Another group may need it.
+        case unrelated
+        /// The run is of another history.
+        case foreign(reason: String)
+    }
+
+    public let scope: RunScope
+    /// The group's last one.
+    public let seal: Seal
+    private let stamps: SealStamps?
+    /// The runs that are taken to be of this history.
+    public var runs: [RunName]
+
+    /// - Parameter stamps: those in the group's state at `seal`; nil if the state is not at hand.
+    public init(in scope: RunScope, through seal: Seal, stamps: SealStamps?, runs: [RunName] = []) {
+        self.scope = scope
+        self.seal = seal
+        self.stamps = stamps
+        self.runs = runs
+    }
+
+    public func verdict(on name: RunName) -> Verdict {
+        guard name.last.lineage == seal.lineage else {
+            return .foreign(reason: "its lineage is not that of \(scope.group)")
+        }
+        guard scope.includes(name) else { return .unrelated }
+        guard name.last.number <= seal.number else { return .ahead }
+        if let reason = objection(to: name.last) { return .foreign(reason: reason) }
+        guard hasOwnPurge(name) else {
+            return .foreign(
+                reason: "it was purged at a seal \(name.generation) of another history than that of"
+                    + " \(scope.group)")
+        }
+        return name.reach <= seal.number ? .belongs : .ahead
+    }
+
+    /// Whether the group has made this seal, as far as is known.
+    public func includes(_ other: Seal) -> Bool {
+        other.lineage == seal.lineage && other.number <= seal.number && objection(to: other) == nil
+    }
+
+    /// Why the group cannot use the run, for an operator; nil if the run belongs to the history.
+    func refusal(of name: RunName) -> String? {
+        switch verdict(on: name) {
+        case .belongs: nil
+        case .ahead: "it needs seal \(name.reach), and \(scope.group) has only \(seal.number) here"
+        case .unrelated: "it is from another split than that which made \(scope.group)"
+        case .foreign(let reason): reason
+        }
+    }
+
+    private func objection(to other: Seal) -> String? {
+        if let stamp = other.number == seal.number ? seal.stamp : stamps?[other.number] {
+            guard stamp != other.stamp else { return nil }
+            return "its seal \(other.number) is of another history than that of \(scope.group)"
+        }
+        return runs.first { $0.last.number == other.number && $0.last != other }
+            .map { "its seal \(other.number) is of another history than that in \($0)" }
+    }
+
+    /// A name has the stamp of its purge exactly if the state has recorded that stamp. A group that
+    /// has begun to record stamps does so for all later seals.
+    private func hasOwnPurge(_ name: RunName) -> Bool {
+        guard let stamps else { return true }
+        guard name.generation <= seal.number else {
+            return stamps.isEmpty || name.purgeStamp != nil
+        }
+        return name.purgeStamp == stamps[name.generation]
+    }
+}
+
+extension HistoryStore {
+    /// The history up to the last seal whose run the replica needs.
+    public func history(of group: ReplicaGroupID) -> KnownHistory {
+        let state = groups[group] ?? Group()
+        return KnownHistory(
+            in: scope(of: group), through: state.runs.seal, stamps: state.stamps,
+            runs: state.runs.readable.map(\.name))
+    }
+
+    /// The same, but up to the seal of a received snapshot if that waits for its runs.
+    func wantedHistory(of group: ReplicaGroupID) -> KnownHistory {
+        let own = history(of: group)
+        guard let state = groups[group], state.runs.wanted != own.seal else { return own }
+        return KnownHistory(
+            in: own.scope, through: state.runs.wanted, stamps: state.awaited.stamps, runs: own.runs)
+    }
+}
