@@ -17,12 +17,13 @@ struct SealStampsTests {
         }
         let restored = try MessageMachine(
             group: group.machine.group, restoring: group.machine.snapshot.encode())
+        for _ in 1...2 { group.writeRun() }
+        #expect(group.machine.sealing?.changes.stamps == group.machine.stamps)
+        group.writeRun()
         let successor = group.machine.successor(
             GroupShare(ReplicaGroupID(2000), partitions: 0..<512))
         for machine in [group.machine, restored, successor] {
             #expect((1...4).map { machine.sealedContents.stamps[$0] } == expected + [nil])
         }
-        for _ in 1...2 { group.writeRun() }
-        #expect(group.machine.sealing?.changes.stamps == group.machine.stamps)
     }
 }

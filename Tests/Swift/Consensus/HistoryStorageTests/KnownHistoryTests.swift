@@ -1,6 +1,7 @@
 import Base
 import HistoryStorage
 import LogStorage
+import Settings
 import Testing
 
 /// A backup with 3 seals was restored. The abandoned history has other stamps from seal 4 on.
