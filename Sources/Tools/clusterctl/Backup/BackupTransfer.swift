@@ -148,6 +148,7 @@ struct BackupTransfer {
         attachments = check.attachments
         try target.choosePrevious(for: check)
         if target.previous != previous { history = HistoryTransfer(to: target) }
+        history.known = check.knownHistories
         return groups
     }
 
