@@ -4,10 +4,12 @@ public import Raft
 /// Changes of the group's configuration and leader.
 extension ReplicaInstance {
     public mutating func change(
-        _ change: ConfigurationChange, at now: Instant, into directives: inout [ReplicaDirective]
+        _ change: ConfigurationChange, unableToStore: [NodeID] = [], at now: Instant,
+        into directives: inout [ReplicaDirective]
     ) -> ConfigurationChangeOutcome {
         guard !isStopped else { return .refused(.notLeader(leader: nil)) }
-        let outcome = raft.change(change, at: now, into: &raftDirectives)
+        let outcome = raft.change(
+            change, unableToStore: unableToStore, at: now, into: &raftDirectives)
         translate(at: now, into: &directives)
         return outcome
     }

@@ -324,16 +324,20 @@ public struct ReplicaSet: Sendable {
     }
 
     public mutating func change(
-        _ group: ReplicaGroupID, _ change: ConfigurationChange, at now: Instant
+        _ group: ReplicaGroupID, _ change: ConfigurationChange, unableToStore: [NodeID] = [],
+        at now: Instant
     ) -> ConfigurationChangeOutcome {
         defer { endBatch(of: group) }
         return switch slots[group] {
         case .coordination:
-            coordination[0].change(change, at: now, into: &directives.waiting)
+            coordination[0].change(
+                change, unableToStore: unableToStore, at: now, into: &directives.waiting)
         case .membership(let index):
-            membership[index].change(change, at: now, into: &directives.waiting)
+            membership[index].change(
+                change, unableToStore: unableToStore, at: now, into: &directives.waiting)
         case .messages(let index):
-            messages[index].change(change, at: now, into: &directives.waiting)
+            messages[index].change(
+                change, unableToStore: unableToStore, at: now, into: &directives.waiting)
         case nil: .refused(.notLeader(leader: nil))
         }
     }

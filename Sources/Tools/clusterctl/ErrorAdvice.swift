@@ -99,7 +99,10 @@ enum ErrorAdvice {
             "unreachable", "The node does not answer or needs a snapshot, or the bucket fails.",
             "Start or repair it, or wait."
         ),
-        ("quorum_at_risk", "Too few of the new voters answer.", "Start the silent nodes first."),
+        (
+            "quorum_at_risk", "Too few of the new voters answer and can store entries.",
+            "Start the silent nodes, or repair their disks, first."
+        ),
         ("no_voters", "The group would have no voter.", "Add another one first."),
         (
             "too_few_replicas", "Half of the voters or fewer would remain.",

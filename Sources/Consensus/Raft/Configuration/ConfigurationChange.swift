@@ -41,6 +41,8 @@ public enum ConfigurationChangeRefusal: Hashable, Sendable {
     case lagging(NodeID, entries: Int)
     /// No majority of the current or the new voters responded within `RaftSettings.quorumTimeout`.
     case quorumAtRisk(silent: [NodeID])
+    /// The new voters would have no majority without these, which respond but store no entries.
+    case cannotStore([NodeID])
     case noVoters
     case tooManyVoters
     case tooManyLearners

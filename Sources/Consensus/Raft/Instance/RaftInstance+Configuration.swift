@@ -32,6 +32,20 @@ extension RaftInstance {
         }.map { electorate.members[$0] }
     }
 
+    /// On a leader: the replicas that lack committed entries and take longer than `catchUpLimit` to
+    /// store new ones, ascending. Under load, a sound follower always trails by a few entries.
+    public func laggingMembers(at now: Instant) -> [RaftMember] {
+        guard let leadership else { return [] }
+        return electorate.members.indices.filter { position in
+            if position == electorate.ownPosition {
+                return log.durableIndex < commitIndex
+                    && now - (barrier.waitingSince ?? now) > catchUpLimit
+            }
+            let follower = leadership.followers[position]
+            return follower.match < commitIndex && !follower.isCaughtUp
+        }.map { electorate.members[$0] }
+    }
+
     static func configurations(
         of recovery: RaftRecovery, after base: LogIndex
     ) -> ConfigurationStack {

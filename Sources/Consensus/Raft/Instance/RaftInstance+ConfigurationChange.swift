@@ -6,16 +6,21 @@ import Settings
 extension RaftInstance {
     /// Starts a configuration change if this node leads and the group can make progress in the new
     /// configuration. Only one change runs at a time, and it finishes without further calls.
+    ///
+    /// - Parameter unableToStore: the nodes whose disks are full or hang. The log of an idle group
+    ///   does not show that.
     public mutating func change(
-        _ change: ConfigurationChange, at now: Instant, into directives: inout [RaftDirective]
+        _ change: ConfigurationChange, unableToStore: [NodeID] = [], at now: Instant,
+        into directives: inout [RaftDirective]
     ) -> ConfigurationChangeOutcome {
-        let outcome = begin(change, at: now, into: &directives)
+        let outcome = begin(change, unableToStore: unableToStore, at: now, into: &directives)
         finishStep(at: now, into: &directives)
         return outcome
     }
 
     private mutating func begin(
-        _ change: ConfigurationChange, at now: Instant, into directives: inout [RaftDirective]
+        _ change: ConfigurationChange, unableToStore: [NodeID] = [], at now: Instant,
+        into directives: inout [RaftDirective]
     ) -> ConfigurationChangeOutcome {
         guard let leadership else { return .refused(.notLeader(leader: leader)) }
         if leadership.transfer != nil { return .refused(.transferRunning) }
@@ -26,7 +31,10 @@ extension RaftInstance {
         case .unchanged: return .unchanged
         case .refused(let refusal): return .refused(refusal)
         case .next(let next):
-            if let refusal = risk(of: next, at: now) { return .refused(refusal) }
+            if let refusal = risk(of: next, unableToStore: unableToStore, at: now) {
+                return .refused(refusal)
+            }
+            self.leadership?.jointDeadline = next.isJoint ? now + settings.jointTimeout : nil
             append(next, at: now, into: &directives)
             return .accepted(index: log.lastIndex, term: term)
         }
@@ -44,7 +52,9 @@ extension RaftInstance {
 
     /// Why the group could lose its quorum in `next` or on the way there; nil if no such risk is
     /// known.
-    private func risk(of next: RaftConfiguration, at now: Instant) -> ConfigurationChangeRefusal? {
+    private func risk(
+        of next: RaftConfiguration, unableToStore: [NodeID], at now: Instant
+    ) -> ConfigurationChangeRefusal? {
         guard let leadership else { return .notLeader(leader: leader) }
         // `lastResponseAt` of a new leader's followers begins with its election, so only actual
         // responses count here.
@@ -72,7 +82,17 @@ extension RaftInstance {
             }
             return .quorumAtRisk(silent: silent)
         }
-        return nil
+        // The response to a heartbeat needs no disk, so a voter that responds may store nothing.
+        let unable =
+            laggingMembers(at: now) + next.members.filter { unableToStore.contains($0.node) }
+        func margin(of voters: [RaftMember]) -> Int {
+            2 * voters.count { isResponding($0) && !unable.contains($0) } - voters.count
+        }
+        // A group that has no storing majority may need several changes to get one.
+        guard margin(of: next.voters) <= 0,
+            margin(of: next.voters) < margin(of: configuration.voters)
+        else { return nil }
+        return .cannotStore(next.voters.filter(unable.contains).map(\.node))
     }
 
     // MARK: Automatic steps
@@ -89,7 +109,7 @@ extension RaftInstance {
     mutating func continueConfigurationChange(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
-        for position in electorate.members.indices where !electorate.isVoter(position) {
+        for position in electorate.members.indices where position != electorate.ownPosition {
             let (last, limit) = (log.lastIndex, catchUpLimit)
             leadership?.followers[position].measureCatchUp(last: last, limit: limit, at: now)
         }
@@ -102,15 +122,18 @@ extension RaftInstance {
         }
     }
 
-    /// Reverts a joint phase that the incoming voters do not let commit. This is safe because the
+    /// Reverts a joint phase that this leader has begun and cannot commit. This is safe because the
     /// incoming voters decided nothing alone: a leader elected in the joint phase also needs the
     /// outgoing majority, and that majority commits the way back.
+    ///
+    /// A later leader has no `jointDeadline`, and must not revert. Its predecessor may have ended
+    /// the joint phase on some incoming voters, which could then elect a second leader.
     private mutating func revertJointIfStuck(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
-        guard configuration.isJoint, !configurations.isCommitted, hasCommittedInTerm else { return }
-        let responding = respondingVoters(within: settings.jointTimeout, at: now)
-        guard !Electorate.isMajority(responding, of: electorate.incoming) else { return }
+        guard let deadline = leadership?.jointDeadline, now >= deadline, configuration.isJoint,
+            !configurations.isCommitted
+        else { return }
         append(configuration.reverted, at: now, into: &directives)
     }
 

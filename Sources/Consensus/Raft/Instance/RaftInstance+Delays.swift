@@ -43,7 +43,7 @@ extension RaftInstance {
             + min(delays.quorum.writeAllowance * 2, RaftDelays.Delay.allowanceMaximum)
     }
 
-    /// A learner has caught up when it gets the end of the log within this time.
+    /// A follower has caught up when it gets the end of the log within this time.
     var catchUpLimit: Duration {
         settings.electionTimeoutMinimum + delays.slowest.writeAllowance
     }

@@ -53,8 +53,8 @@ struct FollowerProgress: Sendable {
     private var awaitsHeartbeatResponse = true
     /// `match` at the last response that ended this wait.
     private var matchAtHeartbeat = LogIndex.zero
-    /// For learners: they catch up in rounds, each up to the end of the log when the round began
-    /// (thesis §4.2.1).
+    /// A follower catches up in rounds, each up to the end of the log when the round began (thesis
+    /// §4.2.1).
     private var catchUpTarget: LogIndex
     private var catchUpBegan: Instant
     /// The last round was not longer than an election timeout, and neither is the current one so

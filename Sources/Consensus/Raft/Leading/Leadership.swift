@@ -23,6 +23,9 @@ struct Leadership: Sendable {
     /// When to send the commit index in a message of its own, to followers that no append or
     /// heartbeat has informed.
     var commitNoticeDeadline: Instant?
+    /// When this leader reverts the joint configuration that it has appended, unless that is
+    /// committed by then.
+    var jointDeadline: Instant?
     /// The running leadership transfer.
     var transfer: LeadershipTransfer?
 }

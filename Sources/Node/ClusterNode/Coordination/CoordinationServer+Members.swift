@@ -138,7 +138,7 @@ extension ZooKeeperError {
         switch refusal {
         case .changeRunning, .transferRunning: self = .reconfigInProgress
         case .unknownMember, .notALearner, .tooManyVoters, .tooManyLearners: self = .badArguments
-        case .lagging, .quorumAtRisk, .noVoters: self = .newConfigNoQuorum
+        case .lagging, .quorumAtRisk, .cannotStore, .noVoters: self = .newConfigNoQuorum
         case .notLeader, .nothingCommittedInTerm: self = .operationTimeout
         }
     }

@@ -61,6 +61,11 @@ struct GroupRefusal: Hashable, Sendable {
             self.init(
                 "quorum_at_risk",
                 "\(group) could lose its quorum: \(nodes) did not answer recently")
+        case .cannotStore(let nodes):
+            self.init(
+                "quorum_at_risk",
+                "\(group) would need \(nodes.names), which cannot store entries now: see"
+                    + " \"clusterctl problems\"")
         case .noVoters: self.init("no_voters", "\(group) would have no voter")
         case .tooManyVoters:
             self.init(
