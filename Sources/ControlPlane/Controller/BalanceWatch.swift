@@ -7,16 +7,9 @@ import Settings
 ///
 /// The next controller starts anew, and so waits longer.
 struct BalanceWatch: Sendable {
-    private struct Order {
-        let epoch: UInt64
-        let since: Instant
-        /// `replicas` of the settings at that time.
-        let replicas: Int?
-    }
-
     private let settings: ControllerSettings
     private var changedAt: Instant
-    private var orders = SortedMap<ReplicaGroupID, Order>()
+    private var orders = SortedMap<ReplicaGroupID, (epoch: UInt64, end: Instant)>()
     private var avoided = SortedMap<ReplicaGroupID, (nodes: [NodeID], since: Instant)>()
     private var lowSince = SortedMap<NodeID, Instant>()
     private var ripeSince = SortedMap<ReplicaGroupID, Instant>()
@@ -48,18 +41,18 @@ struct BalanceWatch: Sendable {
                 avoided[id] = isSame ? wasAvoided[id] : (assignment.avoided, now)
             }
             guard let epoch = assignment.orderedEpoch else { continue }
-            orders[id] =
-                known[id]?.epoch == epoch
-                ? known[id] : Order(epoch: epoch, since: now, replicas: picture.settings?.replicas)
+            if let order = known[id], order.epoch == epoch {
+                // `set replicas` ends orders itself, but not on a node of an earlier release, and
+                // any client of the tree with the right to do so can write the settings.
+                let isCountNew = picture.settings?.replicas != earlier?.settings?.replicas
+                orders[id] = isCountNew ? (epoch, now) : order
+            } else {
+                orders[id] = (epoch, now + settings.orderedVotersInterval)
+            }
         }
     }
 
     func isCalm(at now: Instant) -> Bool { now >= changedAt + settings.balanceDelay }
-
-    /// Whether an operator chose the group's voters, and has not set `replicas` since.
-    func keepsCount(of group: ReplicaGroupID, replicas: Int) -> Bool {
-        orders[group]?.replicas == replicas
-    }
 
     /// The groups that should split, the longest waiting first. The delay lets their followers say
     /// that they lack history, and a new leader correct what the last one has written.
@@ -69,7 +62,7 @@ struct BalanceWatch: Sendable {
     }
 
     func expiredOrders(at now: Instant) -> [ReplicaGroupID] {
-        orders.filter { now >= $0.value.since + settings.orderedVotersInterval }.map(\.key)
+        orders.filter { now >= $0.value.end }.map(\.key)
     }
 
     /// The groups that have avoided their nodes for long enough.
@@ -83,8 +76,9 @@ struct BalanceWatch: Sendable {
     }
 
     func nextDeadline(after now: Instant) -> Instant? {
-        let begun = orders.values.map(\.since) + avoided.values.map(\.since)
-        let ends = begun.map { $0 + settings.orderedVotersInterval }
+        let ends =
+            orders.values.map(\.end)
+            + avoided.values.map { $0.since + settings.orderedVotersInterval }
         let delays = (ripeSince.values + [changedAt]).map { $0 + settings.balanceDelay }
         let shortages = lowSince.values.map { $0 + settings.leaderGrace }
         return (ends + delays + shortages).filter { $0 > now }.min()

@@ -21,6 +21,9 @@ public struct ControllerFacts: Equatable, Sendable {
     public var znodes: SortedMap<ZnodePath, Znode>
     /// The present voters, as reported by the groups' leaders; without groups that report nothing.
     public var votersInForce: SortedMap<ReplicaGroupID, [NodeID]>
+    /// The nodes whose disks hang, or whose replicas of the tree have fallen behind. They cannot
+    /// write that into the tree, so the controller's node has to tell it.
+    public var stalledNodes: [NodeID] = []
 
     /// The rules in the log of the coordination group; nil if it has none.
     public var rules: MachineRules?

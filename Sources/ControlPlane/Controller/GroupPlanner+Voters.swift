@@ -155,7 +155,8 @@ extension GroupPlanner {
         guard mayChangeCount(of: group) else { return nil }
         let voters = assigned(group)
         let choices = [
-            voters.filter { !watch.isPresent($0) }, voters.filter { !isUsable($0) }, voters,
+            voters.filter { !watch.isPresent($0) }, voters.filter { !canStore($0) },
+            voters.filter(picture.isDiskLow), voters.filter { !isUsable($0) }, voters,
         ]
         return choices.firstResult { moves.mostDispensable(in: group, among: $0) }
             .flatMap { dropping($0, from: group) }
@@ -164,25 +165,60 @@ extension GroupPlanner {
     private func dropping(_ node: NodeID, from group: ReplicaGroupID) -> ControllerChange? {
         let staying = assigned(group).filter { $0 != node }
         guard let assignment = groups[group], let wanted = wantedCount(of: group),
-            staying.count >= wanted, watch.hasQuorum(staying)
+            staying.count >= wanted, watch.hasQuorum(staying), canSpare(node, beside: staying)
         else { return nil }
         let next = assignment.next(voters: staying, leader: assignment.preferredLeader)
         return change((group, next), .voterRemoved(group, node), given: nil)
+    }
+
+    /// Whether the staying voters would store entries without this node, or the node is no help
+    /// either. A low disk may be full soon, so a group does not trade a sound disk for it.
+    private func canSpare(_ node: NodeID, beside staying: [NodeID]) -> Bool {
+        let mayReturn = !watch.isPresent(node) && !isLost(node) && !picture.isLeaving(node)
+        return (staying.hasMajority(where: canStore) || !canStore(node) && !mayReturn)
+            && (staying.hasMajority(where: hasSoundDisk) || !hasSoundDisk(node))
+    }
+
+    /// Takes back a reduction that the group's leader refuses, because a staying voter has turned
+    /// out unable to store. The next reduction drops that voter instead.
+    func cancelledReduction(of group: ReplicaGroupID) -> ControllerChange? {
+        let (voters, staying) = (inForce(group), assigned(group))
+        guard staying.allSatisfy(voters.contains), voters.count <= Limits.votersMaximum,
+            !staying.hasMajority(where: canStore),
+            voters.contains(where: { !staying.contains($0) && canStore($0) }),
+            let node = staying.first(where: { watch.isPresent($0) && !canStore($0) }),
+            var next = groups[group]?.goingBack(to: voters, avoiding: [])
+        else { return nil }
+        // An order keeps the number of voters, but no operator has chosen this number.
+        next.orderedEpoch = nil
+        return ControllerChange(
+            reason: .wayBack(
+                group, because: node, picture.spaces[node]?.isFull == true ? .diskLow : .stalled),
+            operations: [
+                picture.checking(RookeryPaths.voters(of: group)),
+                picture.writing(next.encoded(), to: RookeryPaths.group(group)),
+            ].compactMap(\.self))
     }
 
     /// Nil before format 3, when groups keep the number that they have.
     private func wantedCount(of group: ReplicaGroupID) -> Int? {
         guard let replicas = picture.settings?.replicas else { return nil }
         guard group == GroupNumbers.coordination else { return replicas }
+        let able = assigned(group) + receivers(for: group)
         let count = VoterSpread.coordinationVotersCount(
             among: picture.roster.staying(with: .coordination), replicas: replicas,
-            in: picture.format ?? .first)
+            in: picture.format ?? .first, where: able.contains)
         return count > 0 ? count : nil
     }
 
     private func mayChangeCount(of group: ReplicaGroupID) -> Bool {
-        guard let replicas = picture.settings?.replicas else { return false }
-        return picture.facts.votersInForce[group] != nil && groups[group]?.parent == nil
-            && !balance.keepsCount(of: group, replicas: replicas)
+        picture.facts.votersInForce[group] != nil && groups[group]?.parent == nil
+            && groups[group]?.orderedEpoch == nil
+    }
+}
+
+extension [NodeID] {
+    fileprivate func hasMajority(where counts: (NodeID) -> Bool) -> Bool {
+        2 * count(where: counts) > count
     }
 }

@@ -69,6 +69,7 @@ struct GroupPlanner {
     /// The most urgent change; nil if all groups are as they should be, or must wait.
     func next() -> ControllerChange? {
         if let change = groups.keys.firstResult(wayBack) { return change }
+        if let change = moving.firstResult(cancelledReduction) { return change }
         let repairable = moving.filter(hasQuorum) + startable(within: repairBudget)
         if let change = repairable.firstResult(repair) { return change }
         let free = startable(within: budget)
@@ -219,9 +220,17 @@ struct GroupPlanner {
             && picture.state(of: node) == .active
     }
 
+    /// A node whose disk is full or hangs stays registered, but is of no use to a majority.
+    func canStore(_ node: NodeID) -> Bool {
+        watch.isPresent(node) && picture.spaces[node]?.isFull != true
+            && !picture.facts.stalledNodes.contains(node)
+    }
+
+    func hasSoundDisk(_ node: NodeID) -> Bool { canStore(node) && !picture.isDiskLow(on: node) }
+
     private func soundNodes(_ role: NodeRole) -> [NodeID] {
         picture.members.filter { id, member in
-            member.registration?.has(role) == true && isUsable(id) && !picture.isDiskLow(on: id)
+            member.registration?.has(role) == true && isUsable(id) && hasSoundDisk(id)
         }.map(\.key)
     }
 

@@ -51,6 +51,22 @@ public struct VoterSpread: Sendable {
         }
         return isThreeSafer ? 3 : 5
     }
+
+    /// The same, but three as long as the nodes that can vote now do not allow five.
+    ///
+    /// Four voters survive no more lost nodes than three, and may need a zone: in the zones a, b, c
+    /// and a, the loss of zone a leaves no majority.
+    ///
+    /// - Parameter canVote: whether the node is a voter, or could become one now.
+    public static func coordinationVotersCount(
+        among nodes: [PlacementNode], replicas: Int, in format: ClusterFormat,
+        where canVote: (NodeID) -> Bool
+    ) -> Int {
+        let count = coordinationVotersCount(among: nodes, replicas: replicas, in: format)
+        guard count == 5 else { return count }
+        let able = nodes.filter { canVote($0.id) }
+        return max(3, coordinationVotersCount(among: able, replicas: replicas, in: format))
+    }
 }
 
 extension SortedMap<NodeID, NodeRecord> {

@@ -25,7 +25,8 @@ extension NodeInstance {
         noteLeader(of: group)
     }
 
-    /// Changes the configuration of a group that this node leads.
+    /// Changes the configuration of a group that this node leads. Every change comes through here,
+    /// whether the controller, an operator or `reconfig` has ordered it.
     mutating func change(
         _ group: ReplicaGroupID, _ change: ConfigurationChange, at moment: Moment
     ) -> ConfigurationChangeOutcome {
@@ -36,7 +37,8 @@ extension NodeInstance {
             return .refused(.tooManyLearners)
         }
         defer { noteLeader(of: group) }
-        return replicas.change(group, change, at: moment.monotonic)
+        let unable = nodesUnableToStore(in: group)
+        return replicas.change(group, change, unableToStore: unable, at: moment.monotonic)
     }
 
     /// Transfers the leadership of a group that this node leads.

@@ -34,6 +34,10 @@ package struct DelayTable: Sendable {
 
     /// The nodes that report, this one included.
     var measuredNodes: [NodeID] { nodes.keys.filter { self[$0] != nil } }
+    /// The nodes that report a write of the log which has taken as long as a stalled one.
+    var hangingNodes: [NodeID] {
+        nodes.keys.filter { self[$0]?.sync ?? .zero >= .seconds(DiskWork.log.timeoutSeconds) }
+    }
     var longestRoundTrip: Duration { self[own]?.roundTrips.values.max() ?? .zero }
 
     // MARK: Time-outs

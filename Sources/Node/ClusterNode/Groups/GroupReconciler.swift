@@ -14,6 +14,8 @@ package struct GroupReconciler: Sendable {
     package var changes = PendingGroupChanges()
     var arrivals = ArrivalWatch()
     var trials = SplitTrials()
+    /// What the controller was last told: see `ControllerFacts.stalledNodes`.
+    var stalledNodes: [NodeID] = []
     /// Until then an ordered recovery of the coordination group waits to hear of a leader.
     var coordinationRecoveryAt: Instant?
     package private(set) var nextCheck: Instant

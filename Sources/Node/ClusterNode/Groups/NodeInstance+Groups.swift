@@ -17,6 +17,7 @@ extension NodeInstance {
         repairRecoveredTree(at: moment)
         recoverCoordinationIfDue(at: moment)
         followClocks(at: moment)
+        showStalledNodesToController(at: moment)
         let groups = tables.groups.map(\.id)
         reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
         for group in groups where replicas.leader(of: group) == nil {

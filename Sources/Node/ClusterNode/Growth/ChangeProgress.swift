@@ -89,6 +89,10 @@ struct ChangeProgress: Sendable {
             return "\(node) is \(facts.state(of: node).rawValue)"
         }
         if facts.isDiskLow(on: node) { return "the disk of \(node) is low" }
+        let symptoms = facts.report(of: node)?.health?.symptoms ?? []
+        if symptoms.contains(where: { $0.code == ProblemCode.diskStalled.rawValue }) {
+            return "the disk of \(node) hangs"
+        }
         let isAvoided = tables.assignments[group]?.avoided.contains(node) == true
         return facts.lackOfRoom(on: node, for: group)
             ?? (isAvoided ? "a move to \(node) was taken back in the last ten minutes" : nil)

@@ -215,9 +215,8 @@ enum GrowthOrder: Hashable, Sendable {
             return Plan(operations: tables.checking([path]), answer: answer, result: .unchanged)
         }
         return Plan(
-            operations: tables.checking(tables.records) + [
-                tables.writing(table.encoded(), to: path)
-            ],
+            operations: tables.checking(tables.records)
+                + [tables.writing(table.encoded(), to: path)] + tables.endingOrders,
             answer: answer, result: .done)
     }
 }
@@ -225,6 +224,19 @@ enum GrowthOrder: Hashable, Sendable {
 extension ClusterTables {
     /// The records of the nodes that are not gone.
     fileprivate var records: [ZnodePath] { nodes.map { RookeryPaths.record(of: $0.id) } }
+
+    /// Takes `ordered` out of the assignments, so that all groups follow a new `replicas`. The
+    /// bound keeps the multi near 50 KiB; the controller ends further orders.
+    fileprivate var endingOrders: [MultiOperation] {
+        let ordered = assignments.filter {
+            $0.value.orderedEpoch != nil && $0.value.successors.isEmpty
+        }
+        return ordered.prefix(256).map { group, assignment in
+            var next = assignment.led(by: assignment.preferredLeader)
+            next.orderedEpoch = nil
+            return writing(next.encoded(), to: RookeryPaths.group(group))
+        }
+    }
 
     /// Fails a multi if one of these znodes has changed since it was read.
     func checking(_ paths: [ZnodePath]) -> [MultiOperation] {

@@ -190,6 +190,16 @@ extension NodeInstance {
         return !voters.isEmpty && 2 * lowCount >= voters.count
     }
 
+    /// The nodes of a group whose disks are full or hang. The group's own log shows neither while
+    /// it is idle, and a full disk still takes configurations.
+    func nodesUnableToStore(in group: ReplicaGroupID) -> [NodeID] {
+        let nodes = replicas.raft(of: group)?.configuration.members.map(\.node) ?? []
+        let full = nodes.filter {
+            $0 == plan.node ? storage.level == .full : replicas.tree?.space(of: $0)?.isFull == true
+        }
+        return full + peers.delays.table.hangingNodes
+    }
+
     mutating func noteFullPeer(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {
         if replicas.isLeader(of: group) { storage.fullPeers.note(node, in: group, at: now) }
     }

@@ -8,11 +8,13 @@ struct WantedVoters: Sendable {
     private let roster: SortedMap<NodeID, NodeRecord>
     private let replicas: Int?
     private let format: ClusterFormat
+    private let coordinators: [NodeID]
 
     init(_ tables: ClusterTables) {
         roster = tables.roster
         replicas = tables.settings?.replicas
         format = tables.format
+        coordinators = tables.assignments[GroupNumbers.coordination]?.voters ?? []
     }
 
     /// The count is limited by the nodes that may vote. Nil before format 3, when the files say it.
@@ -20,7 +22,9 @@ struct WantedVoters: Sendable {
         guard let replicas, !roster.isEmpty else { return nil }
         let nodes = roster.staying(with: NodeRole(votingIn: group))
         guard group == GroupNumbers.coordination else { return min(replicas, nodes.count) }
-        return VoterSpread.coordinationVotersCount(among: nodes, replicas: replicas, in: format)
+        return VoterSpread.coordinationVotersCount(among: nodes, replicas: replicas, in: format) {
+            roster[$0]?.state == .active || coordinators.contains($0)
+        }
     }
 }
 

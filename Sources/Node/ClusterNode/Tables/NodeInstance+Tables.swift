@@ -7,6 +7,7 @@ import EntryDelivery
 import Gateway
 import NodeReplicas
 public import Placement
+import Raft
 import Replication
 import Settings
 import ZooKeeperWire
@@ -192,9 +193,21 @@ extension NodeInstance {
 
     private mutating func showTreeToController(at moment: Moment) {
         guard controller?.read({ $0.isLeading }) == true else { return }
-        let facts = ControllerFacts(
+        var facts = ControllerFacts(
             replicas: replicas, tables: tables, of: peers.clusterID, newLife: newLife)
+        facts.stalledNodes = reconciler.read { $0.stalledNodes }
         controller?.call { $0.treeDidChange(facts, at: moment.monotonic, into: &$1) }
+    }
+
+    /// Every node has a replica of the tree, so the leader of the coordination group sees which
+    /// nodes have stopped storing entries. Call it once a second.
+    mutating func showStalledNodesToController(at moment: Moment) {
+        let lagging =
+            replicas.readCoordination { $0.raft.laggingMembers(at: moment.monotonic) } ?? []
+        let stalled: [NodeID] = Set(lagging.map(\.node) + peers.delays.table.hangingNodes).sorted()
+        guard reconciler.read({ $0.stalledNodes }) != stalled else { return }
+        reconciler.call { $0.stalledNodes = stalled }
+        showTreeToController(at: moment)
     }
 
     mutating func controllerTimeDidAdvance(at moment: Moment) {

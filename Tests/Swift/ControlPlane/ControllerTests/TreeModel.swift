@@ -8,6 +8,8 @@ struct TreeModel {
     private(set) var facts = ControllerFacts()
     private(set) var changesCount: Int64 = 0
 
+    mutating func stall(_ node: NodeID) { facts.stalledNodes.append(node) }
+
     mutating func apply(_ operations: [MultiOperation]) -> ZooKeeperError? {
         let before = facts
         changesCount += 1
