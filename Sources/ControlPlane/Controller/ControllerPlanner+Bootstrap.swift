@@ -46,7 +46,7 @@ extension ControllerPlanner {
         guard picture.isVacant(RookeryPaths.format),
             let format = commonFormat(of: foundation.nodes.keys, picture)
         else { return nil }
-        var operations: [MultiOperation] = []
+        var operations = foundation.nodes.keys.map(RookeryPaths.node).compactMap(picture.checking)
         found(RookeryPaths.format, table(of: format, picture), picture, into: &operations)
         foundSettings(picture, in: format, into: &operations)
         return ControllerChange(reason: .format(format), operations: operations)

@@ -35,12 +35,19 @@ extension ControllerPlanner {
             }
     }
 
+    /// Whether a group's leader has yet to confirm that the node does not vote. That never happens
+    /// if the group has lost its majority with the node, so the operator can end the wait.
+    private func mayStillVote(_ node: NodeID, _ picture: DecodedTables) -> Bool {
+        picture.groups.values.contains { $0.formerVoters.contains(node) }
+            && picture.version(of: RookeryPaths.lossAccepted(of: node)) == nil
+    }
+
     /// Ends the removal of a node that has no arcs, and that no group has or should have.
     func removal(_ picture: DecodedTables) -> ControllerChange? {
         for (id, var record) in picture.roster where record.state == .leaving {
             let voters = picture.groups.values.map(\.voters) + picture.facts.votersInForce.values
             guard picture.ring?.nodes.contains(id) == false, !mayHaveLastCopy(id, picture),
-                !voters.contains(where: { $0.contains(id) }),
+                !voters.contains(where: { $0.contains(id) }), !mayStillVote(id, picture),
                 !picture.undecodable.keys.contains(where: { $0.parent == RookeryPaths.groups })
             else { continue }
             record.state = .gone

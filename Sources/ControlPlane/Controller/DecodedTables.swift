@@ -111,6 +111,12 @@ struct DecodedTables: Sendable {
             ?? .create(CreateRequest(path: path, data: data, mode: .persistent))
     }
 
+    /// Replaces a group's assignment. Every change of its voters must be written with this.
+    func assigning(_ next: GroupAssignment, to group: ReplicaGroupID) -> MultiOperation {
+        let stored = next.superseding(groups[group], in: format ?? .first)
+        return writing(stored.encoded(), to: RookeryPaths.group(group))
+    }
+
     /// Lets a multi fail if the znode has changed since this picture; nil if it is missing.
     func checking(_ path: ZnodePath) -> MultiOperation? {
         version(of: path).map { .check(CheckRequest(path: path, version: $0)) }

@@ -12,6 +12,7 @@ extension GroupPlanner {
     /// Such a change would hold up splits and other moves for ever. There is no limit on the time
     /// of a change that advances, since that would throw away large copies shortly before their
     /// end. If the change ends after all, the way back is an ordinary move, and can go back too.
+    /// It may even have ended already, unreported, so its targets stay in `formerVoters`.
     func wayBack(of group: ReplicaGroupID) -> ControllerChange? {
         let voters = inForce(group)
         // Before format 3, nothing would bring a group back to its number of voters.
@@ -37,7 +38,7 @@ extension GroupPlanner {
             operations: [
                 picture.checking(RookeryPaths.voters(of: group)),
                 picture.version(of: stall).map { .delete(DeleteRequest(path: stall, version: $0)) },
-                picture.writing(next.encoded(), to: RookeryPaths.group(group)),
+                picture.assigning(next, to: group),
             ].compactMap(\.self))
     }
 

@@ -112,7 +112,7 @@ struct GroupPlanner {
         guard picture.format ?? .first >= .third, groups.count == picture.groups.count,
             balance.isCalm(at: now), let assignment = groups[group], assignment.parent == nil,
             picture.facts.votersInForce[group] == assignment.voters,
-            assignment.voters.allSatisfy(canSplit),
+            assignment.formerVoters.isEmpty, assignment.voters.allSatisfy(canSplit),
             let share = picture.share(of: group), share.partitions.count > 1
         else { return nil }
         // A recovered tree may lack groups whose numbers are taken.
@@ -267,8 +267,7 @@ struct GroupPlanner {
         _ change: ReplicaMoves.Change, _ reason: ControllerChange.Reason, given: NodeID?
     ) -> ControllerChange {
         let checked = given.map { [RookeryPaths.node($0), RookeryPaths.record(of: $0)] } ?? []
-        let write = picture.writing(
-            change.assignment.encoded(), to: RookeryPaths.group(change.group))
+        let write = picture.assigning(change.assignment, to: change.group)
         return ControllerChange(
             reason: reason, operations: checked.compactMap(picture.checking) + [write])
     }

@@ -23,6 +23,13 @@ public struct GroupAssignment: Hashable, Sendable {
     /// The targets of moves that were taken back, ascending. For a while they get this group only
     /// if it needs a voter and no other node can take it.
     public var avoided: [NodeID] = []
+    /// The nodes that earlier assignments named and this one does not, ascending. They may still
+    /// vote, whatever the table `voters` says, because a leader can die between a change and its
+    /// report. Only the group's leader empties the list. Empty before format 7.
+    public var formerVoters: [NodeID] = []
+
+    /// Every voter of the group is among these, from format 7 on.
+    public var possibleVoters: [NodeID] { voters + formerVoters }
 
     public init(epoch: UInt64, voters: [NodeID], preferredLeader: NodeID) {
         let voters = Set(voters).sorted()
@@ -55,7 +62,19 @@ public struct GroupAssignment: Hashable, Sendable {
         (next.partitions, next.parent, next.successors) = (partitions, parent, successors)
         next.orderedEpoch = orderedEpoch
         next.avoided = avoided.filter { !voters.contains($0) }
+        next.formerVoters = formerVoters.filter { !voters.contains($0) }
         return next
+    }
+
+    /// Returns this assignment as it must be stored in the place of `earlier`: the voters that it
+    /// drops are former voters.
+    public func superseding(
+        _ earlier: GroupAssignment?, in format: ClusterFormat
+    ) -> GroupAssignment {
+        guard format >= .formerVoters, let earlier else { return self }
+        var stored = self
+        stored.formerVoters = Set(earlier.possibleVoters).subtracting(voters).sorted()
+        return stored
     }
 
     /// Returns the next assignment, which takes back a change of the voters.
@@ -68,6 +87,12 @@ public struct GroupAssignment: Hashable, Sendable {
         next.avoided = Set(next.avoided + failed).sorted()
         return next
     }
+}
+
+extension ClusterFormat {
+    /// Assignments list their former voters. A leader of an earlier program would never empty that
+    /// list, and a controller of such a program would lose it.
+    public static let formerVoters: ClusterFormat = .seventh
 }
 
 /// Encoded as JSON, so that people can read it: `{"epoch":3,"voters":[1,2,3],"leader":2}`.
@@ -86,6 +111,7 @@ extension GroupAssignment {
         if !successors.isEmpty { json.member("successors", numbers: successors.map(\.rawValue)) }
         if let orderedEpoch { json.member("ordered", orderedEpoch) }
         if !avoided.isEmpty { json.member("avoided", numbers: avoided.map(\.rawValue)) }
+        if !formerVoters.isEmpty { json.member("former", numbers: formerVoters.map(\.rawValue)) }
         json.endObject()
         return json.take()
     }
@@ -108,6 +134,7 @@ extension GroupAssignment {
         successors = try (object["successors"]?.array ?? []).map(Self.group)
         orderedEpoch = object["ordered"]?.integer.flatMap { UInt64(exactly: $0) }
         avoided = (object["avoided"]?.array ?? []).compactMap(\.nodeID)
+        formerVoters = (object["former"]?.array ?? []).compactMap(\.nodeID)
     }
 
     private static func partitions(_ value: JSONValue) throws(DecodeFailure) -> PartitionRange {

@@ -7,7 +7,8 @@ public struct NodeChange: AdminShape {
     }
 
     public var action: Action
-    /// With `remove`: the node may go although it may have the last copy of some history.
+    /// With `remove`: the node may go although it may have the last copy of some history,
+    /// or may still vote in a group that has no leader.
     public var acceptsLoss: Bool
 
     public init(_ action: Action, acceptsLoss: Bool = false) {

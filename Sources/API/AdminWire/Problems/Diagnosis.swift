@@ -265,13 +265,13 @@ public struct Diagnosis {
 
     // MARK: Groups
 
-    /// Whether the group has had data, and has none although all its voters answer.
+    /// Whether the group has had data, and has none although all that may vote in it answer.
     private func isLost(_ group: GroupSummary) -> Bool {
         guard group.replicas.allSatisfy(\.members.isEmpty),
-            let voters = survey.groupsInTables?.first(where: { $0.group == group.group })?
-                .lastVoters
+            let planned = survey.groupsInTables?.first(where: { $0.group == group.group }),
+            !planned.lastVoters.isEmpty
         else { return false }
-        return !voters.isEmpty && voters.allSatisfy(nodes.map(\.node).contains)
+        return (planned.lastVoters + planned.possibleVoters).allSatisfy(nodes.map(\.node).contains)
     }
 
     private var lost: [Problem] {

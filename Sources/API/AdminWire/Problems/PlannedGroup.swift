@@ -10,6 +10,8 @@ public struct PlannedGroup: AdminShape {
     /// The voters that its leader has last written down. Empty for a group that has never had a
     /// leader, and from nodes of an earlier version.
     public var lastVoters: [NodeID] = []
+    /// Other nodes that vote if a change has ended unreported. Empty before format 7.
+    public var possibleVoters: [NodeID] = []
 
     public init(_ plan: GroupPlan, replicasCount: Int) {
         group = plan.id
@@ -23,6 +25,7 @@ public struct PlannedGroup: AdminShape {
         json.member("kind", kind.rawValue)
         json.member("voters", UInt64(votersCount))
         if !lastVoters.isEmpty { json.member("last_voters", ids: lastVoters) }
+        if !possibleVoters.isEmpty { json.member("possible_voters", ids: possibleVoters) }
         json.endObject()
     }
 
@@ -32,6 +35,7 @@ public struct PlannedGroup: AdminShape {
         kind = try fields.choice("kind")
         votersCount = try fields.number("voters")
         lastVoters = try fields.idsIfAny("last_voters")
+        possibleVoters = try fields.idsIfAny("possible_voters")
     }
 }
 

@@ -3,6 +3,7 @@ import Base
 import ClusterRequests
 import Gateway
 import HistoryStorage
+import NodeReplicas
 
 /// What the operations of the admin port want from the rest of the node.
 extension NodeInstance {
@@ -102,8 +103,9 @@ extension NodeInstance {
             case .finishUpgrade(let order):
                 let status = UpgradeStatus(
                     plan, tables: tables, replicas: replicas, isFenced: isFenced)
-                carryOutOrder(
-                    .finishUpgrade(order, status, plan, tables, for: connection), at: moment)
+                let finish = TableOrder.finishUpgrade(
+                    order, status, plan, tables, tree: replicas.tree, for: connection)
+                carryOutOrder(finish, at: moment)
             case .backup(let request): serve(request, for: connection, at: moment)
             case .readFile(let part): backup.serve(part, from: history, for: connection)
             case .rebuild(let request):

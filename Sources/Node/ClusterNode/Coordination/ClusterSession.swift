@@ -3,13 +3,18 @@ import Base
 import Controller
 import Coordination
 import Placement
+import Raft
 import ZooKeeperWire
 
 /// What a change of the cluster's tables is for.
 package enum TableChange: Hashable, Sendable {
     case controller(ControllerChangeID)
-    /// The voters of a group, as its leader writes them down.
+    /// The voters of a group, as its leader writes them down. The next check repeats it.
     case assignment(ReplicaGroupID)
+    /// The assignment that an operator's change needs before Raft begins it.
+    case groupChange(GroupChangeRequest, ConfigurationChange)
+    /// The same for ZooKeeper's `reconfig`.
+    case reconfiguration([NodeID], toPublish: ServerList, for: CoordinationRequester)
     /// A group goes on from this node's replica, for an operator who waits on this connection.
     case recovery(ReplicaGroupID, for: ConnectionID)
     /// The format in force, for an operator who waits on this connection.

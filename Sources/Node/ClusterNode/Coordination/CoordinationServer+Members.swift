@@ -96,7 +96,8 @@ extension CoordinationServer {
         }
     }
 
-    private func publish(
+    /// Lists the servers in the tree. That entry answers the client.
+    func publish(
         _ list: ServerList, for requester: CoordinationRequester
     ) -> CoordinationDirective? {
         let proposer = Proposer(requester)

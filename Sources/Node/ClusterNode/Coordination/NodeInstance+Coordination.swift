@@ -9,6 +9,7 @@ import Raft
 import Replication
 import Settings
 import ZooKeeperWire
+import ZooKeeperWire
 
 /// What happens to the coordination server, and what it wants from the rest of the node.
 extension NodeInstance {
@@ -237,13 +238,50 @@ extension NodeInstance {
                 proposer, why, peers: peers, machine: replicas.tree, at: moment)
             carryOut(next, at: moment)
         case .changeVoters(let voters, let list, let requester):
-            let outcome = change(group, .setVoters(voters), at: moment)
-            if case .accepted = outcome { orderPresentVoters(of: group, at: moment) }
-            let next = coordination?.votersChanged(
-                outcome, to: list, for: requester, machine: replicas.tree)
-            carryOut(next, at: moment)
+            reconfigure(to: voters, toPublish: list, for: requester, at: moment)
         case nil: break
         }
+    }
+
+    private mutating func reconfigure(
+        to voters: [NodeID], toPublish list: ServerList, for requester: CoordinationRequester,
+        at moment: Moment
+    ) {
+        let group = GroupNumbers.coordination
+        let outcome: ConfigurationChangeOutcome
+        switch ManualChange(.setVoters(voters), of: facts(of: group), at: moment.monotonic) {
+        case .propose: outcome = change(group, .setVoters(voters), at: moment)
+        case .refuse(let refusal): outcome = .refused(refusal)
+        case .assign(let next):
+            writeTables(
+                [tables.assigning(next, to: group)],
+                for: .reconfiguration(voters, toPublish: list, for: requester), at: moment)
+            return
+        }
+        let next = coordination?.votersChanged(
+            outcome, to: list, for: requester, machine: replicas.tree)
+        carryOut(next, at: moment)
+    }
+
+    /// The tree has accepted or refused the voters of a `reconfig`.
+    mutating func assignmentWriteFinished(
+        of voters: [NodeID], toPublish list: ServerList, for requester: CoordinationRequester,
+        _ error: ZooKeeperError?, at moment: Moment
+    ) {
+        let group = GroupNumbers.coordination
+        if error == .badVersion {
+            return reconfigure(to: voters, toPublish: list, for: requester, at: moment)
+        }
+        let outcome = error == nil ? change(group, .setVoters(voters), at: moment) : nil
+        let next: CoordinationDirective?
+        switch outcome {
+        case .accepted?, .unchanged?: next = coordination?.publish(list, for: requester)
+        case .refused?, nil:
+            // A leader may still follow the assignment, so the client must not count on a refusal.
+            next = coordination?.refuseReconfiguration(
+                requester, .operationTimeout, machine: replicas.tree)
+        }
+        carryOut(next, at: moment)
     }
 
     @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {

@@ -4,7 +4,7 @@ import Base
 ///
 /// Clients of ZooKeeper's `reconfig` may list servers that are not nodes of this cluster, as
 /// observers. These decide nothing.
-struct ServerList: Hashable, Sendable {
+package struct ServerList: Hashable, Sendable {
     enum Role: String, Hashable, Sendable { case participant, observer }
 
     struct Server: Hashable, Sendable {

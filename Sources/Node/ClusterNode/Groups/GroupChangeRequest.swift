@@ -3,7 +3,7 @@ import Base
 import Raft
 
 /// An operator's change of a group, and the connection that waits for the reply.
-package struct GroupChangeRequest: Sendable {
+package struct GroupChangeRequest: Hashable, Sendable {
     let group: ReplicaGroupID
     let change: GroupChange
     let connection: ConnectionID

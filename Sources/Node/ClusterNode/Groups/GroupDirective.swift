@@ -1,4 +1,5 @@
 import Base
+import Placement
 import Raft
 import Replication
 import ZooKeeperWire
@@ -24,12 +25,14 @@ enum GroupDirective: Sendable {
     case addLearner(ReplicaGroupID, RaftMember)
     /// Raft refuses while a new replica lags or another change runs. The next check tries again.
     case setVoters(ReplicaGroupID, [NodeID])
-    /// Propose an operator's change, and report the outcome to `PendingGroupChanges`.
+    /// Begin an operator's change as `ManualChange` says, and report the outcome to `PendingGroupChanges`.
     case propose(ConfigurationChange, for: GroupChangeRequest)
     /// Begin an operator's transfer, and report the outcome to `GroupReconciler`.
     case transfer(for: GroupChangeRequest)
     /// Write a znode with the group's voters, unless the last such write is still on its way.
     case writeVoters(ReplicaGroupID, Bytes, to: ZnodePath)
+    /// The same for the assignment and the report of its voters, in one multi.
+    case confirm(GroupAssignment, of: ReplicaGroupID)
     /// Write a znode of the tables.
     case write(Bytes, to: ZnodePath, for: TableChange)
     case answer(ChangeReply)

@@ -67,6 +67,8 @@ struct GroupFacts: Sendable {
     /// Nil if this node has no replica.
     let raft: RaftInstance?
     let isLeader: Bool
+    /// Whether it leads, and has applied an entry of its own term.
+    let isCaughtUpLeader: Bool
     /// The leader that the replica follows.
     let leader: NodeID?
     let applied: LogIndex
@@ -81,6 +83,8 @@ struct GroupFacts: Sendable {
     /// False if the tree was recovered without them, although this node has read them before.
     let hasVotersZnode: Bool
     let recovery: GroupRecovery?
+    /// Whether the tree has that recovery only for the group's parent.
+    let isRecoveryInherited: Bool
     private let wantedVoters: WantedVoters
     /// Nil if the cluster has no such group.
     let plan: GroupPlan?
@@ -105,6 +109,7 @@ struct GroupFacts: Sendable {
         self.node = node
         raft = replicas.raft(of: group)
         isLeader = replicas.isLeader(of: group)
+        isCaughtUpLeader = replicas.isCaughtUpLeader(of: group)
         leader = replicas.leader(of: group)
         applied = replicas.applied(of: group)
         wasRemoved = replicas.wasRemoved(group)
@@ -113,6 +118,7 @@ struct GroupFacts: Sendable {
         writtenVoters = tables.voters[group]
         hasVotersZnode = tables.version(of: ClusterTables.voters(of: group)) != nil
         recovery = tables.recoveries[group]
+        isRecoveryInherited = tables.inheritedRecoveries.contains(group)
         plan = tables.plan(of: group)
         wantedVoters = WantedVoters(tables)
         isAssigned = tables.version(of: RookeryPaths.group(group)) != nil

@@ -13,6 +13,7 @@ import Settings
 /// 3. Each voter that has applied the end makes its replicas of the successors.
 /// 4. The controller publishes the new partition map when both successors have had a leader.
 /// 5. A successor's leader takes `parent` out of its assignment when all its voters have begun.
+///    If the parent has been recovered, the leader first stores that recovery for its own group.
 /// 6. When no successor names the parent, the controller retires it: it deletes the parent's
 ///    assignment, and the nodes remove their replicas.
 ///
@@ -32,6 +33,11 @@ enum GroupSuccession {
         guard group.isLeader, let rules = group.rules, let share = group.share else { return [] }
         guard group.isAssigned, let assignment = group.assignment else {
             return rules.descent.map { writeAgain($0, of: group, raft) } ?? []
+        }
+        // Nodes inherit a recovery only while the assignment names the parent.
+        if group.isRecoveryInherited, let recovery = group.recovery {
+            let path = RookeryPaths.recovery(of: group.id)
+            return [.writeVoters(group.id, recovery.encoded(), to: path)]
         }
         if let end = rules.end { return mark(assignment, with: end) }
         if let descent = rules.descent, assignment.parent != nil {

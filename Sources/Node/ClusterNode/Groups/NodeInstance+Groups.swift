@@ -7,6 +7,7 @@ import Placement
 import Raft
 import Replication
 import Settings
+import ZooKeeperWire
 
 /// Gives `GroupReconciler` the facts about groups, and carries out what it decides.
 extension NodeInstance {
@@ -46,11 +47,8 @@ extension NodeInstance {
         offerLeaderships(at: moment)
         spreadCoordination()
         publishServers(at: moment)
-        carryOutGroups(reconciler.call { $0.voters.writeOrders(tables: tables) }, at: moment)
         for group in ledGroups {
-            let steps = reconciler.call { [facts = facts(of: group)] in
-                $0.voters.check(facts, at: now)
-            }
+            let steps = reconciler.call { [facts = facts(of: group)] in $0.voters.check(facts) }
             carryOutGroups(steps, at: moment)
         }
         let incoming = IncomingReplica.all(on: self) + IncomingReplica.toLaggingNodes(on: self)
@@ -103,26 +101,35 @@ extension NodeInstance {
                     continue
                 }
                 writeTables([operation], for: .assignment(group), at: moment)
-            case .propose(let wanted, let request):
-                let outcome = change(request.group, wanted, at: moment)
-                answerOperators(
-                    reconciler.call { $0.changes.wasProposed(request, outcome, at: now) })
-                if case .accepted = outcome { orderPresentVoters(of: request.group, at: moment) }
+            case .propose(let wanted, let request): propose(wanted, for: request, at: moment)
             case .transfer(let request):
                 let outcome = transfer(request.group, to: request.change.node, at: moment)
                 answerOperators(
                     reconciler.call { $0.transferWasTried(for: request, outcome, at: now) })
             case .writeVoters(let group, let data, let path):
-                guard coordination?.session.isChanging(.assignment(group)) == false,
-                    tables.version(of: RookeryPaths.group(group)) != nil
-                else { continue }
-                writeTables([tables.writing(data, to: path)], for: .assignment(group), at: moment)
+                writeAsLeader([tables.writing(data, to: path)], of: group, at: moment)
+            case .confirm(let assignment, let group):
+                let voters = NodeList(assignment.voters).encoded()
+                let operations = [
+                    tables.writing(assignment.encoded(), to: RookeryPaths.group(group)),
+                    tables.writing(voters, to: RookeryPaths.voters(of: group)),
+                ]
+                writeAsLeader(operations, of: group, at: moment)
             case .write(let data, let path, let change):
                 writeTables([tables.writing(data, to: path)], for: change, at: moment)
             case .answer(let reply): answerOperators([reply])
             case .observe(let observation): observations.append(observation)
             }
         }
+    }
+
+    private mutating func writeAsLeader(
+        _ operations: [MultiOperation], of group: ReplicaGroupID, at moment: Moment
+    ) {
+        guard coordination?.session.isChanging(.assignment(group)) == false,
+            tables.version(of: RookeryPaths.group(group)) != nil
+        else { return }
+        writeTables(operations, for: .assignment(group), at: moment)
     }
 
     mutating func sendToPeers(_ messages: [GroupMessage]) {
@@ -148,12 +155,49 @@ extension NodeInstance {
         carryOutGroups([directive], at: moment)
     }
 
-    /// An operator changed the voters, so the table has to follow.
-    mutating func orderPresentVoters(of group: ReplicaGroupID, at moment: Moment) {
-        let directives = reconciler.call { [facts = facts(of: group)] in
-            $0.voters.orderPresentVoters(of: facts, tables: tables)
+    private mutating func propose(
+        _ wanted: ConfigurationChange, for request: GroupChangeRequest, at moment: Moment
+    ) {
+        let (group, now) = (request.group, moment.monotonic)
+        let outcome: ConfigurationChangeOutcome
+        switch ManualChange(wanted, of: facts(of: group), at: now) {
+        case .propose: outcome = change(wanted, for: request, at: moment)
+        case .refuse(let refusal): outcome = .refused(refusal)
+        case .assign(let next):
+            let write = tables.assigning(next, to: group)
+            writeTables([write], for: .groupChange(request, wanted), at: moment)
+            return
         }
-        carryOutGroups(directives, at: moment)
+        answerOperators(reconciler.call { $0.changes.wasProposed(request, outcome, at: now) })
+    }
+
+    /// The tree has accepted or refused the voters of an operator's change.
+    mutating func assignmentWriteFinished(
+        for request: GroupChangeRequest, _ wanted: ConfigurationChange, _ error: ZooKeeperError?,
+        at moment: Moment
+    ) {
+        switch error {
+        case nil:
+            let outcome = change(wanted, for: request, at: moment)
+            answerOperators(
+                reconciler.call { $0.changes.wasAssigned(request, outcome, at: moment.monotonic) })
+        case .badVersion?:
+            // Another write was quicker, so the change is judged again.
+            changeGroup(request.group, request.change, for: request.connection, at: moment)
+        case let error?:
+            let message = "the change may not have been written (\(error)): give it again"
+            answerOperators([request.refusal(503, GroupRefusal("timeout", message))])
+        }
+    }
+
+    private mutating func change(
+        _ wanted: ConfigurationChange, for request: GroupChangeRequest, at moment: Moment
+    ) -> ConfigurationChangeOutcome {
+        let outcome = change(request.group, wanted, at: moment)
+        if case .accepted = outcome {
+            reconciler.call { $0.voters.operatorChanged(request.change.node, in: request.group) }
+        }
+        return outcome
     }
 
     /// The recovery changes the replica's term, so a restart with the same option does nothing.

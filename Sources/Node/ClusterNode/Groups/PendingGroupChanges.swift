@@ -140,6 +140,15 @@ package struct PendingGroupChanges: Sendable {
         }
     }
 
+    /// The change's voters are assigned, and Raft has accepted or refused it. After a refusal, the
+    /// group's leader follows the assignment when it can.
+    mutating func wasAssigned(
+        _ request: GroupChangeRequest, _ outcome: ConfigurationChangeOutcome, at now: Instant
+    ) -> [ChangeReply] {
+        if case .refused = outcome { return [request.reply(.begun)] }
+        return wasProposed(request, outcome, at: now)
+    }
+
     package mutating func wait(_ request: GroupChangeRequest, _ phase: Phase, at now: Instant) {
         pending.append(Pending(request: request, phase: phase, deadline: now + Self.answerTimeout))
     }

@@ -4,9 +4,8 @@ import Peering
 import Placement
 import Raft
 import Replication
-import ZooKeeperWire
 
-/// Makes the voters of a group follow `/rookery/groups/<id>`, and writes operators' changes there.
+/// Makes the voters of a group follow `/rookery/groups/<id>`.
 ///
 /// Only the group's leader does this. It also writes down the voters once they are committed.
 package struct VoterReconciler: Sendable {
@@ -27,20 +26,7 @@ package struct VoterReconciler: Sendable {
         }
     }
 
-    /// The voters must differ from the table for this long before this node follows the table: an
-    /// operator's order may still be on its way into it.
-    private static let tableDelay: Duration = .seconds(3)
-
-    /// The voters that operators ordered, until the table has them. Until then the table is out of
-    /// date.
-    private var orders: SortedMap<ReplicaGroupID, [NodeID]> = SortedMap()
-    /// Since when a group's voters have differed from the table.
-    private var differsSince: SortedMap<ReplicaGroupID, Instant> = SortedMap()
-    /// The voters with which this node, as the leader in that term, last saw the table agree.
-    private var agreed: SortedMap<ReplicaGroupID, (term: Term, voters: [NodeID])> = SortedMap()
     private var newcomers: SortedMap<ReplicaGroupID, Newcomers> = SortedMap()
-
-    // MARK: Following the table
 
     /// Writes down the voters of a new group at once. Until the tree has them, a node that has lost
     /// its disk cannot know that the group exists, and would create it again.
@@ -57,44 +43,49 @@ package struct VoterReconciler: Sendable {
     }
 
     /// Writes down the committed voters, and takes the next step towards the assigned ones.
-    mutating func check(_ group: GroupFacts, at now: Instant) -> [GroupDirective] {
-        guard group.isLeader, orders[group.id] == nil, let raft = group.raft,
-            !raft.configuration.isJoint, raft.configurationIndex <= raft.commitIndex
+    mutating func check(_ group: GroupFacts) -> [GroupDirective] {
+        guard group.isLeader, let raft = group.raft, !raft.configuration.isJoint,
+            raft.configurationIndex <= raft.commitIndex
         else { return [] }
-        var directives: [GroupDirective] = []
         let voters = raft.configuration.voterNodes
-        if group.writtenVoters != voters || !group.hasVotersZnode {
-            directives.append(Self.write(voters, of: group.id))
-        }
+        let isReported = group.writtenVoters == voters && group.hasVotersZnode
+        let report = isReported ? [] : [Self.write(voters, of: group.id)]
         if let lost = Self.lostAssignment(of: group, voters: voters) { return [lost] }
         if newcomers[group.id]?.term != raft.term { newcomers[group.id] = Newcomers(in: raft.term) }
         if !group.isCoordinationGroup {
             newcomers[group.id]?.note(avoided: group.assignment?.avoided ?? [])
         }
         guard let assigned = group.assignment?.voters, assigned != voters else {
-            votersMatchTable(of: group.id)
-            if group.assignment != nil { agreed[group.id] = (raft.term, voters) }
             let gone = raft.configuration.learners.first {
                 Self.isDeparting($0.node, from: group)
                     || group.assignment != nil
                         && newcomers[group.id]?.nodes.contains($0.node) == true
             }
-            if gone == nil { newcomers[group.id]?.nodes = [] }
-            return directives + (gone.map { [.change(group.id, .remove($0.node))] } ?? [])
+            if let gone { return report + [.change(group.id, .remove(gone.node))] }
+            newcomers[group.id]?.nodes = []
+            return Self.confirmation(of: group).map { [$0] } ?? report
         }
-        // The table has changed and the voters have not, so no order can be on its way.
-        if let last = agreed[group.id], last.term == raft.term, last.voters == voters {
-            differsSince[group.id] = now + (.zero - Self.tableDelay)
-        }
-        guard votersDiffer(of: group.id, at: now) else { return directives }
+        // This node's replica of the tree may lag, and still have the assignment from before the
+        // last change. A replica that has the report of that change is recent enough.
+        guard isReported else { return report }
         if !group.isCoordinationGroup {
             let nodes = Set(assigned).union(newcomers[group.id]?.nodes ?? [])
             newcomers[group.id]?.nodes = nodes.subtracting(voters)
         }
         guard group.isCoordinationGroup, group.node.format >= .third else {
-            return directives + Self.move(group.id, from: raft.configuration, to: assigned)
+            return Self.move(group.id, from: raft.configuration, to: assigned)
         }
-        return directives + Self.shift(group.id, from: raft.configuration, to: assigned)
+        return Self.shift(group.id, from: raft.configuration, to: assigned)
+    }
+
+    /// The group has its assigned voters, so the former ones do not vote. Until this leader has
+    /// committed an entry of its own, a change that an earlier one began could still take effect.
+    private static func confirmation(of group: GroupFacts) -> GroupDirective? {
+        guard group.isCaughtUpLeader, let current = group.assignment, !current.formerVoters.isEmpty
+        else { return nil }
+        var next = current.led(by: current.preferredLeader)
+        next.formerVoters = []
+        return .confirm(next, of: group.id)
     }
 
     /// From format 5 on, a node is not gone before it has given up its history, also as a learner.
@@ -131,15 +122,6 @@ package struct VoterReconciler: Sendable {
         return missing.map { .change(group, .swap(voter: going, learner: $0)) }
     }
 
-    package mutating func votersMatchTable(of group: ReplicaGroupID) { differsSince[group] = nil }
-
-    /// The voters differ from the table. Returns whether they have for long enough to follow it.
-    package mutating func votersDiffer(of group: ReplicaGroupID, at now: Instant) -> Bool {
-        let since = differsSince[group] ?? now
-        differsSince[group] = since
-        return now - since >= Self.tableDelay
-    }
-
     private static func move(
         _ group: ReplicaGroupID, from configuration: RaftConfiguration, to assigned: [NodeID]
     ) -> [GroupDirective] {
@@ -170,42 +152,9 @@ package struct VoterReconciler: Sendable {
         return [.drive(group.id, .received(report, from: member, to: .none))]
     }
 
-    // MARK: Operators' orders
-
-    /// An operator changed the voters, so the table has to say the same from now on.
-    mutating func orderPresentVoters(
-        of group: GroupFacts, tables: ClusterTables
-    ) -> [GroupDirective] {
-        guard let voters = group.raft?.configuration.voterNodes else { return [] }
-        orders[group.id] = voters
-        newcomers[group.id]?.nodes = []
-        return writeOrders(tables: tables)
-    }
-
-    /// Writes the orders that the table lacks, and forgets those that it has.
-    mutating func writeOrders(tables: ClusterTables) -> [GroupDirective] {
-        var directives: [GroupDirective] = []
-        for (group, voters) in orders {
-            // Before the controller has created the tables there is nothing to replace.
-            guard let current = tables.assignments[group] else { continue }
-            guard current.voters != voters else {
-                orders[group] = nil
-                continue
-            }
-            var next = current.next(voters: voters, leader: current.preferredLeader)
-            if tables.format >= .third { next.orderedEpoch = next.epoch }
-            directives.append(.writeVoters(group, next.encoded(), to: RookeryPaths.group(group)))
-        }
-        return directives
-    }
-
-    /// A refused or lost change is written again at the next check, from what the tree says then.
-    mutating func writeFinished(
-        of group: GroupFacts, _ error: ZooKeeperError?, tables: ClusterTables
-    ) -> [GroupDirective] {
-        // The next leader was quicker, and its order is newer.
-        if error == .badVersion, !group.isLeader { orders[group.id] = nil }
-        return error == nil ? writeOrders(tables: tables) : []
+    /// An operator has decided about this node's replica, so it stays if it is a learner now.
+    mutating func operatorChanged(_ node: NodeID, in group: ReplicaGroupID) {
+        newcomers[group]?.nodes.remove(node)
     }
 }
 

@@ -27,9 +27,21 @@ struct ChangeProgress: Sendable {
                 sentences.append("\(group) has not begun to move: \(obstacle(in: group, takers))")
             } else if isAssigned != facts.voters(of: group).contains(node) {
                 sentences += move(of: group)
+            } else if state == .leaving, !facts.has(RookeryPaths.lossAccepted(of: node)) {
+                sentences.append(confirmation(by: group, of: node))
             }
         }
         return state == .leaving && sentences.isEmpty ? lastCopies(on: node) : sentences
+    }
+
+    /// What a former voter of the group waits for.
+    private func confirmation(by group: ReplicaGroupID, of node: NodeID) -> String {
+        let head = "it may still vote in \(group)"
+        guard facts.leader(of: group) == nil else {
+            return "\(head): the leader confirms the voters when no move of \(group) runs"
+        }
+        return "\(head), which has no leader: start it and the group's other nodes, or give up"
+            + " its replica with \"clusterctl node remove \(node.digits) --accept-loss\""
     }
 
     /// What the node's files wait for, once its replicas have moved.

@@ -81,10 +81,9 @@ struct GrowthFacts: Sendable {
         return "\(node) has room for \(room >> 20) MiB and would need \((needed >> 20) + 1)"
     }
 
-    /// The groups in which the node votes or shall vote.
+    /// The groups in which the node votes, shall vote, or may still vote.
     func groups(on node: NodeID) -> [ReplicaGroupID] {
-        tables.groups.filter { $0.voters.contains(node) || voters(of: $0.id).contains(node) }
-            .map(\.id)
+        tables.groups.map(\.id).filter { tables.possibleVoters(of: $0).contains(node) }
     }
 
     // MARK: Groups

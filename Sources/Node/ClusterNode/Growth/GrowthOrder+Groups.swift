@@ -86,7 +86,7 @@ extension GrowthOrder {
         next.orderedEpoch = next.epoch
         return Plan(
             operations: tables.checking([RookeryPaths.record(of: move.to)])
-                + [tables.writing(next.encoded(), to: path)],
+                + [tables.assigning(next, to: group)],
             answer: answer.encoded(), result: .begun)
     }
 
@@ -135,7 +135,7 @@ extension GrowthOrder {
         next.orderedEpoch = next.epoch
         return Plan(
             operations: tables.checking([RookeryPaths.voters(of: group)])
-                + [tables.writing(next.encoded(), to: path)],
+                + [tables.assigning(next, to: group)],
             answer: MoveCancelled(group: group, voters: voters, outcome: .done).encoded(),
             result: .done)
     }
@@ -191,6 +191,13 @@ extension GrowthOrder {
             throw splitRunning(other).forNow
         }
         try requireSettled(group, assignment, facts)
+        // The successors are assigned to these voters, so they must be the real ones.
+        guard assignment.formerVoters.isEmpty else {
+            let message =
+                "the leader of \(group) has not confirmed its voters: try again when"
+                + " \"clusterctl status\" exits with 0"
+            throw Refusal("change_running", message).forNow
+        }
         for voter in assignment.voters { try requireSpace(on: voter, facts) }
         try requireAllFiles(of: group, on: assignment.voters, facts)
         let leading = facts.leading(group)

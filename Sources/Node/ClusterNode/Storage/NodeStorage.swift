@@ -443,14 +443,14 @@ package struct NodeStorage: Sendable {
 
     package var hasLeftFiles: Bool { !leftFiles.isEmpty }
 
-    /// Removes the log that this node left, once it is a voter again wherever the tables want it.
+    /// Removes the log that this node left, once it is a voter again wherever it may be one.
     mutating func removeLeftFilesIfWhole(
         plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet
     ) {
         guard hasLeftFiles else { return }
         for group in tables.groups {
-            guard let assignment = tables.assignments[group.id] else { return }
-            guard assignment.voters.contains(plan.node) else { continue }
+            guard tables.assignments[group.id] != nil else { return }
+            guard tables.possibleVoters(of: group.id).contains(plan.node) else { continue }
             guard let raft = replicas.raft(of: group.id),
                 raft.configurationIndex <= raft.commitIndex,
                 raft.configuration.isVoter(raft.identity.member)

@@ -42,6 +42,10 @@ extension ClusterTables {
         return groups.filter { $0.shard != nil || serving.contains($0.id) }.map { group in
             var planned = PlannedGroup(group, replicasCount: .max)
             planned.lastVoters = voters[group.id] ?? []
+            if format >= .formerVoters {
+                planned.possibleVoters =
+                    Set(possibleVoters(of: group.id)).subtracting(planned.lastVoters).sorted()
+            }
             // A parent's voters never move.
             if assignments[group.id]?.successors.isEmpty != false {
                 planned.votersCount = UInt16(group.kind == .coordination ? coordinating : stored)

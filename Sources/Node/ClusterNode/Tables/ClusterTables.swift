@@ -53,6 +53,8 @@ struct ClusterTables: Sendable {
     private(set) var voters = SortedMap<ReplicaGroupID, [NodeID]>()
     /// Groups that lost their majority for good.
     private(set) var recoveries = SortedMap<ReplicaGroupID, GroupRecovery>()
+    /// The successors whose recovery is stored only below their parent.
+    private(set) var inheritedRecoveries: Set<ReplicaGroupID> = []
     /// When the last backup was completed; nil if none was.
     private(set) var lastBackup: WallTime?
     /// When the first controller created the ring's znode.
@@ -88,6 +90,12 @@ struct ClusterTables: Sendable {
         return .setData(SetDataRequest(path: path, data: data, version: version))
     }
 
+    /// Replaces a group's assignment. Every change of its voters must be written with this.
+    func assigning(_ next: GroupAssignment, to group: ReplicaGroupID) -> MultiOperation {
+        let stored = next.superseding(assignments[group], in: format)
+        return writing(stored.encoded(), to: RookeryPaths.group(group))
+    }
+
     /// The node that should lead the group. The configuration counts until the table names one.
     func preferredLeader(of group: ReplicaGroupID) -> NodeID? { plan(of: group)?.preferredLeader }
 
@@ -97,6 +105,12 @@ struct ClusterTables: Sendable {
     func plan(of group: ReplicaGroupID) -> GroupPlan? {
         let place = groups.indices.lowerBound { groups[$0].id < group }
         return place < groups.count && groups[place].id == group ? groups[place] : nil
+    }
+
+    /// The nodes that vote in the group, shall vote, or may still vote. A node that is gone cannot.
+    func possibleVoters(of group: ReplicaGroupID) -> [NodeID] {
+        let assigned = assignments[group]?.possibleVoters ?? plan(of: group)?.voters ?? []
+        return assigned.filter { roster[$0]?.state != .gone } + (voters[group] ?? [])
     }
 
     /// The assigned groups whose voters no leader has written down, ascending.
@@ -304,6 +318,7 @@ struct ClusterTables: Sendable {
             read(RookeryPaths.recovery(of: group), machine, &changes) {
                 (tables, bytes) throws(DecodeFailure) in
                 tables.recoveries[group] = try GroupRecovery(decoding: bytes)
+                tables.inheritedRecoveries.remove(group)
             }
         }
         // A successor has the voters of its parent, so it has lost the same majority.
@@ -312,6 +327,7 @@ struct ClusterTables: Sendable {
                 inherited.era > recoveries[group]?.era ?? .first
             else { continue }
             recoveries[group] = inherited
+            inheritedRecoveries.insert(group)
         }
         listGroups(after: groups)
     }
@@ -331,6 +347,7 @@ struct ClusterTables: Sendable {
         for group in changed where !isMapped(group) && version(of: RookeryPaths.group(group)) == nil
         {
             (assignments[group], voters[group], recoveries[group]) = (nil, nil, nil)
+            inheritedRecoveries.remove(group)
         }
         let unassigned = groups.filter { assignments[$0.id] == nil && isMapped($0.id) }
         let assigned = assignments.map { id, assignment in

@@ -97,6 +97,11 @@ extension CoordinationMachine {
 
     func has(_ path: ZnodePath) -> Bool { table(at: path) { $0 } != nil }
 
+    /// Fails a multi if the znode has changed or is deleted by then; nil if it is missing now.
+    func checking(_ path: ZnodePath) -> MultiOperation? {
+        table(at: path) { $0 }.map { .check(CheckRequest(path: path, version: $0.version)) }
+    }
+
     /// Creates the znode, or replaces its present version.
     func writing(_ data: Bytes, to path: ZnodePath) -> MultiOperation {
         guard let version = table(at: path, { $0 })?.version else {

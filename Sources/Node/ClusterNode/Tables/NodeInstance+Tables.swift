@@ -130,8 +130,8 @@ extension NodeInstance {
     mutating func carryOutOrder(_ order: TableOrder, at moment: Moment) {
         switch order {
         case .answer(let reply): answerOperators([reply])
-        case .write(let operation, let change, let refusal):
-            if !changeTables([operation], for: change, at: moment) { answerOperators([refusal]) }
+        case .write(let operations, let change, let refusal):
+            if !changeTables(operations, for: change, at: moment) { answerOperators([refusal]) }
         }
     }
 
@@ -143,18 +143,17 @@ extension NodeInstance {
         switch change {
         case .controller(let id):
             controller?.call { $0.changeDidFinish(id, error: error, at: now, into: &$1) }
-        case .assignment(let group):
-            let next = reconciler.call { [facts = facts(of: group)] in
-                $0.voters.writeFinished(of: facts, error, tables: tables)
-            }
-            carryOutGroups(next, at: moment)
+        case .groupChange(let request, let change):
+            assignmentWriteFinished(for: request, change, error, at: moment)
+        case .reconfiguration(let voters, let list, let requester):
+            assignmentWriteFinished(of: voters, toPublish: list, for: requester, error, at: moment)
         case .recovery(let group, let caller):
             answerOperators(
                 reconciler.call { $0.changes.recoveryWriteFinished(of: group, error, for: caller) })
         case .format(let format, let caller):
             let status = UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
             answerOperators([TableOrder.reply(to: format, error, status, for: caller)])
-        case .record, .keptRetention: break
+        case .assignment, .record, .keptRetention: break
         case .order(let caller): _ = admin.call { $0.resume(caller, with: .written(error)) }
         case .backup(let caller):
             answerOperators([TableOrder.replyToBackup(error, plan, for: caller)])

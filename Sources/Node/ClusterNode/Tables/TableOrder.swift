@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import Controller
+import Coordination
 import NodeReplicas
 import Placement
 import ZooKeeperWire
@@ -10,16 +11,19 @@ enum TableOrder: Sendable {
     /// Nothing has to be written.
     case answer(ChangeReply)
     /// The reply comes when the write has finished, or at once if this node has no session.
-    case write(MultiOperation, for: TableChange, withoutSession: ChangeReply)
+    case write([MultiOperation], for: TableChange, withoutSession: ChangeReply)
 
     // MARK: The format
 
     /// Writes the newest format that all nodes read into `/rookery/format`. The cluster's id stays
     /// in it, because a node with an empty disk takes a table without one for that of an older
     /// cluster. If there is none yet, the controller adds it.
+    ///
+    /// This node's replica of the tree may lag, so the write checks the registrations. That of a
+    /// restarted node has the same version as the last one, but its record follows its formats.
     static func finishUpgrade(
         _ order: UpgradeOrder, _ status: UpgradeStatus, _ plan: NodePlan, _ tables: ClusterTables,
-        for connection: ConnectionID
+        tree: CoordinationMachine?, for connection: ConnectionID
     ) -> TableOrder {
         let supported = plan.formats.upperBound
         let caller = Caller(connection, .upgrade(max(status.newest, supported)))
@@ -35,8 +39,12 @@ enum TableOrder: Sendable {
             return .answer(caller.refusal(409, "not_supported", obstacle))
         }
         let table = FormatTable(status.newest, clusterID: tables.clusterID)
+        let relied = status.nodes.flatMap {
+            [RookeryPaths.node($0.node), RookeryPaths.record(of: $0.node)]
+        }
         return .write(
-            tables.writing(table.encoded(), to: RookeryPaths.format),
+            relied.compactMap { tree?.checking($0) }
+                + [tables.writing(table.encoded(), to: RookeryPaths.format)],
             for: .format(status.newest, for: connection), withoutSession: caller.notRegistered)
     }
 
@@ -86,7 +94,7 @@ enum TableOrder: Sendable {
         table.limits[limit] = setting.value
         table.revision = max(table.revision, replicas.latestRevision) + 1
         return .write(
-            tables.writing(table.encoded(), to: RookeryPaths.settings),
+            [tables.writing(table.encoded(), to: RookeryPaths.settings)],
             for: .setting(setting, for: connection), withoutSession: caller.notRegistered)
     }
 
@@ -104,7 +112,7 @@ enum TableOrder: Sendable {
         at now: WallTime, tables: ClusterTables, for connection: ConnectionID
     ) -> TableOrder {
         .write(
-            tables.writing(BackupTable(completed: now).encoded(), to: RookeryPaths.backup),
+            [tables.writing(BackupTable(completed: now).encoded(), to: RookeryPaths.backup)],
             for: .backup(for: connection), withoutSession: Caller(connection, .backup).notRegistered
         )
     }

@@ -44,7 +44,12 @@ struct FormatTests {
         world.stop(3)
         world.run(for: .seconds(60))
         #expect(try Self.format(world) == nil)
+        // Another node stops while the format is on its way into the tree.
+        world.disturbances = [.stop(2)]
         world.start(3)
+        world.run(for: .seconds(10))
+        #expect(try Self.format(world) == nil)
+        world.start(2)
         world.run(for: .seconds(10))
         #expect(try Self.format(world) == .newest)
         #expect(world.reasons.contains(.format(.newest)))

@@ -115,15 +115,21 @@ import ZooKeeperWire
         #expect(world.held(3) == 4)
     }
 
-    @Test("a move to a node that fails and is removed gets another node")
-    func redirection() throws {
+    @Test(
+        "the target of a move fails, and is gone when the group's leader has confirmed the voters",
+        arguments: [ClusterFormat.sixth, .formerVoters])
+    func redirection(format: ClusterFormat) throws {
         var world = World.running(1...3, shards: 2)
+        world.set(RookeryPaths.format, FormatTable(format).encoded())
         world.join(4)
         world.run(for: .seconds(20))
         #expect(world.held(4) == 1)
         world.stop(4)
         try world.order(.leaving, for: 4)
-        world.run(for: .seconds(5))
+        // The wait outlasts the time for which the group avoids the target.
+        world.run(for: .seconds(700))
+        #expect(world.tree.record(4)?.state == (format == .sixth ? .gone : .leaving))
+        world.follow(seconds: 2)
         #expect(world.tree.record(4)?.state == .gone)
     }
 
@@ -158,9 +164,12 @@ import ZooKeeperWire
             world.tree.groups.map { world.voters($0).count } == [3, replicas, replicas, replicas])
     }
 
-    @Test("a split is published when both successors lead, and its parent never returns")
-    func split() throws {
+    @Test(
+        "a split is published when both successors lead, and its parent never returns",
+        arguments: [ClusterFormat.sixth, .newest])
+    func split(format: ClusterFormat) throws {
         var world = World.running(1...3, shards: 2)
+        world.set(RookeryPaths.format, FormatTable(format).encoded())
         try world.planSplit()
         let recovery = GroupRecovery(era: Era(65_537), node: NodeID(1)).encoded()
         world.tree.put(RookeryPaths.recovery(of: ReplicaGroupID(100)), recovery)
@@ -176,7 +185,8 @@ import ZooKeeperWire
         try world.edit(2_001) { $0.parent = nil }
         world.follow(seconds: 2)
         let inherited = world.tree.facts.znodes[RookeryPaths.recovery(of: ReplicaGroupID(2_001))]
-        #expect(inherited?.data == recovery)
+        // Since format 7, the successors' leaders store it.
+        #expect(inherited?.data == (format == .sixth ? recovery : nil))
         world.begin()
         world.set(RookeryPaths.partitions, "")
         world.follow(seconds: 2)
@@ -210,6 +220,7 @@ import ZooKeeperWire
 
     enum SplitObstacle: CaseIterable {
         case nothing, lagging, small, large, absentVoter, lowDisk, lackingHistory, otherSplit, move
+        case formerVoter
     }
 
     @Test("a split by size waits", arguments: SplitObstacle.allCases)
@@ -224,6 +235,7 @@ import ZooKeeperWire
         case .absentVoter: world.stop(3)
         case .lowDisk: world.tree.put(RookeryPaths.lowDisk(of: NodeID(2)), Bytes())
         case .lackingHistory: world.tree.put(RookeryPaths.lacksHistory(of: NodeID(2)), Bytes())
+        case .formerVoter: try world.edit(101) { $0.formerVoters = [NodeID(4)] }
         case .otherSplit: try world.planSplit()
         case .move: world.tree.reportVoters(of: 101, [NodeID(1), NodeID(2)])
         }

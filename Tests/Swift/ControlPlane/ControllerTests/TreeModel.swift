@@ -85,9 +85,14 @@ struct TreeModel {
         _ = apply([.create(CreateRequest(path: path, data: data, mode: .persistent))])
     }
 
-    /// As the group's leader does. Without `voters` it has the assigned ones.
+    /// As the group's leader does. Without `voters` it has the assigned ones, and confirms them.
     mutating func reportVoters(of id: UInt32, _ voters: [NodeID]? = nil) {
         facts.votersInForce[ReplicaGroupID(id)] = voters ?? group(id)?.voters
+        guard voters == nil, var assignment = group(id), !assignment.formerVoters.isEmpty else {
+            return
+        }
+        assignment.formerVoters = []
+        set(RookeryPaths.group(ReplicaGroupID(id)), assignment.encoded())
     }
 
     /// What the controller's node knows of the cluster's id and format.

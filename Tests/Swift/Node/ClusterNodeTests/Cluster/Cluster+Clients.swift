@@ -105,6 +105,18 @@ extension Cluster {
     mutating func ask(
         _ request: AdminRequest, at node: Int, token: String? = "operators-token"
     ) throws -> HTTPResponse {
+        let socket = try begin(request, at: node, token: token)
+        _ = run { $0.sent[socket.connection] != nil }
+        guard let response = try answer(on: socket) else {
+            throw ClientFailure.noAnswer("\(request)")
+        }
+        return response
+    }
+
+    /// Sends an operator's request, and does not wait for the answer.
+    mutating func begin(
+        _ request: AdminRequest, at node: Int, token: String? = "operators-token"
+    ) throws -> Socket {
         let socket = connect(node, .admin)
         var headers = HTTPHeaders()
         if let token { headers.append("Authorization", "Bearer \(token)") }
@@ -114,11 +126,7 @@ extension Cluster {
                 method: method, target: try HTTPTarget(request.target), host: "node",
                 headers: headers, body: request.body
             ).encoded(), on: socket)
-        _ = run { $0.sent[socket.connection] != nil }
-        guard let response = try answer(on: socket) else {
-            throw ClientFailure.noAnswer("\(request)")
-        }
-        return response
+        return socket
     }
 }
 

@@ -53,18 +53,6 @@ struct GroupReconcilerTests {
         #expect(waits(transfers: true) == [0, 0, 0, 0])
     }
 
-    @Test("the table is followed when the voters have differed from it for 3 s without a break")
-    func table() {
-        var reconciler = GroupReconciler(at: Self.start)
-        let isFollowedAtOnce = reconciler.voters.votersDiffer(of: Self.group, at: Self.start)
-        #expect(!isFollowedAtOnce)
-        reconciler.voters.votersMatchTable(of: Self.group)
-        let answers = [2, 4, 5].map {
-            reconciler.voters.votersDiffer(of: Self.group, at: Self.start + .seconds($0))
-        }
-        #expect(answers == [false, false, true])
-    }
-
     @Test("an operator who waits is due after 10 s, and is answered once")
     func operators() {
         var changes = Self.waiting([(.promote, .awaitsCommit)])

@@ -222,8 +222,7 @@ struct OrderRefusalTests {
         try expectWayBack(&cluster)
     }
 
-    /// A new leader follows the table only after three seconds. If a move is cancelled before that,
-    /// this leader has never wanted the target as a voter, but must remove it all the same.
+    /// The leader that has added the target as a learner need not be the one that removes it.
     @Test("a move that is cancelled soon after an election leaves no learner", .needsOptimizer)
     func cancelledAfterElection() throws {
         var cluster = try cluster(4)

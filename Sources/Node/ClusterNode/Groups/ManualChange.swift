@@ -1,0 +1,46 @@
+import Base
+import Placement
+import Raft
+
+/// The first step of an operator's change of a group's voters or learners.
+///
+/// A leader always moves the voters towards the assignment, so it would undo a change that the
+/// assignment lacks. New voters therefore go into the assignment first, and Raft begins the change
+/// when the tree has them. If the leader dies in between, the next one follows the assignment.
+enum ManualChange: Sendable {
+    /// The assignment can stay: Raft refuses the change, or it concerns only learners, or it is a
+    /// step towards the assigned voters.
+    case propose
+    case assign(GroupAssignment)
+    case refuse(ConfigurationChangeRefusal)
+
+    init(_ change: ConfigurationChange, of group: GroupFacts, at now: Instant) {
+        self = .propose
+        guard group.node.coordinationGroup != nil, var trial = group.raft else { return }
+        // A copy tells whether Raft would take the change, so a refused one leaves no assignment.
+        let before = trial.configuration.voterNodes
+        var unused: [RaftDirective] = []
+        guard case .accepted = trial.change(change, at: now, into: &unused) else { return }
+        let after = trial.configuration.voterNodes
+        guard let current = group.assignment else {
+            if after != before { self = .refuse(.nothingCommittedInTerm) }
+            return
+        }
+        var wanted = Set(current.voters).subtracting(before.filter { !after.contains($0) })
+            .union(after.filter { !before.contains($0) })
+        switch change {
+        // The learner may be the target of a move.
+        case .remove(let node): wanted.remove(node)
+        case .setVoters: wanted = Set(after)
+        case .addLearner, .promote, .demote, .swap: break
+        }
+        guard wanted != Set(current.voters) else { return }
+        guard before == current.voters, current.successors.isEmpty else {
+            self = .refuse(.changeRunning)
+            return
+        }
+        var next = current.next(voters: after, leader: current.preferredLeader)
+        if group.node.format >= .third { next.orderedEpoch = next.epoch }
+        self = .assign(next)
+    }
+}
