@@ -197,7 +197,7 @@ extension GroupPlanner {
                 group, because: node, picture.spaces[node]?.isFull == true ? .diskLow : .stalled),
             operations: [
                 picture.checking(RookeryPaths.voters(of: group)),
-                picture.writing(next.encoded(), to: RookeryPaths.group(group)),
+                picture.assigning(next, to: group),
             ].compactMap(\.self))
     }
 

@@ -249,7 +249,7 @@ extension NodeInstance {
     ) {
         let group = GroupNumbers.coordination
         let outcome: ConfigurationChangeOutcome
-        switch ManualChange(.setVoters(voters), of: facts(of: group), at: moment.monotonic) {
+        switch firstStep(of: .setVoters(voters), in: group, at: moment.monotonic) {
         case .propose: outcome = change(group, .setVoters(voters), at: moment)
         case .refuse(let refusal): outcome = .refused(refusal)
         case .assign(let next):

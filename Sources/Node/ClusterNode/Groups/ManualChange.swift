@@ -14,13 +14,17 @@ enum ManualChange: Sendable {
     case assign(GroupAssignment)
     case refuse(ConfigurationChangeRefusal)
 
-    init(_ change: ConfigurationChange, of group: GroupFacts, at now: Instant) {
+    init(
+        _ change: ConfigurationChange, of group: GroupFacts, unableToStore: [NodeID],
+        at now: Instant
+    ) {
         self = .propose
         guard group.node.coordinationGroup != nil, var trial = group.raft else { return }
         // A copy tells whether Raft would take the change, so a refused one leaves no assignment.
         let before = trial.configuration.voterNodes
         var unused: [RaftDirective] = []
-        guard case .accepted = trial.change(change, at: now, into: &unused) else { return }
+        let outcome = trial.change(change, unableToStore: unableToStore, at: now, into: &unused)
+        guard case .accepted = outcome else { return }
         let after = trial.configuration.voterNodes
         guard let current = group.assignment else {
             if after != before { self = .refuse(.nothingCommittedInTerm) }

@@ -156,12 +156,19 @@ extension NodeInstance {
         carryOutGroups([directive], at: moment)
     }
 
+    func firstStep(of change: ConfigurationChange, in group: ReplicaGroupID, at now: Instant)
+        -> ManualChange
+    {
+        ManualChange(
+            change, of: facts(of: group), unableToStore: nodesUnableToStore(in: group), at: now)
+    }
+
     private mutating func propose(
         _ wanted: ConfigurationChange, for request: GroupChangeRequest, at moment: Moment
     ) {
         let (group, now) = (request.group, moment.monotonic)
         let outcome: ConfigurationChangeOutcome
-        switch ManualChange(wanted, of: facts(of: group), at: now) {
+        switch firstStep(of: wanted, in: group, at: now) {
         case .propose: outcome = change(wanted, for: request, at: moment)
         case .refuse(let refusal): outcome = .refused(refusal)
         case .assign(let next):
