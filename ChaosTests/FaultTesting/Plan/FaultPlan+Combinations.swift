@@ -39,6 +39,7 @@ extension FaultPlan {
     private var lastEndings: [String] {
         let keys: [(name: String, isSet: Bool)] = [
             ("goesBack", goesBack), ("deadNode", hasDeadNode), ("lastCopies", leavesLastCopies),
+            ("busyBackups", hasBusyBackups), ("suppliedRuns", suppliesRuns),
         ]
         return keys.filter(\.isSet).map(\.name)
             + NemesisKind.endings.filter((nemeses ?? []).contains).map(\.rawValue)

@@ -15,6 +15,7 @@ extension FaultPlan {
             ("check", hasCheck), ("thefts", hasThefts), ("revocations", hasRevocations),
             ("phones", hasPhones), ("readers", hasReaders), ("idleLocks", hasIdleLocks),
             ("deadNode", hasDeadNode), ("lastCopies", leavesLastCopies),
+            ("busyBackups", hasBusyBackups), ("suppliedRuns", suppliesRuns),
             ("newMachines", replacesMachines), ("nodeChanges", nodeChanges > 0),
             ("acquaintances", acquaintances > 0), ("addsBucket", addsBucket),
             ("rollingUpgrade", hasRollingUpgrade),

@@ -116,6 +116,10 @@ public struct FaultPlan: Sendable {
     public var isLive = false
     /// Whether the run ends with a `Rewind`: a restore, a recovery, or a cluster begun anew.
     public var goesBack = false
+    /// Whether the run ends with backups beside uploads and full disks, which are then restored.
+    public var hasBusyBackups = false
+    /// Whether the run ends with a restore, after which the operator supplies runs from backups.
+    public var suppliesRuns = false
     /// Faults that come at random. Nil for a program's ordinary ones, or for none beside `steps`.
     public var nemeses: [NemesisKind]?
     /// Faults at fixed times, the earliest first.

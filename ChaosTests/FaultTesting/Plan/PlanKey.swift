@@ -113,6 +113,12 @@ public struct PlanKey: Sendable {
             "lastCopies", .flag(\.leavesLastCopies), "one voter alone has some files at the end",
             drawn: .asEnding),
         PlanKey(
+            "busyBackups", .flag(\.hasBusyBackups),
+            "backups beside uploads and full disks at the end", drawn: .never),
+        PlanKey(
+            "suppliedRuns", .flag(\.suppliesRuns),
+            "runs from other backups after a restore at the end", drawn: .never),
+        PlanKey(
             "largePercent", .count(\.largePercent, 0...100),
             "simulated seeds that act as a large cluster", drawn: .sometimes([100])),
         PlanKey(

@@ -104,6 +104,7 @@ private struct PlanReader {
         if plan.leavesLastCopies, plan.nodes < 4 || plan.shards != 1 || plan.splits > 0 {
             refuse("lastCopies", "needs four nodes, \"shards\": 1 and no \"splits\"")
         }
+        if plan.hasBusyBackups || plan.suppliesRuns { checkBackupEndings() }
         if plan.hasCheck { checkSenders() }
         if plan.scenes > 0 { checkScenes() }
         if plan.hasDeletions { checkDeletions() }
@@ -123,6 +124,20 @@ private struct PlanReader {
         (plan.nodes, plan.lateNodes, plan.shards) = (shape.nodes.count, 0, shape.shardsCount)
         plan.zones = plan.hasRegions && shape.zones.count == 3 ? 3 : 0
         (plan.hosts, plan.isUneven) = (0, false)
+    }
+
+    /// Each node must be a voter of each group. Small limits give many runs, but leave the log no
+    /// reserve for a full disk.
+    private mutating func checkBackupEndings() {
+        let key: String = plan.suppliesRuns ? "suppliedRuns" : "busyBackups"
+        if plan.nodes != 3 || plan.lateNodes + plan.nodeChanges + plan.splits > 0 {
+            refuse(key, "needs \"nodes\": 3, and no \"lateNodes\", \"nodeChanges\" or \"splits\"")
+        }
+        if plan.suppliesRuns, plan.shards != 1 || plan.smallLimitsProbability < 1 {
+            refuse(key, "needs \"shards\": 1 and \"smallLimitsProbability\": 1")
+        } else if !plan.suppliesRuns, plan.smallLimitsProbability > 0 {
+            refuse(key, "needs \"smallLimitsProbability\": 0")
+        }
     }
 
     /// The senders' tokens and ids must not expire. Other scripted users do not expect a check

@@ -132,7 +132,7 @@ public struct Simulation: Sendable {
             perform(LastCopies(self))
         } else if plan.hasDeadNode {
             perform(DeadNode(self))
-        } else if plan.goesBack {
+        } else if plan.goesBack || plan.hasBusyBackups || plan.suppliesRuns {
             end(with: Rewind(self))
         } else if plan.has(.wipeGroup) {
             end(

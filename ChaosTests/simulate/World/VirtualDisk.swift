@@ -184,6 +184,10 @@ public struct VirtualDisk: Sendable {
         files[number]?.flipBit(at: random.below(count), bit: UInt8(random.below(8)))
     }
 
+    mutating func flipBit(in name: FileName, at offset: Int) {
+        if let number = names[name] { files[number]?.flipBit(at: offset, bit: 0) }
+    }
+
     /// Cuts a file off within its first half, or writes zeros from there on.
     mutating func spoilEnd(of name: FileName, keepingSize: Bool, random: inout SeededRandom) {
         guard let number = names[name], let bytes = files[number]?.contents else { return }

@@ -35,6 +35,8 @@ struct Rewind: Caller {
     var people: [Person] = []
     var chats: [ChatID] = []
     var messages: [Message] = []
+    /// The contents of files, by their ids.
+    var uploads = SortedMap<String, Bytes>()
 
     init(_ world: consuming Simulation) {
         random = Chance(seed: world.seed).stream(.nemesis, member: 1)
@@ -42,6 +44,8 @@ struct Rewind: Caller {
     }
 
     mutating func run() throws(Violation) {
+        if cluster.plan.hasBusyBackups { return try restoreBusyBackups() }
+        if cluster.plan.suppliesRuns { return try supplyRuns() }
         guard cluster.allowsRewind() else { return }
         cluster.listMembersInFiles()
         let skipped: Kind = cluster.plan.grows ? .beginAnew : .recoverCoordination
@@ -90,13 +94,14 @@ struct Rewind: Caller {
     }
 
     mutating func write(to chat: ChatID) throws(Violation) {
-        let text = Bytes("at \(cluster.now) " + String(repeating: "x", count: 300))
+        let text: Bytes = newText
         let response = try call(post(text, to: chat), as: people[0])
         let receipt = try decode(response, SendReceipt.init(decoding:))
         messages.append(Message(chat: chat, seq: receipt.seq, text: text))
     }
 
     var others: [Person] { Array(people.dropFirst()) }
+    var newText: Bytes { Bytes("at \(cluster.now) " + String(repeating: "x", count: 300)) }
 
     // MARK: The ways back
 
@@ -105,10 +110,7 @@ struct Rewind: Caller {
         if cluster.plan.splits > 0, random.chance(0.5) { try splitAfter(monday) }
         try live(steps: 12)
         let (tuesday, lost) = (try backUp(), try remember())
-        stop(Array(cluster.nodes.indices))
-        for node in cluster.nodes.indices {
-            cluster.nodes[node].disk = try monday.disk(of: cluster.plans[node])
-        }
+        try putBack(monday)
         if random.chance(0.7) { crashWhileStarting() }
         try startAll()
         try check(after: lost)
@@ -116,6 +118,14 @@ struct Rewind: Caller {
             throw Violation("AcceptedIsNeverLost", "\(message.seq) of \(message.chat) is missing")
         }
         try checkBackups(continuing: monday, not: tuesday)
+    }
+
+    /// Stops all nodes, and replaces their disks.
+    mutating func putBack(_ backup: SimulatedBackup) throws(Violation) {
+        stop(Array(cluster.nodes.indices))
+        for node in cluster.nodes.indices {
+            cluster.nodes[node].disk = try backup.disk(of: cluster.plans[node])
+        }
     }
 
     /// The restored nodes start one after the other. Some are killed at one of their first writes,

@@ -67,7 +67,7 @@ struct SimulatedBackup {
 }
 
 extension VirtualDisk {
-    fileprivate mutating func save(_ bytes: Bytes, as name: FileName) {
+    mutating func save(_ bytes: Bytes, as name: FileName) {
         perform(.create(name, zeroFilledBytes: 0))
         perform(.write(name, offset: 0, bytes))
         perform(.synchronize(name))
@@ -79,7 +79,7 @@ extension Rewind {
     static let backupNumber: UInt64 = 1
 
     /// One group as its leader had it.
-    private struct Capture {
+    struct Capture {
         let index: LogIndex
         let state: Bytes
         let runs: [Run]
@@ -95,12 +95,8 @@ extension Rewind {
     /// - Parameter isHeld: whether the caller has begun the hold, and will end it.
     mutating func backUp(isHeld: Bool = false) throws(Violation) -> SimulatedBackup {
         try settle()
-        let process = cluster.nodes[cluster.members[0]].process.first
-        let (shares, accounts) = (process?.partitions.shares ?? [], process?.accounts.shares ?? [])
-        let isBusy = accounts.count > 1
-        guard let layout = BackupGroups(shares, accounts: isBusy ? accounts : []) else {
-            throw Violation("BackupsOpen", "a node routes by \(shares) and \(accounts)")
-        }
+        let layout: BackupGroups = try currentLayout()
+        let isBusy = layout.ids.count(where: GroupNumbers.storesAccounts) > 1
         if isBusy, !isHeld { try askAll(.begin) }
         let struck: ReplicaGroupID? =
             !isHeld && random.chance(0.5) ? random.choice(of: layout.ids) : nil
@@ -128,6 +124,15 @@ extension Rewind {
             guard restarted != nil, error.checker == "BackupsFitTogether" else { throw error }
             return try backUp()
         }
+    }
+
+    func currentLayout() throws(Violation) -> BackupGroups {
+        let process = cluster.nodes[cluster.members[0]].process.first
+        let (shares, accounts) = (process?.partitions.shares ?? [], process?.accounts.shares ?? [])
+        guard let layout = BackupGroups(shares, accounts: accounts.count > 1 ? accounts : []) else {
+            throw Violation("BackupsOpen", "a node routes by \(shares) and \(accounts)")
+        }
+        return layout
     }
 
     /// - Parameter restarted: a node that has forgotten the backup.
@@ -159,7 +164,7 @@ extension Rewind {
         throw Violation("BackupsOpen", "\(id) has no leader with a state")
     }
 
-    private mutating func backup(
+    mutating func backup(
         of layout: BackupGroups, from captures: SortedMap<ReplicaGroupID, Capture>
     ) throws(Violation) -> SimulatedBackup {
         var cut = CutCheck(of: layout)

@@ -18,6 +18,7 @@ extension FaultPlan {
     var hasEnding: Bool {
         goesBack || hasDeadNode || leavesLastCopies || replacesMachines || hasBucket || hasStuckMove
             || hasOneFounder || hasSecondCluster || NemesisKind.endings.contains(where: has)
+            || hasBusyBackups || suppliesRuns
     }
 
     var hasStuckMove: Bool { has(.cancelMove) && nodes >= StuckMove.nodesMinimum }

@@ -75,6 +75,9 @@ extension SimulatedCluster {
         if case .noSpace = failure, nodes[node].capacityBytes ?? nodes[node].capacityFiles != nil {
             return scheduleStart(node, after: 100 * Nanoseconds.millisecond)
         }
+        if case .otherLineage = failure, takeAwayAbandonedRuns(from: node) {
+            return scheduleStart(node, after: Nanoseconds.second)
+        }
         guard let damage = nodes[node].damage else {
             nodes[node].status = .refused
             violations.append(Violation("NodeStarts", "n\(node + 1) does not start: \(failure)"))

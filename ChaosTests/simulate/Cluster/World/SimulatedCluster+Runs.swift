@@ -14,6 +14,8 @@ struct RunLedger: Sendable {
     var harmed: [FileName] = []
     /// The files that were harmed on all nodes but one, with the hashes of their intact bytes.
     var rareFiles = SortedMap<FileName, UInt64>()
+    /// The runs of a history that a restore has given up.
+    var abandoned: [FileName] = []
 }
 
 /// Faults and checks of the runs.

@@ -1,0 +1,228 @@
+import AdminWire
+import Backup
+import Base
+import ChatWire
+import ClusterNode
+import FaultTesting
+import HTTPWire
+import HistoryStorage
+import LogStorage
+import Placement
+
+/// The end of a run with `suppliedRuns`. Monday's backup is restored, which abandons the history in
+/// Tuesday's. The restored cluster lacks a run, and uses Tuesday's seal numbers again. The operator
+/// supplies runs, first Tuesday's and then the right ones, and nodes restart. At last each copy of
+/// one run gets another bad block.
+///
+/// - *NoMessageIsReplaced*: a position shows its acknowledged message, or the request fails while
+///   the run is lost. No replica reads a run of the abandoned history. A node may ignore such a
+///   file, or refuse to start until the operator takes it away.
+/// - *DamageIsRepaired*: the right runs end the loss, and so do copies that have each block intact
+///   between them.
+extension Rewind {
+    private static let group: ReplicaGroupID = GroupNumbers.messages(of: ShardID(0))
+
+    mutating func supplyRuns() throws(Violation) {
+        cluster.isRestored = true
+        try live(steps: 0)
+        for _ in 0..<2 { chats.append(try createChat()) }
+        try write(untilSeal: lastSeal + 2)
+        let (saved, monday) = (messages, try backUp())
+        let fork: UInt64 = monday.manifest.messageGroups[0].seal.number
+        try write(untilSeal: fork + UInt64(2 + random.below(10)))
+        let tuesday: SimulatedBackup = try backUp()
+        let abandoned: [RunName] = tuesday.manifest.runs.map(\.name).filter {
+            $0.last.number > fork
+        }
+        cluster.runs.abandoned = abandoned.map(\.file)
+        messages = saved
+        // Not drawn, so that any two seeds in a row try both.
+        let (rightful, lost) =
+            world.seed.isMultiple(of: 2)
+            ? try restoreWithLoss(monday)
+            : try loseRun(afterRestoring: monday, in: random.choice(of: abandoned))
+        let suppliesAll: Bool = random.chance(0.5)
+        let wrong = abandoned.filter { suppliesAll || $0.seals.overlaps(lost) }
+        try supply(wrong.isEmpty ? abandoned : wrong, from: tuesday)
+        put(rightful.manifest.runs.map(\.name).filter { $0.seals.overlaps(lost) }, from: rightful)
+        try awaitRepair("the supplied runs are not used")
+        stop(Array(cluster.nodes.indices))
+        try startAll()
+        try expectMessages(mayFail: false)
+        try damageDifferentBlocks()
+    }
+
+    /// The newest of any replica.
+    private var lastSeal: UInt64 {
+        cluster.nodes.flatMap { $0.process.first?.runs(of: Self.group) ?? [] }
+            .map(\.name.last.number).max() ?? 0
+    }
+
+    private mutating func write(untilSeal seal: UInt64) throws(Violation) {
+        for _ in 0..<200 where lastSeal < seal { try write(to: random.choice(of: chats)) }
+    }
+
+    // MARK: Losses
+
+    /// As with `restore --accept-loss`. Returns a backup that has the lost seals, and these.
+    private mutating func restoreWithLoss(_ backup: SimulatedBackup) throws(Violation)
+        -> (SimulatedBackup, ClosedRange<UInt64>)
+    {
+        // The newest runs are those that Tuesday's backup may have within a larger one.
+        let lost: RunName = random.choice(of: Array(backup.manifest.runs.suffix(2))).name
+        cluster.note("the restore lacks \(lost)")
+        let manifest: BackupManifest = backup.manifest.without([lost.file])
+        try putBack(SimulatedBackup(manifest: manifest, states: backup.states, files: backup.files))
+        try startWithLoss()
+        return (backup, lost.seals)
+    }
+
+    /// The restored cluster is backed up, and then loses all runs with one seal that the abandoned
+    /// run has too. So no file is left whose stamp could be compared.
+    private mutating func loseRun(afterRestoring backup: SimulatedBackup, in abandoned: RunName)
+        throws(Violation) -> (SimulatedBackup, ClosedRange<UInt64>)
+    {
+        try putBack(backup)
+        try startWithLoss()
+        let seal: UInt64 = abandoned.last.number
+        try write(untilSeal: seal + UInt64(1 + random.below(4)))
+        let wednesday: SimulatedBackup = try backUp()
+        let saved: UInt64 = wednesday.manifest.messageGroups[0].seal.number
+        var lost: ClosedRange<UInt64> = seal...seal
+        stop(Array(cluster.nodes.indices))
+        for node in cluster.nodes.indices {
+            for run in cluster.history(on: node).compactMap(RunName.init)
+            where run.seals.contains(seal) && run.last.number <= saved {
+                cluster.note("n\(node + 1): \(run) is lost")
+                cluster.nodes[node].disk.perform(.remove(run.file))
+                lost = min(lost.lowerBound, run.first)...max(lost.upperBound, run.last.number)
+            }
+            cluster.nodes[node].disk.perform(.synchronizeDirectory)
+        }
+        try startWithLoss()
+        return (wednesday, lost)
+    }
+
+    /// Unlike `startAll`, it does not wait for lost runs.
+    private mutating func startWithLoss() throws(Violation) {
+        for node in cluster.nodes.indices { start(node, after: 1) }
+        pass(seconds: 5)
+        people[0] = try logIn(people[0].name)
+    }
+
+    // MARK: Supplies
+
+    /// The runs come before or after the cluster has used their seal numbers again. Nodes restart
+    /// at both times, and at last the node with the runs.
+    private mutating func supply(_ runs: [RunName], from backup: SimulatedBackup) throws(Violation)
+    {
+        let end: UInt64 = (runs.map(\.last.number).max() ?? 0) + UInt64(1 + random.below(8))
+        if random.chance(0.5) { try write(untilSeal: end) }
+        let node: Int = put(runs, from: backup)
+        cluster.tally.count(.abandonedRunsSupplied, runs.count)
+        // A node looks for supplied files every 5 s.
+        pass(seconds: random.choice(of: [0, 7]))
+        if random.chance(0.5) { try restart(random.choice(of: cluster.members)) }
+        try write(untilSeal: end)
+        try restart(node)
+    }
+
+    /// Puts the runs into the data directory of one voter, and returns that node.
+    @discardableResult
+    private mutating func put(_ runs: [RunName], from backup: SimulatedBackup) -> Int {
+        let node: Int = random.choice(of: cluster.members)
+        for run in runs where cluster.nodes[node].disk.byteCount(of: run.file) == 0 {
+            cluster.note("the operator puts \(run) on n\(node + 1)")
+            cluster.nodes[node].disk.save(backup.files[run.file] ?? Bytes(), as: run.file)
+        }
+        return node
+    }
+
+    private mutating func restart(_ node: Int) throws(Violation) {
+        cluster.end(node, by: random.chance(0.5) ? .kill : .powerLoss)
+        pass(seconds: 6)
+        try expectMessages(mayFail: true)
+    }
+
+    // MARK: Bad blocks
+
+    /// A block has the entries of one chat. So each node gets a bad bit in a text of another chat.
+    private mutating func damageDifferentBlocks() throws(Violation) {
+        let nodes: [Int] = cluster.members
+        let disks = nodes.map { cluster.nodes[$0].disk.contents { RunName($0) != nil } }
+        for run in cluster.nodes[nodes[0]].process.first?.runs(of: Self.group) ?? [] {
+            let file: FileName = run.name.file
+            guard let intact = disks[0][file], disks.allSatisfy({ $0[file] != nil }) else {
+                continue
+            }
+            let bytes: [UInt8] = intact.array
+            let offsets: [Int] = chats.compactMap { chat in
+                messages.lazy.filter { $0.chat == chat }
+                    .compactMap { bytes.firstRange(of: $0.text.array)?.lowerBound }.first
+            }
+            guard offsets.count >= nodes.count else { continue }
+            for (node, offset) in zip(nodes, offsets) {
+                cluster.note("n\(node + 1): a bit flips at \(offset) of \(file)")
+                cluster.nodes[node].disk.flipBit(in: file, at: offset)
+                cluster.sendAdminRequest(AdminRoutes.scrub(), to: node)
+            }
+            cluster.count(.differentBlocksDamaged)
+            // `hasAllRuns` cannot tell an intact copy from a damaged one that nobody has read.
+            try wait(seconds: 30) { caller in
+                let isWhole = nodes.allSatisfy {
+                    [nil, XXH64.hash(intact)].contains(caller.cluster.hash(of: file, on: $0))
+                }
+                return isWhole ? nil : Violation("DamageIsRepaired", "\(file) has bad blocks")
+            }
+            return try awaitRepair("\(file) is gone")
+        }
+    }
+
+    // MARK: Checks
+
+    private mutating func awaitRepair(_ complaint: String) throws(Violation) {
+        cluster.tally.count("DamageIsRepaired")
+        try wait(seconds: 30) {
+            $0.cluster.isSound ? nil : Violation("DamageIsRepaired", complaint)
+        }
+        try expectMessages(mayFail: false)
+    }
+
+    /// - Parameter mayFail: whether a run is still lost.
+    private mutating func expectMessages(mayFail: Bool) throws(Violation) {
+        let requests: [Request] = messages.map {
+            Request(.messages($0.chat, .after(SequenceNumber($0.seq.rawValue - 1)), limit: 1))
+                .with(people[0].session.token)
+        }
+        let responses: [HTTPResponse?] = attempt(requests.map { ($0, chooseNode()) })
+        for (place, message) in messages.enumerated() {
+            let first: HTTPResponse? = responses[place].flatMap { $0.isDefinite ? $0 : nil }
+            if first == nil, mayFail { continue }
+            let response: HTTPResponse = if let first { first } else { try call(requests[place]) }
+            let entry = try decode(response, EntryPage.init(decoding:)).entries.first
+            cluster.tally.count("NoMessageIsReplaced")
+            guard entry?.seq != message.seq || entry?.text != message.text else { continue }
+            throw Violation("NoMessageIsReplaced", "\(message.seq) of \(message.chat) has changed")
+        }
+        // Clients notice a follower's runs only when it leads, or when it supplies them.
+        for node in cluster.nodes {
+            let read: [FileName] = node.process.first?.runs(of: Self.group).map(\.name.file) ?? []
+            guard let file = read.first(where: cluster.runs.abandoned.contains) else { continue }
+            throw Violation("NoMessageIsReplaced", "n\(node.index + 1) reads the abandoned \(file)")
+        }
+    }
+}
+
+extension SimulatedCluster {
+    /// What the operator does if a node refuses to start because of a run. Returns false if the
+    /// node has no run of an abandoned history.
+    mutating func takeAwayAbandonedRuns(from node: Int) -> Bool {
+        let files: [FileName] = history(on: node).filter(runs.abandoned.contains)
+        for file in files {
+            note("the operator takes \(file) away from n\(node + 1)")
+            nodes[node].disk.perform(.remove(file))
+            nodes[node].disk.perform(.synchronizeDirectory)
+        }
+        return !files.isEmpty
+    }
+}
