@@ -2,11 +2,13 @@ import AdminWire
 import Backup
 import Base
 import ChatWire
+import ClusterNode
 import FaultTesting
 import HTTPWire
 import HistoryStorage
 import LogStorage
 import Placement
+import Replication
 
 /// The end of a run with `busyBackups`. The operator makes two backups while users send files, one
 /// of them while all disks are full, and restores each. These backups use only the nodes' admin
@@ -25,13 +27,9 @@ extension Rewind {
         for _ in 0..<5 { chats.append(try createChat()) }
         for round in 0..<2 as Range<UInt64> {
             for _ in 0..<3 { try writeWithFile() }
-            if (world.seed &+ round).isMultiple(of: 2) {
-                cluster.note("all disks are full")
-                limitDisks { $0.usedBytes }
-                for _ in 0..<8 { try writeWithFile() }
-            }
+            if (world.seed &+ round).isMultiple(of: 2) { try fillDisks() }
             let backup: SimulatedBackup = try backUpBesideUploads()
-            limitDisks { _ in nil }
+            limitDisks(to: nil)
             try putBack(backup)
             try startAll()
             // By then the nodes have deleted the uploads that they take for unused.
@@ -41,9 +39,33 @@ extension Rewind {
         }
     }
 
-    private mutating func limitDisks(to capacity: (VirtualDisk) -> Int?) {
+    /// Another program takes all space, also what the nodes set free. Users write until a seal has
+    /// no run. If the nodes reject writes before that, they get space, and it begins again.
+    private mutating func fillDisks() throws(Violation) {
+        for _ in 0..<5 {
+            limitDisks(to: nil)
+            try settle()
+            try writeWithFile()
+            cluster.note("all disks are full")
+            limitDisks(to: 1)
+            for _ in 0..<8 { try writeWithFile() }
+            let seals: [Seal] = cluster.growth.messageGroups.compactMap { group in
+                cluster.leaders(of: group).first.flatMap {
+                    cluster.nodes[$0.node].process.first?.captured(group)?.seal
+                }
+            }
+            if seals.contains(where: isUnwritten) { return }
+        }
+    }
+
+    private func isUnwritten(_ seal: Seal) -> Bool {
+        let runs = cluster.nodes.indices.flatMap(cluster.history).compactMap(RunName.init)
+        return seal.number > 0
+            && !runs.contains { $0.last.lineage == seal.lineage && $0.seals.contains(seal.number) }
+    }
+
+    private mutating func limitDisks(to bytes: Int?) {
         for node in cluster.nodes.indices {
-            let bytes: Int? = capacity(cluster.nodes[node].disk)
             cluster.nodes[node].capacityBytes = bytes
             cluster.measureDisk(node)
         }
@@ -113,7 +135,7 @@ extension Rewind {
             let bare: SimulatedBackup = try backup(of: layout, from: captures)
             var (groups, files) = (bare.manifest.groups, SortedMap<FileName, Bytes>())
             for (place, group) in groups.enumerated() {
-                if group.seal.number > 0, !isOnAnyDisk(group.seal) { cluster.count(.unwrittenRuns) }
+                if isUnwritten(group.seal) { cluster.count(.unwrittenRuns) }
                 let runs: [Run] = try listRuns(of: group)
                 groups[place].runs = runs
                 for file in runs.map(\.name.file) + group.parts.map(\.file) {
@@ -165,12 +187,6 @@ extension Rewind {
             captures[id] = Capture(index: capture.index, state: state, runs: [], files: SortedMap())
         }
         return captures
-    }
-
-    private func isOnAnyDisk(_ seal: Seal) -> Bool {
-        cluster.nodes.indices.flatMap(cluster.history).compactMap(RunName.init).contains {
-            $0.last.lineage == seal.lineage && $0.seals.contains(seal.number)
-        }
     }
 
     /// Of the runs that the nodes name, the longest ones that follow each other to the last seal.

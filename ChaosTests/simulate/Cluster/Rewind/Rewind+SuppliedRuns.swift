@@ -49,7 +49,11 @@ extension Rewind {
         stop(Array(cluster.nodes.indices))
         try startAll()
         try expectMessages(mayFail: false)
-        try damageDifferentBlocks()
+        for _ in 0..<8 {
+            if try damageDifferentBlocks() { return }
+            for chat in chats { try write(to: chat) }
+            pass(seconds: 2)
+        }
     }
 
     /// The newest of any replica.
@@ -147,7 +151,8 @@ extension Rewind {
     // MARK: Bad blocks
 
     /// A block has the entries of one chat. So each node gets a bad bit in a text of another chat.
-    private mutating func damageDifferentBlocks() throws(Violation) {
+    /// Returns false if no run has texts of so many chats.
+    private mutating func damageDifferentBlocks() throws(Violation) -> Bool {
         let nodes: [Int] = cluster.members
         let disks = nodes.map { cluster.nodes[$0].disk.contents { RunName($0) != nil } }
         for run in cluster.nodes[nodes[0]].process.first?.runs(of: Self.group) ?? [] {
@@ -174,8 +179,10 @@ extension Rewind {
                 }
                 return isWhole ? nil : Violation("DamageIsRepaired", "\(file) has bad blocks")
             }
-            return try awaitRepair("\(file) is gone")
+            try awaitRepair("\(file) is gone")
+            return true
         }
+        return false
     }
 
     // MARK: Checks

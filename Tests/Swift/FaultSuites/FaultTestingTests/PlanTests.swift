@@ -78,6 +78,8 @@ struct PlanTests {
             ("nemeses: ['kilOne']", "did you mean \"killOne\""), ("nemeses: [3]", "a list like"),
             ("smallLimitsProbability: 2", "0 to 1"), ("lateNodes: 3", "less than"),
             ("lastCopies: true, nodes: 4", "\"shards\": 1"),
+            ("suppliedRuns: true", "\"shards\": 1"), ("busyBackups: true", "Probability\": 0"),
+            ("busyBackups: true, smallLimitsProbability: 0, nodes: 4", "\"nodes\": 3"),
             ("bucket: true, nemeses: []", "needs three nodes and \"splits\""),
             ("bucket: true, splits: 1", "without jumps of clocks"),
             ("goesBack: true", "\"nodes\": 5"), ("scenes: 1, nemeses: []", "\"live\": true"),
