@@ -23,7 +23,7 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case faultsInFounding, tornLogs
     /// Power cuts while a backup was taken, and while restored nodes first started.
     case faultsInBackups, faultsInRestores
-    /// Files that were sent while nodes captured, and captured states whose last run was on no disk.
+    /// Files that were sent during a backup, and captured states whose last run was on no disk.
     case filesSentInBackups, unwrittenRuns
     /// Runs of a history that a restore gave up, and runs with another bad block in each copy.
     case abandonedRunsSupplied, differentBlocksDamaged
