@@ -41,6 +41,7 @@ extension FaultPlan {
         let keys: [(name: String, isSet: Bool)] = [
             ("goesBack", goesBack), ("deadNode", hasDeadNode), ("lastCopies", leavesLastCopies),
             ("badVoter", hasBadVoter), ("interruptedMove", interruptsMove),
+            ("busyBackups", hasBusyBackups), ("suppliedRuns", suppliesRuns),
         ]
         return keys.filter(\.isSet).map(\.name)
             + NemesisKind.endings.filter((nemeses ?? []).contains).map(\.rawValue)

@@ -16,6 +16,7 @@ extension FaultPlan {
             ("phones", hasPhones), ("readers", hasReaders), ("idleLocks", hasIdleLocks),
             ("deadNode", hasDeadNode), ("lastCopies", leavesLastCopies),
             ("badVoter", hasBadVoter), ("interruptedMove", interruptsMove),
+            ("busyBackups", hasBusyBackups), ("suppliedRuns", suppliesRuns),
             ("newMachines", replacesMachines), ("nodeChanges", nodeChanges > 0),
             ("acquaintances", acquaintances > 0), ("addsBucket", addsBucket),
             ("rollingUpgrade", hasRollingUpgrade),

@@ -136,7 +136,7 @@ public struct Simulation: Sendable {
             perform(BadVoter(self))
         } else if plan.interruptsMove {
             perform(InterruptedMove(self))
-        } else if plan.goesBack {
+        } else if plan.goesBack || plan.hasBusyBackups || plan.suppliesRuns {
             end(with: Rewind(self))
         } else if plan.has(.wipeGroup) {
             end(
