@@ -296,10 +296,12 @@ class Buckets(unittest.TestCase):
         announcement = 'expiry-date="Sat, 01 May 2100 00:00:00 GMT", rule-id="old"'
         self.bucket.fields = {"x-amz-expiration": announcement, "x-amz-version-id": "v1"}
         rule = "<Rule><ID>old</ID><{0}Expiration><{1}Days>7</{1}Days></{0}Expiration></Rule>"
+        current, noncurrent = rule.format("", ""), rule.format("NoncurrentVersion", "Noncurrent")
+        elsewhere = current.replace("<ID>", "<Prefix>logs/</Prefix><ID>")
         for rules, warning in [
-            ((200, rule.format("", "").encode()), announcement),
+            ((200, (noncurrent + current).encode()), announcement),
             (refusal(403, "AccessDenied"), "s3:GetLifecycleConfiguration"),
-            ((200, rule.format("NoncurrentVersion", "Noncurrent").encode()), None),
+            ((200, (noncurrent + elsewhere).encode()), None),
         ]:
             self.bucket.rules = rules
             self.control("backup", ADDRESS)

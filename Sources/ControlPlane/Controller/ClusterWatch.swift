@@ -14,7 +14,7 @@ struct ClusterWatch: Sendable {
     private(set) var picture: DecodedTables?
     private(set) var nodes: NodeWatch
     private(set) var balance: BalanceWatch
-    private var pausedAt: Instant?
+    private(set) var pausedAt: Instant?
     /// How far the watch's clock is behind that of the node.
     private var lag: Duration = .zero
 
@@ -22,8 +22,6 @@ struct ClusterWatch: Sendable {
         nodes = NodeWatch(settings: settings, configured: foundation.nodes, startedAt: now)
         balance = BalanceWatch(settings: settings, startedAt: now)
     }
-
-    var isPaused: Bool { pausedAt != nil }
 
     /// The time with which to ask `nodes` and `balance`.
     func time(at now: Instant) -> Instant { (pausedAt ?? now) + (.zero - lag) }

@@ -42,11 +42,13 @@ public struct ControllerInstance: Sendable {
     }
 
     /// Whether `treeDidChange` wants to be called.
-    public var isWatching: Bool { watch?.isPaused == false }
+    public var isWatching: Bool { watch.map { $0.pausedAt == nil } ?? false }
 
     /// This node may become the leader, and its replica follows the present one. Followed by
     /// `treeDidChange`.
     public mutating func beginWatching(at now: Instant) {
+        // During a long pause, an absent node may have come back, and be away for another reason.
+        if let since = watch?.pausedAt, now - since > settings.flapWindow { watch = nil }
         watch = watch ?? ClusterWatch(foundation: planner.foundation, settings: settings, at: now)
         watch?.resume(at: now)
     }

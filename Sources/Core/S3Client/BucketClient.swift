@@ -54,8 +54,8 @@ public final class BucketClient {
     private var running: [(pending: Pending, timeLeft: Duration)] = []
     private var finished: [Finished] = []
     private var rules: [String: ExpiryRules] = [:]
-    /// For each bucket whose rules are being read, the answers that wait for them.
-    private var ruleLookups: [String: (id: HTTPTransfer.ID, answers: [Finished])] = [:]
+    /// For each bucket whose rules are being read, the answers that wait, and their keys.
+    private var ruleLookups: [String: (id: HTTPTransfer.ID, answers: [(Finished, String)])] = [:]
     private var roleKey: RoleKey?
     /// Nil unless the key of a role is being fetched.
     private var renewal: (identity: WebIdentity, deadline: Instant)?
@@ -120,15 +120,17 @@ public final class BucketClient {
 
     // MARK: Lifecycle rules
 
-    /// An answer that announces a doubtful expiry waits until the bucket's rules are known.
-    private func finish(_ answer: Finished, from bucket: String) {
+    /// In a bucket with versions, an answer that announces an expiry waits for the rules.
+    private func finish(_ answer: Finished, for key: String, in bucket: String) {
         var answer = answer
-        if answer.lifecycle.doubtfulRule != nil, ruleLookups[bucket]?.id != answer.id {
+        if answer.lifecycle.expiry != nil, answer.lifecycle.isVersioned,
+            ruleLookups[bucket]?.id != answer.id
+        {
             guard let known = rules[bucket], SystemClock.instant() < known.endsAt else {
                 let id = ruleLookups[bucket]?.id ?? enqueue(.rules, in: bucket)
-                return ruleLookups[bucket, default: (id, [])].answers.append(answer)
+                return ruleLookups[bucket, default: (id, [])].answers.append((answer, key))
             }
-            answer.lifecycle = known.correcting(answer.lifecycle)
+            answer.lifecycle = known.correcting(answer.lifecycle, of: key)
         }
         finished.append(answer)
     }
@@ -141,9 +143,9 @@ public final class BucketClient {
                 case .success(let body): body
                 case .failure: nil
                 }
-            rules[bucket] = ExpiryRules(body, at: SystemClock.instant())
+            rules[bucket] = ExpiryRules(body, after: rules[bucket], at: SystemClock.instant())
             ruleLookups[bucket] = nil
-            for answer in lookup.answers { finish(answer, from: bucket) }
+            for (answer, key) in lookup.answers { finish(answer, for: key, in: bucket) }
         }
     }
 
@@ -222,7 +224,7 @@ public final class BucketClient {
             successesCount += 1
             let lifecycle = LifecycleFields(answer.fields)
             let ended = Finished(id: id, result: .success(answer.body), lifecycle: lifecycle)
-            finish(ended, from: pending.bucket)
+            finish(ended, for: pending.request.action.key, in: pending.bucket)
         case .success(let answer): serverDidRefuse(pending, BucketRefusal(answer))
         case .failure(let failure): repeatOrFail(pending, after: FailedAttempt(failure))
         }

@@ -1,39 +1,40 @@
 import Base
 
-/// Which lifecycle rules of a bucket delete no current object.
+/// Which objects the lifecycle rules of a bucket delete while they are current.
 ///
 /// A server announces the deletion of an object in `x-amz-expiration`. Until 2026, Ceph did so also
-/// for a rule that deletes only noncurrent versions, which the manual advises. Only the rule itself
-/// tells the two apart.
+/// for a rule that deletes only noncurrent versions, which the manual advises. Only the rules
+/// themselves tell the two apart.
 struct ExpiryRules {
-    /// An operator may change a rule and keep its name.
+    /// An operator may change the rules at any time.
     private static let lifetime: Duration = .seconds(60)
 
-    /// Nil if the server has not shown its rules.
-    private let harmless: Set<String>?
+    /// Of the rules that delete current objects. Nil if the server has never shown its rules.
+    private let expiringPrefixes: [String]?
     let endsAt: Instant
 
-    /// - Parameter answer: the body of `GET ?lifecycle`; nil if that has failed.
-    init(_ answer: [UInt8]?, at now: Instant) {
+    /// - Parameter answer: the body of `GET ?lifecycle`. If that has failed, `earlier` stays true.
+    init(_ answer: [UInt8]?, after earlier: ExpiryRules?, at now: Instant) {
         endsAt = now + Self.lifetime
-        harmless = answer.map { body in
-            let rules = XMLText(body).all("Rule").filter { rule in
-                rule.all("Expiration").allSatisfy { $0["Days"] == nil && $0["Date"] == nil }
-            }
-            return Set(rules.compactMap { $0["ID"] })
+        let rules: [XMLText] = XMLText(answer ?? []).all("Rule")
+        let expiring: [XMLText] = rules.filter { rule in
+            rule["Status"] != "Disabled"
+                && rule.all("Expiration").contains { $0["Days"] != nil || $0["Date"] != nil }
         }
+        expiringPrefixes =
+            rules.isEmpty ? earlier?.expiringPrefixes : expiring.map { $0["Prefix"] ?? "" }
     }
 
-    func correcting(_ fields: LifecycleFields) -> LifecycleFields {
+    func correcting(_ fields: LifecycleFields, of key: String) -> LifecycleFields {
         var fields = fields
-        guard let harmless else {
+        guard let expiringPrefixes else {
             fields.expiry = fields.expiry.map {
                 $0 + "; Ceph says so also of a rule for noncurrent versions, which is harmless:"
                     + " give the key s3:GetLifecycleConfiguration, so that the rule can be read"
             }
             return fields
         }
-        if fields.doubtfulRule.map(harmless.contains) == true { fields.expiry = nil }
+        if !expiringPrefixes.contains(where: key.hasPrefix) { fields.expiry = nil }
         return fields
     }
 }

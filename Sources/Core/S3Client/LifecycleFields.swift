@@ -9,8 +9,6 @@ public struct LifecycleFields: Hashable, Sendable {
 
     /// The date at which a rule deletes the object, and that rule's name, in the server's words.
     public internal(set) var expiry: String?
-    /// The name of that rule, if it may be one for noncurrent versions; see `ExpiryRules`.
-    let doubtfulRule: String?
     /// Whether the bucket keeps the object as an old version when it is deleted.
     public let isVersioned: Bool
 
@@ -22,13 +20,5 @@ public struct LifecycleFields: Hashable, Sendable {
         isVersioned =
             !["", "null"].contains(fields[Self.version] ?? "")
             || fields[Self.deleteMarker] == "true"
-        doubtfulRule =
-            isVersioned && expiry != nil ? fields[Self.expiration].flatMap(Self.rule) : nil
-    }
-
-    /// From `expiry-date="…", rule-id="tidy"`. Ceph does not escape the name.
-    private static func rule(in announcement: String) -> String? {
-        let parts = announcement.split(separator: "\"", omittingEmptySubsequences: false)
-        return zip(parts, parts.dropFirst()).first { $0.0.hasSuffix("rule-id=") }.map { "\($0.1)" }
     }
 }

@@ -72,7 +72,9 @@ public struct Diagnosis {
     private func ofOneNode(_ code: ProblemCode, _ symptom: Symptom) -> Problem? {
         guard let node = symptom.node else { return nil }
         var found = problem(code, "\(node): \(symptom.detail)", on: node)
-        if symptom.isCritical { found.severity = ProblemCode.Severity.critical.rawValue }
+        if symptom.isCritical || symptom.stopsUploads {
+            found.severity = ProblemCode.Severity.critical.rawValue
+        }
         return found
     }
 

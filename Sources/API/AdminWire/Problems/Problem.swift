@@ -33,7 +33,7 @@ public struct Problem: AdminShape {
             && severity == ProblemCode.Severity.critical.rawValue
     }
 
-    /// The disk will reject writes as soon as the log needs another file.
+    /// The disk will reject writes as soon as the log needs another file, or it stops uploads.
     var isNearlyFullDisk: Bool {
         code == ProblemCode.diskFullSoon.rawValue
             && severity == ProblemCode.Severity.critical.rawValue

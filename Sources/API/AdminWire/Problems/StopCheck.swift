@@ -76,8 +76,11 @@ public struct StopCheck {
     /// A voter that answers heartbeats is in step, even if it could not store or send a vote in
     /// time.
     private func trouble(of voter: NodeID) -> String? {
-        (found(.diskFull, .diskStalled)
-            + problems.filter { $0.isNearlyFullDisk || $0.isTooSlowToElect })
+        let symptoms = survey.reports.first { $0.node.node == voter }?.health?.symptoms ?? []
+        let stopsOnlyUploads: Bool = symptoms.contains { $0.stopsUploads && !$0.isCritical }
+        return
+            (found(.diskFull, .diskStalled)
+            + problems.filter { $0.isNearlyFullDisk && !stopsOnlyUploads || $0.isTooSlowToElect })
             .first { $0.node == voter }?.what
     }
 

@@ -13,6 +13,8 @@ public struct Symptom: AdminShape {
     public var seconds: UInt32 = 0
     /// It is critical, although its code is only a warning, as when a certificate has ended.
     public var isCritical = false
+    /// A low disk stops uploads. That is critical for users, but the node can still store entries.
+    public var stopsUploads: Bool = false
     /// It is only a notice, although its code is a warning: the cluster cannot mend it yet.
     public var isNotice = false
     /// The measured time of a disk or link that is slow enough to cost the node its leaderships.
@@ -35,6 +37,7 @@ public struct Symptom: AdminShape {
         json.member("detail", detail)
         json.member("seconds", UInt64(seconds))
         if isCritical { json.member("critical", true) }
+        if stopsUploads { json.member("stops_uploads", true) }
         if isNotice { json.member("notice", true) }
         json.member("milliseconds", ifAny: milliseconds.map { UInt64($0) })
         json.endObject()
@@ -48,6 +51,7 @@ public struct Symptom: AdminShape {
         detail = try fields.text("detail")
         seconds = try fields.number("seconds")
         isCritical = try fields.flagIfAny("critical")
+        stopsUploads = try fields.flagIfAny("stops_uploads")
         isNotice = try fields.flagIfAny("notice")
         if fields.value("milliseconds") != nil {
             milliseconds = try fields.number("milliseconds", UInt32.self)

@@ -134,7 +134,11 @@ struct RunAssembler: Sendable {
         let segments = fill(with: fetched)
         let isFilled = verdict == .accepted
         switch stage {
-        case .obstacle: stage = isFilled ? .ownTable : .obstacle(segments[0])
+        case .obstacle(let segment):
+            // A read of this node's copy may have failed only once.
+            let own = ownSegment(segment.range, checksum: segment.checksum, in: files)
+            if own.missing.isEmpty { verdict = .accepted }
+            stage = verdict == .accepted ? .ownTable : .obstacle(segments[0])
         case .ownTable:
             footers = [ownBytes(at: footerRange, in: files)]
             if !takeTable(from: files, files) { (stage, verdict) = (.footer, .undecided) }

@@ -51,6 +51,10 @@ extension HistoryStore {
         /// The nodes that have sent damaged bytes for what the assembler still wants.
         var damagedSources: [NodeID?] = []
         var wanted = WantedBytes([], pieceBytes: 1)
+
+        /// Most of its bytes come from this node's damaged copy. They count as fetched ones for the
+        /// rate, or one bad block would have a whole run copied at full speed beside the log.
+        var isRepair: Bool { donors.contains(run.name) }
     }
 
     static var retryDelay: Duration { .milliseconds(100) }
@@ -73,6 +77,10 @@ extension HistoryStore {
 
     mutating func noteFetched(_ bytes: Int, at now: Instant) {
         counts.fetchedBytes += UInt64(bytes)
+        delayFetches(for: bytes, at: now)
+    }
+
+    private mutating func delayFetches(for bytes: Int, at now: Instant) {
         fetchesFreeAt =
             max(fetchesFreeAt, now + (.zero - Self.retryDelay))
             + duration(ofBytes: bytes, perSecond: transfer.snapshotBytesPerSecondMaximum)
@@ -119,12 +127,15 @@ extension HistoryStore {
             finish(job, fetching, at: now)
         case .written: wantMore(job, fetching, at: now)
         case .woke where fetching.isNaming: askForRun(job, fetching, at: now)
+        case .woke where fetching.download?.wanted.isComplete == true:
+            advance(job, fetching, at: now)
         case .woke: askForPieces(job, fetching, at: now)
         case .worked(.assembled(let assembler, let piece)):
             fetching.download?.assembler = assembler
             if assembler.verdict == .damaged { return askNextForBadBytes(job, fetching, at: now) }
             if assembler.verdict == .accepted { fetching.download?.damagedSources = [] }
             if piece.isEmpty { return wantMore(job, fetching, at: now) }
+            if fetching.download?.isRepair == true { delayFetches(for: piece.count, at: now) }
             write(piece, isLast: false, job, fetching)
         case .worked(.checked(let scanner)):
             guard scanner.isAtEnd else { return work(job, .check(scanner), .sealing) }
@@ -137,6 +148,7 @@ extension HistoryStore {
             fail(job, fetching, at: now)
         case .outOfSpace:
             dropDownload(of: &fetching)
+            if fetching.acceptsDamage { return fail(job, fetching, at: now) }
             retry(job, fetching, at: now)
         case .worked: unreachable("a run of \(fetching.group) is fetched, and got \(event)")
         }
@@ -217,8 +229,11 @@ extension HistoryStore {
                 remove([partial.file])
             }
         }
-        // A few small donors save too little. Only an assembler can use damaged copies.
-        let donors = runs.donors(for: run.name)
+        // A few small donors save too little, and a huge one takes too long to read. Only an
+        // assembler can use damaged copies.
+        let donors = runs.donors(for: run.name).filter {
+            fetching.acceptsDamage || $0.bytes / 16 <= run.bytes
+        }
         guard fetching.acceptsDamage || donors.reduce(0, { $0 + $1.bytes }) > run.bytes / 32
         else { return download }
         download.donors = donors.map(\.name)
@@ -250,7 +265,7 @@ extension HistoryStore {
     private mutating func advance(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
         var fetching = fetching
         guard var download = fetching.download else { unreachable("pieces of no run") }
-        if download.wanted.isComplete {
+        if download.wanted.isComplete, !download.isRepair || fetchesFreeAt <= now {
             let bytes = download.wanted.joined
             guard let assembler = download.assembler.take() else {
                 return write(bytes, isLast: false, job, fetching)

@@ -44,7 +44,6 @@ struct NodeReadings: Sendable {
     /// What the log, snapshots, runs and attachments take.
     let filesBytes: Int
     let spaceLevel: SpaceLevel
-    /// Whether this disk is low, and so are enough others that a group here takes no uploads.
     let refusesUploads: Bool
     let vitals: NodeVitals
     /// When the cluster's last backup was completed; nil if none was.
@@ -86,11 +85,7 @@ struct NodeReadings: Sendable {
         clockOffsetMilliseconds = node.peers.agreedOffset(at: moment)
         (incarnation, segmentsCount) = (node.storage.incarnation, node.storage.segmentsCount)
         (space, spaceLevel) = (node.storage.space, node.storage.level)
-        refusesUploads =
-            node.storage.level == .low
-            && node.replicas.groups.contains {
-                GroupNumbers.storesMessages($0) && node.refusesUploads(in: $0)
-            }
+        refusesUploads = node.refusesUploadsForLowDisk
         filesBytes = node.storage.log.fileBytes + node.replicas.storedBytes(with: node.history)
         (scarceInodes, stalls) = (node.storage.scarceInodes, node.storage.watch.stalls)
         slowReads = node.storage.watch.slowReads

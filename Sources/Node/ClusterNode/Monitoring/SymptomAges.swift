@@ -17,6 +17,7 @@ struct SymptomAges: Sendable {
         return seen.map { symptom in
             var (key, aged) = (symptom, symptom)
             (key.detail, key.seconds, key.isCritical, key.milliseconds) = ("", 0, false, nil)
+            key.stopsUploads = false
             let recovers = lags[key] ?? 0 < earlier.lags[key] ?? 0
             let onset =
                 recovers ? now : earlier.onsets[key] ?? now + .seconds(-Int(symptom.seconds))

@@ -143,9 +143,8 @@ struct SymptomFinder {
             let effect: String = readings.refusesUploads ? "uploads are refused: " : ""
             var symptom = own(.diskFullSoon, effect + shortage(log))
             // A disk that others have filled counts as full only when the log needs its next file.
-            symptom.isCritical =
-                readings.refusesUploads
-                || readings.space?.usableBytes ?? .max < 2 * log.segmentBytes
+            symptom.isCritical = readings.space?.usableBytes ?? .max < 2 * log.segmentBytes
+            symptom.stopsUploads = readings.refusesUploads
             seen.append(symptom)
         case .ample:
             if let left = secondsUntilDiskIsFull, left < Threshold.diskSeconds {

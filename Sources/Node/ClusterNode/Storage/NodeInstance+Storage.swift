@@ -180,7 +180,7 @@ extension NodeInstance {
 
     /// Deleting files or moving them into a bucket takes commands, a seal and a snapshot, so full
     /// disks could never free themselves. Uploads therefore stop when no majority has ample space.
-    func refusesUploads(in group: ReplicaGroupID) -> Bool {
+    private func refusesUploads(in group: ReplicaGroupID) -> Bool {
         let keepsSpace =
             !plan.settings.gateway.attachments.mayFillDisks
             || replicas.withMachine(of: group, { $0.bucketLedger?.isLeaving == false }) == true
@@ -188,6 +188,14 @@ extension NodeInstance {
         let voters = router.voters(of: group)
         let lowCount = voters.count { tree.has(RookeryPaths.lowDisk(of: $0)) }
         return !voters.isEmpty && 2 * lowCount >= voters.count
+    }
+
+    /// Whether this disk is low, and so are enough others that a group here takes no uploads.
+    var refusesUploadsForLowDisk: Bool {
+        storage.level == .low
+            && replicas.groups.contains {
+                GroupNumbers.storesMessages($0) && refusesUploads(in: $0)
+            }
     }
 
     /// The nodes of a group whose disks are full or hang. The group's own log shows neither while

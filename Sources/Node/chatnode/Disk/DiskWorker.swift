@@ -24,8 +24,9 @@ public protocol DiskReportCarrying: Sendable {
 /// never delays the log. They never use the same file at the same time: the bulk lane gets segments
 /// that the log lane no longer writes, and creates spare ones for it.
 ///
-/// A failure ends the lane: nothing after it is tried, and a failed sync is never repeated. Only a
-/// full disk may be survived, see `FullDisk`.
+/// A failure ends the lane: nothing after it is tried, and a file's failed sync is never repeated.
+/// Only a full disk may be survived, see `FullDisk`. A directory's sync that lacked space is then
+/// repeated, because the kernel keeps its entries, unlike the pages of a file.
 public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
     /// What a lane does when the disk is full.
     public enum FullDisk: Sendable {

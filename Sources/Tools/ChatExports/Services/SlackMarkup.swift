@@ -13,25 +13,28 @@ struct SlackMarkup {
         // A person's blocks repeat the text. An app's blocks say more than it.
         let blocks = message.list("blocks")
         if text.isEmpty || blocks.contains(where: { $0.words("type") != "rich_text" }) {
-            text = Self.merging(blocks.map(block), into: text)
+            text = merging(blocks, into: text)
         }
         let cards = message.list("attachments")
         return cards.isEmpty ? text : String(parts: [text] + cards.map(card))
     }
 
-    /// The text and its blocks differ in marks and white space, so only their words are compared.
-    private static func merging(_ blocks: [String], into text: String) -> String {
-        let whole = String(parts: blocks)
+    /// The text and its blocks differ in marks and white space, so only their letters and digits
+    /// are compared. A block of rich text may also lack words of the text, such as a list's numbers.
+    private func merging(_ blocks: [JSONValue], into text: String) -> String {
+        let texts: [String] = blocks.map(block)
+        let whole = String(parts: texts)
         if whole.has(text) { return whole }
-        func words(of text: String) -> Set<Substring> {
-            Set(text.split { !$0.isLetter && !$0.isNumber })
-        }
+        func words(of text: String) -> [Substring] { text.split { !$0.isLetter && !$0.isNumber } }
         let known = words(of: text)
-        let further = blocks.filter { block in
-            let own = words(of: block)
-            return own.isEmpty ? !text.has(block) : !own.isSubset(of: known)
+        let (letters, vocabulary) = (known.joined(), Set(known))
+        let further = zip(blocks, texts).filter { block, shown in
+            let own = words(of: shown)
+            guard !own.isEmpty else { return !text.has(shown) }
+            return !letters.has(own.joined())
+                && !(block.words("type") == "rich_text" && vocabulary.isSuperset(of: own))
         }
-        return String(parts: [text] + further)
+        return String(parts: [text] + further.map(\.1))
     }
 
     func plain(_ text: String) -> String {

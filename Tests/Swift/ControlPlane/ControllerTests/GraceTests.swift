@@ -32,12 +32,15 @@ struct GraceTests {
         #expect(world.held(4) == 0)
     }
 
-    @Test mutating func `the time without a leader does not count`() {
+    @Test(arguments: [(50, 120), (3_600, 300)])
+    mutating func `the time without a leader does not count, and a long one begins the grace anew`(
+        pauseSeconds: Int, leftSeconds: Int
+    ) {
         let held = world.held(4)
         world.stop(4)
         world.follow(seconds: 180)
-        world.lackLeader(for: .seconds(3_600))
-        world.follow(seconds: 110)
+        world.lackLeader(for: .seconds(pauseSeconds))
+        world.follow(seconds: leftSeconds - 10)
         #expect(world.held(4) == held)
         world.follow(seconds: 40)
         #expect(world.held(4) == 0)

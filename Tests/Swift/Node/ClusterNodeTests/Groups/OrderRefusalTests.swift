@@ -71,6 +71,9 @@ struct OrderRefusalTests {
             #expect((problem.severity == "critical") == (lowCount == 2))
             #expect(problem.what.contains("uploads are refused") == (lowCount == 2))
         }
+        // A larger disk may need a restart.
+        let overview = try Overview.decode(try cluster.ask(AdminRoutes.overview(), at: 0).body)
+        #expect(StopCheck(overview.survey).obstacles(toStopping: [NodeID(1)]) == [])
     }
 
     @Test("a cluster of format 2 takes no orders")
