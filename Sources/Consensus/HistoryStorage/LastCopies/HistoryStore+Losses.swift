@@ -34,9 +34,9 @@ extension HistoryStore {
     func unconfirmedLastCopies(of group: ReplicaGroupID) -> [Run] {
         guard let state = groups[group], state.runs.awaited != nil, state.lacksOnlyLostRuns
         else { return [] }
-        let (holes, scope) = (state.runs.holes, scope(of: group))
+        let (holes, history) = (state.runs.holes, wantedHistory(of: group))
         return state.runs.ahead.filter { run in
-            scope.includes(run.name) && run.name.last.lineage == state.runs.wanted.lineage
+            [.belongs, .ahead].contains(history.verdict(on: run.name))
                 && holes.contains { $0.overlaps(run.name.seals) }
         }
     }
@@ -49,6 +49,7 @@ extension HistoryStore {
             switch wantedHistory(of: group).verdict(on: run.name) {
             case .belongs: groups.update(group) { $0.runs.add(run, isConfirmed: true) }
             case .ahead: return directives.append(.outdated(group))
+            // It contradicts a run that this loop has just taken.
             case .foreign, .unrelated: break
             }
         }

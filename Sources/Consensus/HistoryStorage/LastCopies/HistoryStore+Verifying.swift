@@ -160,7 +160,7 @@ extension HistoryStore.Group {
             return parts.stored.contains(part) ? [file] : []
         case .run(let name):
             guard scope.includes(name), name.last.lineage == runs.seal.lineage else { return [] }
-            // A start would take a damaged run for intact, and remove the smaller ones within it.
+            // The offered run may be what the repair of a damaged one needs.
             let unsafe = runs.holes + runs.damaged.map(\.name.seals)
             if unsafe.contains(where: { $0.overlaps(name.seals) }) { return nil }
             return runs.intact.filter { $0.name.seals.overlaps(name.seals) }.map { .run($0.name) }

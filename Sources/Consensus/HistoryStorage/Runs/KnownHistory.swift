@@ -58,9 +58,12 @@ public struct KnownHistory: Sendable {
         other.lineage == seal.lineage && other.number <= seal.number && objection(to: other) == nil
     }
 
-    /// Why the group cannot use the run, for an operator; nil if the run belongs to the history.
+    /// Why the group cannot take the run from an operator; nil if it can.
     func refusal(of name: RunName) -> String? {
         switch verdict(on: name) {
+        case .belongs where name.generation > seal.number:
+            // The group's own purges would skip it.
+            "it was purged at seal \(name.generation), and \(scope.group) has only \(seal.number)"
         case .belongs: nil
         case .ahead: "it needs seal \(name.reach), and \(scope.group) has only \(seal.number) here"
         case .unrelated: "it is from another split than that which made \(scope.group)"
@@ -77,12 +80,11 @@ public struct KnownHistory: Sendable {
             .map { "its seal \(other.number) is of another history than that in \($0)" }
     }
 
-    /// A name has the stamp of its purge exactly if the state has recorded that stamp. A group that
-    /// has begun to record stamps does so for all later seals.
+    /// A run that was purged before format 7 has no stamp to compare. It passes, because the group
+    /// may have accepted it earlier, and it may be the only copy.
     private func hasOwnPurge(_ name: RunName) -> Bool {
-        guard let stamps else { return true }
-        guard name.generation <= seal.number else {
-            return stamps.isEmpty || name.purgeStamp != nil
+        guard let stamps, name.purgeStamp != nil, name.generation <= seal.number else {
+            return true
         }
         return name.purgeStamp == stamps[name.generation]
     }

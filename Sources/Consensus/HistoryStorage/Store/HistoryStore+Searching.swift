@@ -39,7 +39,9 @@ extension HistoryStore {
         switch event {
         case .worked(.listed(let runs, let parts)):
             let history = history(of: searching.group)
-            searching.runs = runs.filter { state.runs.canAdopt($0.name, into: history) }
+            searching.runs = runs.filter {
+                state.runs.canAdopt($0.name, into: history) && history.refusal(of: $0.name) == nil
+            }
             refuseOthers(among: runs.map(\.name), than: history, &searching)
             searching.parts = parts.filter(state.parts.missing.contains)
             searching.failed.removeAll { !searching.runs.contains($0.file.run) }
@@ -71,14 +73,16 @@ extension HistoryStore {
     }
 
     /// Reports the runs that would fill a hole, but do not belong to the history. Those that another
-    /// group reads were not meant for this one.
+    /// group lists were not meant for this one.
     private mutating func refuseOthers(
         among names: [RunName], than history: KnownHistory, _ searching: inout Searching
     ) {
         let holes = groups[searching.group]?.runs.holes ?? []
         for name in names
         where name.first <= history.seal.number && holes.contains(where: name.seals.overlaps) {
-            guard let reason = history.refusal(of: name), intactRun(name) == nil else { continue }
+            guard let reason = history.refusal(of: name),
+                !groups.values.contains(where: { $0.runs.lists(name) })
+            else { continue }
             refuse(name.file, reason, &searching)
         }
     }

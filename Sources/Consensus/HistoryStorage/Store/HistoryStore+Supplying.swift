@@ -194,8 +194,8 @@ extension HistoryStore {
 
     // MARK: The end
 
-    /// A replica trusts every run up to its snapshot's seal. Those of the lost history may have
-    /// the same seals, so they must be gone for good before the log has the replica.
+    /// A replica trusts the runs of seals whose stamps its state lacks. Those of the lost history
+    /// may have the same seals, so they must be gone for good before the log has the replica.
     private mutating func clear(_ job: HistoryJob, _ state: Supplying) {
         var state = state
         guard isWhole(state), var group = groups[state.group] else { return failSupply(.disturbed) }

@@ -91,6 +91,7 @@ package struct BackupSource: Sendable {
         var unwritten: [(run: Run, bytes: Bytes)] = []
     }
 
+    /// Workers run any `MachineRestoration` and return its result, so the encoding is one too.
     private struct Encoding: MachineRestoration {
         struct Outcome: Sendable {
             let state: Bytes
@@ -354,7 +355,7 @@ package struct BackupSource: Sendable {
             groups[group] = Capture(index: state.index, seal: state.seal, content: content)
         }
         // Only `keep` says that other nodes have captured their membership groups too.
-        if group == GroupNumbers.membership { endHold() }
+        if group == GroupNumbers.membership, state != nil { endHold() }
         request?.groups.removeAll { $0 == group }
         if request?.groups.isEmpty == true { endRequest() }
     }

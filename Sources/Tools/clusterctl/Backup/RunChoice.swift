@@ -44,9 +44,11 @@ struct RunChoice {
 
     /// A node has named this run.
     mutating func add(_ run: Run, at holder: Holder) {
-        distrustEarlier(ifAgainst: run.name.last)
         // Another node may still have a replica from before a recovery.
-        if holder == .source, named[run] != .source { history.runs.append(run.name) }
+        if holder == .source, named[run] != .source {
+            distrustEarlier(ifAgainst: run.name.last)
+            history.runs.append(run.name)
+        }
         if holder.rawValue <= (named[run] ?? .folder).rawValue { named[run] = holder }
     }
 

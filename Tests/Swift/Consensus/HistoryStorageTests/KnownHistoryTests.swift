@@ -111,8 +111,7 @@ struct KnownHistoryTests {
         new.peer = [leader]
         new.store.expect(TestStore.seal(10), contents(through: 10), of: Self.group, at: new.now)
         new.pass(.seconds(10))
-        #expect(new.arrived == nil)
-        #expect(new.store.keptHistory(at: new.now) == [.run(Self.abandoned(1...8))])
+        #expect(new.arrived != nil && new.files == files(9...10))
     }
 
     /// Both histories purge the seals that they share at a seal 5.
@@ -135,16 +134,16 @@ struct KnownHistoryTests {
         #expect(store.shortfall == nil && refusals(of: store).isEmpty)
     }
 
-    @Test func `a purge of format 6 does not pass for one of format 7`() {
+    /// The group has taken the run before it reached that seal itself, and has no other copy.
+    @Test func `a run that was purged in format 6 stays when the group records stamps`() {
         let history = KnownHistory(
             in: RunScope(of: Self.group, descent: nil), through: TestStore.seal(6),
             stamps: SealStamps([4, 5, 6], through: 6))
-        let accepted = (2...8).filter { (generation: UInt64) in
+        for generation in UInt64(2)...8 {
             let name = RunName(
                 group: Self.group, first: 1, last: TestStore.seal(1), generation: generation)
-            return history.verdict(on: name) == .belongs
+            #expect(history.verdict(on: name) == .belongs)
         }
-        #expect(accepted == [2, 3])
     }
 
     @Test func `a damaged copy is refused by name too`() {
