@@ -14,6 +14,6 @@ enum CoordinationDirective: Sendable {
     case append(Proposal)
     /// Call `refuse`: a command of this proposer does not reach the log here.
     case refuse(Proposer, CommandFailure)
-    /// Assign these voters, and change to them by joint consensus. Call `votersChanged` with the outcome.
+    /// Assign these voters, and change to them. Call `votersChanged` with the outcome.
     case changeVoters([NodeID], toPublish: ServerList, for: CoordinationRequester)
 }

@@ -25,7 +25,7 @@ enum GroupDirective: Sendable {
     case addLearner(ReplicaGroupID, RaftMember)
     /// Raft refuses while a new replica lags or another change runs. The next check tries again.
     case setVoters(ReplicaGroupID, [NodeID])
-    /// Begin an operator's change as `ManualChange` says, and report the outcome to `PendingGroupChanges`.
+    /// Begin an operator's change (see `ManualChange`), and report to `PendingGroupChanges`.
     case propose(ConfigurationChange, for: GroupChangeRequest)
     /// Begin an operator's transfer, and report the outcome to `GroupReconciler`.
     case transfer(for: GroupChangeRequest)
