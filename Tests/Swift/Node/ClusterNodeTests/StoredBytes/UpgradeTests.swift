@@ -161,7 +161,7 @@ struct UpgradeTests {
         cluster.pass(.seconds(20))
         #expect(!cluster.serves(0))
         let isRejected = cluster.nodes[1].observations.contains {
-            "\($0)".contains("n1 reads format 1, this node needs format 6")
+            "\($0)".contains("n1 reads format 1, this node needs format 7")
         }
         #expect(isRejected)
     }
