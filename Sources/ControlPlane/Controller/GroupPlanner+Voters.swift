@@ -208,7 +208,13 @@ extension GroupPlanner {
         let able = assigned(group) + receivers(for: group)
         let count = VoterSpread.coordinationVotersCount(
             among: picture.roster.staying(with: .coordination), replicas: replicas,
-            in: picture.format ?? .first, where: able.contains)
+            in: picture.format ?? .first
+        ) { node in
+            // Once the group has left three voters, a short absence must not send it back there.
+            able.contains(node)
+                || assigned(group).count > 3 && picture.state(of: node) == .active && !isLost(node)
+                    && !picture.isDiskLow(on: node)
+        }
         return count > 0 ? count : nil
     }
 

@@ -35,7 +35,7 @@ struct BadVoter: Caller {
     }
 
     /// The cluster cannot avoid a bad disk that it has had no time to notice.
-    private static let noticeSeconds: Int64 = 4
+    private static let noticeSeconds = Int64(DiskWork.log.timeoutSeconds) + 3
 
     var world: Simulation
     var random: SeededRandom
@@ -186,12 +186,12 @@ struct BadVoter: Caller {
     private mutating func expectAdvice() throws(Violation) {
         let id = NodeID(index: bad)
         guard cluster.growth.state(of: bad) == .leaving else { return }
-        cluster.tally.count("OperatorIsTold")
         try wait(seconds: 30) { part in
             let votes = part.cluster.growth.groups.contains {
                 $0.voters.contains(id) || part.cluster.voters(of: $0.id)?.contains(id) != false
             }
             guard !votes, part.cluster.growth.state(of: id.index) == .leaving else { return nil }
+            part.cluster.tally.count("OperatorIsTold")
             let asked = part.chooseNode()
             let answer = part.attempt([(Request(AdminRoutes.progress()), asked)])[0]
             let text: String

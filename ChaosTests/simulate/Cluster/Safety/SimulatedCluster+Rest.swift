@@ -51,6 +51,10 @@ extension SimulatedCluster {
         for (group, assignment) in tables.assignments {
             let configuration = standing.configurations[group]
             let wanted = min(tables.replicas ?? 0, standing.places.count)
+            guard assignment.formerVoters.isEmpty else {
+                return Violation(
+                    "ChangesEnd", "\(group) keeps the former voters \(assignment.formerVoters)")
+            }
             let isRight =
                 group == GroupNumbers.coordination
                 || assignment.voters.count == wanted && configuration?.learners.isEmpty == true

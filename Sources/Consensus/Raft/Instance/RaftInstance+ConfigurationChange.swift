@@ -124,11 +124,12 @@ extension RaftInstance {
 
     /// Reverts a joint phase that this leader has begun and cannot commit. This is safe because the
     /// incoming voters decided nothing alone: a leader elected in the joint phase also needs the
-    /// outgoing majority, and that majority commits the way back.
+    /// outgoing majority, and that majority commits the way back. Such a leader ends the joint
+    /// phase only after it has committed an entry of its own term.
     ///
     /// A later leader has no `jointDeadline`, and must not revert. Its predecessor may have ended
     /// the joint phase on some incoming voters, which could then elect a second leader.
-    private mutating func revertJointIfStuck(
+    mutating func revertJointIfStuck(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
         guard let deadline = leadership?.jointDeadline, now >= deadline, configuration.isJoint,

@@ -26,6 +26,9 @@ extension RaftInstance {
         // The only voter has no successor to make way for.
         guard isDiskStalled(at: now), !electorate.isOwnOnlyVoter, areOtherDisksFaster(at: now)
         else { return true }
+        // No successor may revert this leader's joint phase, and that may need this disk.
+        if leadership?.jointDeadline != nil { leadership?.jointDeadline = now }
+        revertJointIfStuck(at: now, into: &directives)
         if let since = barrier.waitingSince, now - since >= settings.diskStallTimeout {
             follow(nil, because: .diskStalled, at: now, into: &directives)
         }

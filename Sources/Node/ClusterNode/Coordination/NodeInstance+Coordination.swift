@@ -9,7 +9,6 @@ import Raft
 import Replication
 import Settings
 import ZooKeeperWire
-import ZooKeeperWire
 
 /// What happens to the coordination server, and what it wants from the rest of the node.
 extension NodeInstance {

@@ -32,7 +32,7 @@ enum GroupDirective: Sendable {
     /// Write a znode with the group's voters, unless the last such write is still on its way.
     case writeVoters(ReplicaGroupID, Bytes, to: ZnodePath)
     /// The same for the assignment and the report of its voters, in one multi.
-    case confirm(GroupAssignment, of: ReplicaGroupID)
+    case confirm(GroupAssignment, voters: [NodeID], of: ReplicaGroupID)
     /// Write a znode of the tables.
     case write(Bytes, to: ZnodePath, for: TableChange)
     case answer(ChangeReply)

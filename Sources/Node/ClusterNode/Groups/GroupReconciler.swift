@@ -16,6 +16,8 @@ package struct GroupReconciler: Sendable {
     var trials = SplitTrials()
     /// What the controller was last told: see `ControllerFacts.stalledNodes`.
     var stalledNodes: [NodeID] = []
+    /// The replicas of the tree that lagged at the last check.
+    var laggingNodes: [NodeID] = []
     /// Until then an ordered recovery of the coordination group waits to hear of a leader.
     var coordinationRecoveryAt: Instant?
     package private(set) var nextCheck: Instant

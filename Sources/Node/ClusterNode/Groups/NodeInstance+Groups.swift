@@ -109,11 +109,10 @@ extension NodeInstance {
                     reconciler.call { $0.transferWasTried(for: request, outcome, at: now) })
             case .writeVoters(let group, let data, let path):
                 writeAsLeader([tables.writing(data, to: path)], of: group, at: moment)
-            case .confirm(let assignment, let group):
-                let voters = NodeList(assignment.voters).encoded()
+            case .confirm(let assignment, let voters, let group):
                 let operations = [
                     tables.writing(assignment.encoded(), to: RookeryPaths.group(group)),
-                    tables.writing(voters, to: RookeryPaths.voters(of: group)),
+                    tables.writing(NodeList(voters).encoded(), to: RookeryPaths.voters(of: group)),
                 ]
                 writeAsLeader(operations, of: group, at: moment)
             case .write(let data, let path, let change):

@@ -13,10 +13,14 @@ package struct VoterReconciler: Sendable {
     /// whose move is called off must not stay a learner, unlike those that an operator has added.
     private struct Newcomers {
         let term: Term
+        /// The version of the report of the voters that this leader saw first.
+        let firstReport: Int32?
         var nodes: Set<NodeID> = []
         private var avoided: [NodeID] = []
 
-        init(in term: Term) { self.term = term }
+        init(in term: Term, firstReport: Int32?) {
+            (self.term, self.firstReport) = (term, firstReport)
+        }
 
         /// An earlier leader may have added the target of a move that is now taken back. A target
         /// counts once in a term, so this leader keeps it if an operator adds it as a learner.
@@ -48,10 +52,14 @@ package struct VoterReconciler: Sendable {
             raft.configurationIndex <= raft.commitIndex
         else { return [] }
         let voters = raft.configuration.voterNodes
-        let isReported = group.writtenVoters == voters && group.hasVotersZnode
-        let report = isReported ? [] : [Self.write(voters, of: group.id)]
+        let isReported = group.writtenVoters == voters && group.votersVersion != nil
+        let confirmation = Self.confirmation(of: voters, in: group)
+        let report =
+            confirmation.map { [$0] } ?? (isReported ? [] : [Self.write(voters, of: group.id)])
         if let lost = Self.lostAssignment(of: group, voters: voters) { return [lost] }
-        if newcomers[group.id]?.term != raft.term { newcomers[group.id] = Newcomers(in: raft.term) }
+        if newcomers[group.id]?.term != raft.term {
+            newcomers[group.id] = Newcomers(in: raft.term, firstReport: group.votersVersion)
+        }
         if !group.isCoordinationGroup {
             newcomers[group.id]?.note(avoided: group.assignment?.avoided ?? [])
         }
@@ -63,29 +71,32 @@ package struct VoterReconciler: Sendable {
             }
             if let gone { return report + [.change(group.id, .remove(gone.node))] }
             newcomers[group.id]?.nodes = []
-            return Self.confirmation(of: group).map { [$0] } ?? report
+            return report
         }
-        // This node's replica of the tree may lag, and still have the assignment from before the
-        // last change. A replica that has the report of that change is recent enough.
-        guard isReported else { return report }
+        // This node's replica of the tree may lag, and still have an assignment that was replaced.
+        // The write of a report checks its version, so a replica with a new one is recent enough.
+        guard isReported, group.votersVersion != newcomers[group.id]?.firstReport else {
+            return [confirmation ?? Self.write(voters, of: group.id)]
+        }
         if !group.isCoordinationGroup {
             let nodes = Set(assigned).union(newcomers[group.id]?.nodes ?? [])
             newcomers[group.id]?.nodes = nodes.subtracting(voters)
         }
         guard group.isCoordinationGroup, group.node.format >= .third else {
-            return Self.move(group.id, from: raft.configuration, to: assigned)
+            return report + Self.move(group.id, from: raft.configuration, to: assigned)
         }
-        return Self.shift(group.id, from: raft.configuration, to: assigned)
+        return report + Self.shift(group.id, from: raft.configuration, to: assigned)
     }
 
-    /// The group has its assigned voters, so the former ones do not vote. Until this leader has
-    /// committed an entry of its own, a change that an earlier one began could still take effect.
-    private static func confirmation(of group: GroupFacts) -> GroupDirective? {
-        guard group.isCaughtUpLeader, let current = group.assignment, !current.formerVoters.isEmpty
+    /// Takes the nodes that do not vote out of the former voters. Until this leader has committed
+    /// an entry of its own, a change that an earlier one began could still take effect.
+    private static func confirmation(of voters: [NodeID], in group: GroupFacts) -> GroupDirective? {
+        guard group.isCaughtUpLeader, let current = group.assignment,
+            !current.formerVoters.allSatisfy(voters.contains)
         else { return nil }
         var next = current.led(by: current.preferredLeader)
-        next.formerVoters = []
-        return .confirm(next, of: group.id)
+        next.formerVoters = current.formerVoters.filter(voters.contains)
+        return .confirm(next, voters: voters, of: group.id)
     }
 
     /// From format 5 on, a node is not gone before it has given up its history, also as a learner.

@@ -38,7 +38,7 @@ struct ChangeProgress: Sendable {
     private func confirmation(by group: ReplicaGroupID, of node: NodeID) -> String {
         let head = "it may still vote in \(group)"
         guard facts.leader(of: group) == nil else {
-            return "\(head): the leader confirms the voters when no move of \(group) runs"
+            return "\(head): its leader has yet to confirm the voters"
         }
         return "\(head), which has no leader: start it and the group's other nodes, or give up"
             + " its replica with \"clusterctl node remove \(node.digits) --accept-loss\""

@@ -217,7 +217,12 @@ extension NodeInstance {
     mutating func showStalledNodesToController(at moment: Moment) {
         let lagging =
             replicas.readCoordination { $0.raft.laggingMembers(at: moment.monotonic) } ?? []
-        let stalled: [NodeID] = Set(lagging.map(\.node) + peers.delays.table.hangingNodes).sorted()
+        // One check is not enough: just after an election, all followers seem to lag.
+        let lasting: [NodeID] = reconciler.call { state in
+            defer { state.laggingNodes = lagging.map(\.node) }
+            return lagging.map(\.node).filter(state.laggingNodes.contains)
+        }
+        let stalled: [NodeID] = Set(lasting + peers.delays.table.hangingNodes).sorted()
         guard reconciler.read({ $0.stalledNodes }) != stalled else { return }
         reconciler.call { $0.stalledNodes = stalled }
         showTreeToController(at: moment)

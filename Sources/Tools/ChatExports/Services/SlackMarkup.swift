@@ -20,7 +20,7 @@ struct SlackMarkup {
     }
 
     /// The text and its blocks differ in marks and white space, so only their letters and digits
-    /// are compared. A block of rich text may also lack words of the text, such as a list's numbers.
+    /// are compared. A block of rich text may also lack words of the text, such as numbering.
     private func merging(_ blocks: [JSONValue], into text: String) -> String {
         let texts: [String] = blocks.map(block)
         let whole = String(parts: texts)

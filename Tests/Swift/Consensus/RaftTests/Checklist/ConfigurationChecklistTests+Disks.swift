@@ -81,6 +81,18 @@ extension ConfigurationChecklistTests {
         cluster.expectService()
     }
 
+    @Test("a leader whose own disk hangs reverts its joint phase before it steps down")
+    func stalledLeaderReverts() throws {
+        var cluster = clusterWithHangingDisk()
+        for place in 0...1 { cluster.peers[place].isDiskHeld = place == 0 }
+        cluster.propose(0, ["a"])
+        cluster.advance(.milliseconds(20))
+        #expect(cluster.change(0, .remove(n(3))).kind == .accepted)
+        cluster.advance(.seconds(5))
+        let leader = try #require(cluster.leader)
+        #expect(leader != 0 && cluster.configuration(leader) == configuration([1, 2, 3]))
+    }
+
     /// The earlier leader may have committed the joint configuration and sent its end to n4. Then
     /// n4 and n5 can elect a leader of their own, beside the one that n1, n2 and n3 would keep.
     @Test("a later leader never reverts the joint phase that it has inherited")
