@@ -70,8 +70,8 @@ extension HistoryStore {
         checkNext(job, searching, at: now)
     }
 
-    /// Reports the runs that would fill a hole, but do not belong to the history. Those that another
-    /// group reads were not meant for this one.
+    /// Reports the runs that would fill a hole, but do not belong to the history. Those that
+    /// another group reads were not meant for this one.
     private mutating func refuseOthers(
         among names: [RunName], than history: KnownHistory, _ searching: inout Searching
     ) {

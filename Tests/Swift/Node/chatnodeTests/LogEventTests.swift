@@ -228,7 +228,7 @@ struct LogEventTests {
                 "gateway.failed_check", "gateway.failed_notice", "gateway.failed_reset_code",
                 "gateway.impossible_change",
                 "history.dropped_index", "history.failed_cold_read", "history.failed_read",
-                "history.postponed_run", "history.refused_file",
+                "history.postponed_run",
                 "hooks.failed", "membership.failed_change", "node.failed_accept",
                 "node.failed_decoding_answer",
                 "node.failed_hashing", "node.failed_issuer_code", "node.failed_issuer_keys",
