@@ -1,6 +1,7 @@
 """Consent, blocks, standing and the present state of messages, as users of real nodes see them."""
 
 import json
+import re
 import unittest
 
 from harness import digests, nodes
@@ -209,6 +210,42 @@ class Privacy(Check):
         ben.call("PUT", f"/v1/chats/{chat}/settings", {"hidden_through": seq})
         self.assertEqual([anna.found("ferry"), ben.found("ferry")], [[seq], []])
         self.assert_has(ben.rows()[chat], unread=0, mentions=None)
+
+
+class Export(Check):
+    size = 1
+
+    def test_an_export_has_no_text_of_others_and_none_that_is_gone(self) -> None:
+        """Each text has a word that begins with `own` or `hidden`, so new fields are covered too."""
+        anna, ben, cleo = self.anna, self.ben, self.cleo
+        profile = {"about": "hidden_profile", "status": {"text": "hidden_status"}}
+        ben.call("PATCH", "/v1/users/me", profile)
+        anna.call("PATCH", "/v1/users/me", {"about": "own_profile"})
+        anna.call("PUT", "/v1/users/me/data/draft", {"value": "own_draft"})
+        anna.befriend(ben)
+        ben.post(ben.direct(anna), "hidden_direct")
+        present, left = (ben.group(anna, cleo, about="hidden_about") for _ in range(2))
+        for chat, name in [(present, "present"), (left, "left")]:
+            own = anna.post(chat, "hidden_replaced")
+            anna.post(chat, f"own_{name}", op="edit", seq=own)
+            anna.post(chat, op="delete", seq=anna.post(chat, "hidden_deleted"))
+            first = ben.post(chat, "hidden_message", data={"word": "hidden_data"})
+            anna.post(chat, op="react", seq=first, emoji="own_reaction", on=True)
+            if chat == left:
+                anna.call("DELETE", f"/v1/chats/{chat}/members/{anna.id}")
+                ben.call("PATCH", f"/v1/chats/{chat}", {"title": "hidden_title"})
+            ben.post(chat, op="pin", seq=first, on=True)
+            ben.post(chat, op="react", seq=own, emoji="hidden_reaction", on=True)
+            # Anna is not in this thread, so her list shows its first message as a preview.
+            cleo.post(chat, "hidden_reply", thread=first)
+        self.assertIn("hidden_message", json.dumps(anna.rows()[present]["preview"]))
+
+        result = self.cluster.run("clusterctl", "user", "export", anna.name)
+        self.assertEqual((result.returncode, result.stderr), (0, ""))
+        self.assertEqual(
+            set(re.findall(r"(?:own|hidden)_[a-z]+", result.stdout)),
+            {"own_profile", "own_draft", "own_present", "own_left", "own_reaction"},
+        )
 
 
 class SharedChatsOnly(Check):

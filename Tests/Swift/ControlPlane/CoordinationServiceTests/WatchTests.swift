@@ -258,6 +258,35 @@ struct WatchTests {
         #expect(try ensemble.received(other) == ["nodeCreated /open"])
     }
 
+    @Test("a restored watch tells nothing of a znode until its owner may read it")
+    func hiddenWhenRestored() throws {
+        var ensemble = Ensemble()
+        let owner = ensemble.connect()
+        let other = ensemble.connect()
+        let logIn = ZooKeeperRequest.auth(
+            AuthenticationRequest(scheme: "digest", credentials: "bob:pw"))
+        _ = try ensemble.call(logIn, from: owner)
+        let mine = [
+            AccessEntry(permissions: .all, identity: AccessIdentity(scheme: "auth", id: ""))
+        ]
+        _ = try ensemble.call(
+            .create(CreateRequest(path: "/secret", data: nil, access: mine, mode: .persistent)),
+            from: owner)
+        let restoring = ZooKeeperRequest.setWatches(
+            SetWatchesRequest(
+                relativeZxid: .zero, data: ["/secret"], exist: ["/secret"], child: ["/secret"]))
+        for client in [owner, other] { ensemble.send(restoring, from: client) }
+        #expect(
+            try ensemble.received(owner).suffix(4) == [
+                "nodeDataChanged /secret", "nodeCreated /secret", "nodeChildrenChanged /secret",
+                "ok",
+            ])
+        #expect(try ensemble.received(other) == ["ok"])
+        _ = try ensemble.call(logIn, from: other)
+        _ = try ensemble.call(Self.set("/secret"), from: owner)
+        #expect(try ensemble.received(other) == ["nodeDataChanged /secret"])
+    }
+
     @Test("a hundred watchers get the same event")
     func many() throws {
         var settings = CoordinationServiceSettings()

@@ -2,6 +2,7 @@ import Base
 import ChatWire
 import ClientOperations
 import ClusterRequests
+import Credentials
 import Gateway
 import HTTPWire
 import MembershipWire
@@ -123,6 +124,26 @@ struct IssuerTests {
         #expect(try logIn(token(), at: byClaim).hasPrefix("invalid_field assertion: ids.oid must"))
         let shared = rig { ($0.subjectClaim, $0.sharesUsers) = ("oid", true) }
         #expect(try logIn(token(["oid": "4711"]), at: shared) == "4711")
+    }
+
+    @Test("neither an app nor an issuer that shares its users can name an issuer's user")
+    func reservedIDs() throws {
+        let refusal = "invalid_field assertion: "
+        let shared = rig { $0.sharesUsers = true }
+        #expect(try logIn(token(["sub": .text(seven)]), at: shared).hasPrefix(refusal))
+        for (sub, expected) in [("anna", "anna"), (seven, refusal)] {
+            var (rig, keys) = (rig(), SortedMap<String, Bytes>())
+            keys["site"] = "secret"
+            rig.gateway.assertions = AssertionVerifier(keys: keys)
+            let parts: [JSONValue] = [
+                ["alg": "HS256"],
+                ["sub": .text(sub), "exp": .integer(Rig.wallStart / 1_000 + 300)],
+            ]
+            let signed = parts.map { Base64URL.encode($0.encoded()) }.joined(separator: ".")
+            let signature = Base64URL.encode(HMAC(key: "secret").code(for: Bytes(signed)))
+            let connection = try post(["assertion": .text(signed + "." + signature)], to: &rig)
+            #expect(try outcome(&rig, on: connection).hasPrefix(expected))
+        }
     }
 
     @Test("a demand reaches into objects, and a token may have 200 groups")

@@ -11,241 +11,165 @@ import TestSupport
 import Testing
 
 /// Who may do what: each call is made by everybody, and the results are compared with the table in
-/// the protocol reference.
+/// the protocol reference. Whatever a role receives is searched for texts that it may not see.
 @Suite("Operations and roles")
 struct RoleTests {
-    private enum Role: String, CaseIterable {
-        case nobody, outsider
-        case requester = "sender of a request"
-        case blocked
-        case blockedMember = "blocked, in a shared group"
-        case removed, banned, silenced, member, admin, owner, disabled
+    private typealias Role = RoleScene.Role
+    private typealias MarkedText = RoleScene.MarkedText
 
-        var accountName: String { "\(self)".lowercased() }
+    /// These calls need the headers of HTTP, or a body that is no JSON.
+    private static func needsHTTP(_ endpoint: String) -> Bool {
+        endpoint.contains("/poll")
+            || ["GET /v1/attachments/{key}", "PUT /v1/attachments/{key}"].contains(endpoint)
     }
 
-    /// Calls whose rights depend on more than the endpoint.
-    private static let ban = "DELETE /v1/chats/{id}/members/{id}?ban=true"
-    private static let silence = "PUT /v1/chats/{id}/members/{id} {silenced_until}"
-    private static let promotion = "PUT /v1/chats/{id}/members/{id} {role}"
-    private static let deletion = "POST /v1/chats/{id}/messages {delete}"
-    private static let reactionRemoval = "POST /v1/chats/{id}/messages {react, user}"
-    private static let dataChanges = ["PATCH /v1/chats/{id} {data}", "PATCH /v1/users/me {data}"]
-    private static let variants =
-        [ban, silence, promotion, deletion, reactionRemoval] + dataChanges
-    private static let silenceBody: Bytes = #"{"silenced_until":4000000000000}"#
+    private static func cell(_ status: Int) -> String {
+        (200..<300).contains(status) ? "yes" : String(status)
+    }
 
-    /// A group with all roles. Rita is not in it, has asked most for a friendship, has blocked one,
-    /// and has a request from one. `other` is a member, and has blocked another member.
-    private struct Scene {
-        var cluster: Cluster
-        var persons: [Role: Person] = [:]
-        let rita: Person
-        let other: Person
-        let group: ChatID
-        let invite: String
-        /// The owner has sent it to the group.
-        let attachment: String
-        /// Between Rita and the one whom she has blocked.
-        let direct: ChatID
-        /// The direct chat that Rita has not answered.
-        let request: ChatID
-        /// For each chat, a message with a reaction. Both are of `other` or of Rita.
-        var messages: [ChatID: SequenceNumber] = [:]
+    /// Whether the call has left an audit entry. That must name the caller's key, if it has one.
+    private static func isAudited(_ endpoint: String, in after: inout RoleScene, as key: String?)
+        throws -> Bool
+    {
+        let entries = try after.newAuditEntries()
+        for entry in entries {
+            #expect(
+                entry.actor == (key == nil ? .moderator : .key) && entry.key == key,
+                "\(endpoint): \(entry.action)")
+        }
+        #expect(entries.count <= 1, "\(endpoint)")
+        return !entries.isEmpty
+    }
 
-        init() throws {
-            cluster = try Cluster(1, shards: 1) { $0.gateway.hasDirectory = true }
-            rita = try cluster.register("rita")
-            other = try cluster.register("other")
-            var registered: [Role: Person] = [:]
-            for role in Role.allCases where role != .nobody {
-                registered[role] = try cluster.register(role.accountName)
+    /// Returns the marked texts in what the role has received.
+    @discardableResult
+    private static func expectNoHiddenText(in bytes: Bytes, for role: Role, _ source: String)
+        -> Set<MarkedText>
+    {
+        let found = MarkedText.all(in: bytes)
+        let hidden = found.filter { !$0.readers.contains(role) }
+        #expect(hidden.isEmpty, "\(source) shows \(hidden) to \(role)")
+        return found
+    }
+
+    /// The role's cell for each endpoint, and the marked texts in all answers.
+    private static func column(of role: Role, _ endpoints: [String], in scene: RoleScene) throws
+        -> (cells: [String], seen: Set<MarkedText>)
+    {
+        var (connected, unchanged) = (scene, scene)
+        let phone =
+            Role.active.contains(role)
+            ? try Phone(scene.person(role), at: 0, in: &connected.cluster) : nil
+        let state = try unchanged.state(of: scene.chat(of: role))
+        var seen: Set<MarkedText> = []
+        func cell(_ endpoint: String, _ response: HTTPResponse?, _ after: RoleScene) throws
+            -> String
+        {
+            guard let response else { return "closed" }
+            var after = after
+            seen.formUnion(expectNoHiddenText(in: response.body, for: role, endpoint))
+            if response.status >= 300, !endpoint.hasPrefix("GET"),
+                ["/chats/", "/invites/", "/attachments/"].contains(where: { endpoint.contains($0) })
+            {
+                #expect(
+                    try after.state(of: scene.chat(of: role)) == state, "\(endpoint) by \(role)")
             }
-            persons = registered
-            let person = { (role: Role) throws -> Person in try #require(registered[role]) }
-            let owner = try person(.owner)
-            let roles: [Role] = [
-                .blockedMember, .removed, .banned, .silenced, .member, .admin, .disabled,
-            ]
-            group = try cluster.createGroup(owner, try roles.map(person) + [other], at: 0)
-            direct = try cluster.createDirect(rita, try person(.blocked), at: 0)
-            request = try cluster.createDirect(try person(.requester), rita, at: 0)
-            let invites = APIRoute("POST", Bytes("/v1/chats/\(group.digits)/invites"))
-            invite = try cluster.get(invites, "{}", by: owner, at: 0, as: InviteAnswer.self).code
-            attachment = try cluster.upload("map", by: owner)
-            try cluster.send([attachment], number: 1, to: group, by: owner)
-            try writeAndReact(in: group, by: other)
-            try writeAndReact(in: direct, by: rita)
-            let members = "/v1/chats/\(group.digits)/members/"
-            try change("DELETE", members + person(.banned).user.digits + "?ban=true", "", owner)
-            try change("PUT", members + person(.silenced).user.digits, silenceBody, owner)
-            try change("PUT", members + person(.admin).user.digits, #"{"role":"admin"}"#, owner)
-            try change("DELETE", members + person(.removed).user.digits, "", owner)
-            for role in Role.allCases where ![.nobody, .blocked, .requester].contains(role) {
-                let request = FriendRequest(user: try person(role).user)
-                try change("POST", "/v1/friends", request.encoded(), rita)
+            let key = role == .bot ? role.accountName : nil
+            return Self.cell(response.status)
+                + (try isAudited(endpoint, in: &after, as: key) ? "†" : "")
+        }
+        let cells = try endpoints.map { endpoint in
+            let (response, after) = try scene.attempt(endpoint, by: role)
+            let overHTTP = try cell(endpoint, response, after)
+            if let phone, !needsHTTP(endpoint) {
+                let (response, after) = try connected.attempt(endpoint, by: role, over: phone)
+                let inFrame = try cell(endpoint, response, after)
+                #expect(inFrame == overHTTP, "\(endpoint) by \(role)")
             }
-            try change("PUT", "/v1/blocks/" + person(.blocked).user.digits, "", rita)
-            try change("PUT", "/v1/blocks/" + person(.blockedMember).user.digits, "", other)
-            for person in registered.values {
-                try change("PUT", "/v1/users/me/data/k", #"{"value":1}"#, person)
-            }
-            let disabling = AdminRoutes.changeUser(
-                .id(try person(.disabled).user), AccountChange(.disable))
-            #expect(try cluster.ask(disabling, at: 0).status == 200)
+            return overHTTP
         }
-
-        private mutating func writeAndReact(in chat: ChatID, by person: Person) throws {
-            messages[chat] = try cluster.post(2, "hello", to: chat, by: person, at: 0).seq
-            let reaction = try amendment(#""op":"react","emoji":"👍","on":true"#, in: chat)
-            try change("POST", "/v1/chats/\(chat.digits)/messages", reaction, person)
-        }
-
-        /// The body of an amendment of the chat's message, or of its first entry.
-        private func amendment(_ members: String, in chat: ChatID) throws -> Bytes {
-            let draft = try #require(cluster.draft(3, "").text)
-            return Bytes(
-                #"\#(draft.dropLast()),\#(members),"seq":\#(messages[chat]?.rawValue ?? 1)}"#)
-        }
-
-        /// The chat for which a role makes its calls.
-        private func chat(of role: Role) -> ChatID {
-            [.blocked: direct, .requester: request][role] ?? group
-        }
-
-        /// The user for whom a role makes its calls.
-        private func partner(of role: Role) -> String {
-            (role == .blockedMember ? other : rita).user.digits
-        }
-
-        private func author(for role: Role) -> String {
-            (chat(of: role) == group ? other : rita).user.digits
-        }
-
-        private mutating func change(
-            _ method: String, _ path: String, _ body: Bytes, _ person: Person
-        ) throws {
-            let response = try cluster.call(
-                APIRoute(method, Bytes(path)), body, by: person, at: 0)
-            #expect((200..<300).contains(response.status), "\(method) \(path): \(response.body)")
-        }
-
-        /// Makes a call. The scene stays as it is.
-        ///
-        /// - Parameter chat: nil for one that the role knows.
-        func call(
-            _ endpoint: String, by role: Role, in chat: ChatID? = nil
-        ) throws -> HTTPResponse {
-            var copy = cluster
-            let parts = endpoint.split(separator: " ")
-            var path = String(parts[1])
-            let known = chat ?? self.chat(of: role)
-            let first =
-                if path.contains("/chats/") {
-                    known.digits
-                } else if path.contains("/poll/") {
-                    try polledSession(of: role, in: &copy)
-                } else if path.contains("/devices/") {
-                    // Each log-in made one, in this order.
-                    String(2 + (Role.allCases.firstIndex(of: role) ?? 0))
-                } else {
-                    partner(of: role)
-                }
-            let isAddition = endpoint.hasPrefix("PUT") && parts.count == 2
-            let member = path.contains("/bans/") ? try #require(persons[.banned]) : other
-            var second = isAddition ? rita.user.digits : member.user.digits
-            if path.contains("/threads/") { second = "\(messages[known]?.rawValue ?? 1)" }
-            for id in [first, second] {
-                guard let place = path.firstRange(of: "{id}") else { break }
-                path.replaceSubrange(place, with: id)
-            }
-            path = path.replacing("attachments/{key}", with: "attachments/\(attachment)?offset=0")
-            path = path.replacing("{key}", with: path.contains("/invites/") ? invite : "k")
-            if path.hasSuffix("?name=") || path.hasSuffix("?q=") { path += "rita" }
-            if path.hasSuffix("?ids=") { path += partner(of: role) }
-            if path.hasSuffix("/search") { path += "?q=hello&chat=" + known.digits }
-            if endpoint == "DELETE /v1/chats/{id}/messages" { path += "?from=" + author(for: role) }
-            if endpoint.hasPrefix("GET /v1/poll") { path += "?wait_ms=0" }
-            let route = APIRoute(String(parts[0]), Bytes(path))
-            let body = try body(for: endpoint, by: role, in: &copy)
-            return try copy.call(route, body, by: persons[role], at: 0)
-        }
-
-        private func body(
-            for endpoint: String, by role: Role, in cluster: inout Cluster
-        ) throws -> Bytes {
-            switch endpoint {
-            case "POST /v1/users": #"{"name":"new","password":"correct horse battery"}"#
-            case "POST /v1/sessions": #"{"name":"rita","password":"correct horse battery"}"#
-            case "POST /v1/sessions/refresh":
-                RefreshRequest(refresh: try refreshToken(of: role, in: &cluster)).encoded()
-            case "POST /v1/passwords": #"{"name":"rita"}"#
-            case "PUT /v1/passwords": #"{"name":"rita","code":"a guess","password":"taken over"}"#
-            case "PUT /v1/users/me/email": #"{"code":"a guess"}"#
-            case "PUT /v1/users/me/password":
-                #"{"old":"correct horse battery","new":"battery staple correct"}"#
-            case "PUT /v1/devices/{id}/push": #"{"provider":"apns","token":"7"}"#
-            case "PUT /v1/users/me/data/{key}": #"{"value":1}"#
-            case "POST /v1/attachments": #"{"name":"a","size":1}"#
-            case "POST /v1/poll": #"{"op":"hello"}"#
-            case "POST /v1/reports": Bytes(#"{"user":"\#(partner(of: role))","reason":"spam"}"#)
-            case "POST /v1/poll/{id}": #"{"frames":[]}"#
-            case "POST /v1/keys": Bytes(#"{"users":["\#(partner(of: role))"]}"#)
-            case "POST /v1/friends": Bytes(#"{"user":"\#(partner(of: role))"}"#)
-            case "POST /v1/chats": Bytes(#"{"kind":"group","members":["\#(partner(of: role))"]}"#)
-            case "POST /v1/chats/{id}/import": #"{"entries":[]}"#
-            case "PATCH /v1/chats/{id}": #"{"title":"Rooks"}"#
-            case dataChanges[0], dataChanges[1]: #"{"data":{"paid":true}}"#
-            case silence: silenceBody
-            case promotion: #"{"role":"admin"}"#
-            case deletion: try amendment(#""op":"delete""#, in: chat(of: role))
-            case reactionRemoval:
-                try amendment(
-                    #""op":"react","emoji":"👍","on":false,"user":"\#(author(for: role))""#,
-                    in: chat(of: role))
-            case "PUT /v1/chats/{id}/marks": #"{"read":1}"#
-            case "POST /v1/chats/{id}/signals": #"{"name":"ring"}"#
-            case "PUT /v1/chats/{id}/threads/{id}": #"{"following":true}"#
-            case "POST /v1/chats/{id}/messages": cluster.draft(7, "hello")
-            case let other where !other.hasPrefix("GET"): "{}"
-            default: Bytes()
-            }
-        }
-
-        private func polledSession(of role: Role, in cluster: inout Cluster) throws -> String {
-            let response = try cluster.call(
-                APIRoute("POST", "/v1/poll"), #"{"op":"hello"}"#, by: persons[role], at: 0)
-            return try JSONValue.parse(response.body)["session"]?.string ?? "1"
-        }
-
-        /// A new one, or an invalid one for those who cannot log in.
-        private func refreshToken(of role: Role, in cluster: inout Cluster) throws -> Bytes {
-            let logIn = SessionRequest(name: role.accountName, password: "correct horse battery")
-            let response = try cluster.call(.openSession, logIn.encoded(), at: 0)
-            guard response.status == 201 else { return "x" }
-            return try SessionAnswer(decoding: response.body).refresh ?? "x"
-        }
+        return (cells, seen)
     }
 
     @Test("each call has the result that the reference names for each role", .needsOptimizer)
     func table() throws {
-        let scene = try Scene()
-        var found: [String] = []
-        for endpoint in (OperationTable.endpoints + Self.variants).sorted() {
-            let cells = try Role.allCases.map { role in
-                let status = try scene.call(endpoint, by: role).status
-                return (200..<300).contains(status) ? "yes" : String(status)
-            }
-            found.append("| `\(endpoint)` | \(cells.joined(separator: " | ")) |")
+        let scene = try RoleScene()
+        let endpoints =
+            (OperationTable.endpoints + RoleScene.variants + [RoleScene.leaving, RoleScene.expiry])
+            .sorted()
+        let columns = try Role.allCases.map { try Self.column(of: $0, endpoints, in: scene) }
+        let found = endpoints.enumerated().map { row, endpoint in
+            "| `\(endpoint)` | \(columns.map { $0.cells[row] }.joined(separator: " | ")) |"
         }
         try RolesPage.expect(found, beginningWith: "| `")
         let heading = "| Call | \(Role.allCases.map(\.rawValue).joined(separator: " | ")) |"
         try RolesPage.expect([heading], beginningWith: "| Call | nobody")
+        // The search does find the texts where they belong.
+        let seen = columns.reduce(into: Set<MarkedText>()) { $0.formUnion($1.seen) }
+        #expect(seen == Set(MarkedText.allCases.filter { !$0.readers.isEmpty && $0 != .laterEdit }))
+    }
+
+    /// Adds entries that refer to the group's early message, which the newcomer may not read.
+    private static func discussEarlyMessage(in scene: inout RoleScene) throws {
+        let seq = try #require(scene.messages[scene.group]).digits
+        let (owner, late) = (try scene.person(.owner), MarkedText.lateMessage.text)
+        let members = Role.members.compactMap { scene.persons[$0]?.user.digits }.sorted()
+        let mentions = #""mentions":["\#(members.joined(separator: #"",""#))"]"#
+        let posts = [
+            ("", #""op":"pin","seq":\#(seq),"on":true"#, owner),
+            ("", #""op":"react","seq":\#(seq),"emoji":"👍","on":true"#, owner),
+            (late, #""reply_to":\#(seq)"#, owner), (late, #""thread":\#(seq),\#(mentions)"#, owner),
+            (MarkedText.laterEdit.text, #""op":"edit","seq":\#(seq),\#(mentions)"#, scene.other),
+        ]
+        for (text, members, author) in posts {
+            try scene.write(text, members, to: scene.group, by: author)
+            scene.cluster.pass(.seconds(3))
+        }
+    }
+
+    @Test("no push has a hidden text, and no later answer", .needsOptimizer)
+    func pushes() throws {
+        var scene = try RoleScene()
+        var phones = try Role.active.map { try Phone(scene.person($0), at: 0, in: &scene.cluster) }
+        try Self.discussEarlyMessage(in: &scene)
+        for (place, role) in Role.active.enumerated() {
+            let received = scene.cluster.sent[phones[place].socket.connection] ?? Bytes()
+            let seen = Self.expectNoHiddenText(in: received, for: role, "a push")
+            #expect(seen.contains(.lateMessage) == Role.members.contains(role), "\(role)")
+            try phones[place].read(&scene.cluster)
+            #expect(phones[place].closeCode == nil)
+            for endpoint in OperationTable.endpoints where endpoint.hasPrefix("GET") {
+                Self.expectNoHiddenText(
+                    in: try scene.call(endpoint, by: role).body, for: role, endpoint)
+            }
+        }
+    }
+
+    @Test("no notification has a hidden text", .needsOptimizer)
+    func notifications() throws {
+        var scene = try RoleScene()
+        for role in Role.active {
+            let person = try scene.person(role)
+            let token = #"{"provider":"apns","token":"\#(role.accountName)"}"#
+            try scene.cluster.perform(
+                "PUT /v1/devices/\(person.user.digits)/push", token, by: person)
+            guard Role.members.contains(role) else { continue }
+            // A request would ring only once.
+            try scene.cluster.perform("POST /v1/chats/\(scene.group.digits)/accept", by: person)
+        }
+        try Self.discussEarlyMessage(in: &scene)
+        var notified: Set<Role> = []
+        for event in scene.cluster.hook.accepted {
+            let role = try #require(Role.active.first { $0.accountName == event["token"]?.string })
+            let seen = Self.expectNoHiddenText(in: event.encoded(), for: role, "a notification")
+            if seen.contains(.lateMessage) { notified.insert(role) }
+        }
+        #expect(notified.isSuperset(of: [.newcomer, .member]))
     }
 
     @Test("a server key makes each call for the owner with one right, and not with all others")
     func serverKeys() throws {
-        var scene = try Scene()
+        var scene = try RoleScene()
         let users = scene.persons.mapValues(\.user)
         let all = KeyRight.allCases
         let keys = try all.map { right in
@@ -254,27 +178,33 @@ struct RoleTests {
                 without: try scene.cluster.createKey("shop", may: all.filter { $0 != right })
             )
         }
-        func call(_ endpoint: String, by key: Person) throws -> HTTPResponse {
+        func attempt(_ endpoint: String, by key: Person) throws -> (
+            response: HTTPResponse, after: RoleScene
+        ) {
             // The group is no request to its owner.
             let role: Role = endpoint == "POST /v1/chats/{id}/decline" ? .member : .owner
             scene.persons[role] = key.acting(for: try #require(users[role]))
-            return try scene.call(endpoint, by: role)
+            return try scene.attempt(endpoint, by: role)
         }
         // The owner has neither an identity nor an address, so these get 403 with the right too.
         let lacksState = ["DELETE /v1/users/me/password", "POST /v1/users/me/email"]
         var rows: [String] = []
-        for endpoint in (OperationTable.endpoints + Self.dataChanges).sorted() {
-            var cells = ["none", "403", "403"]
+        let variants = RoleScene.dataChanges + [RoleScene.deletion, RoleScene.reactionRemoval]
+        for endpoint in (OperationTable.endpoints + variants).sorted() {
+            var cells = ["none", "403", "403", "no"]
             for (right, key) in zip(all, keys) {
-                let response = try call(endpoint, by: key.with)
+                var (response, after) = try attempt(endpoint, by: key.with)
                 let (with, lacksRight) = (
                     response.status, response.body.text?.contains("the right")
                 )
                 guard with != 403 || lacksState.contains(endpoint) && lacksRight == false else {
                     continue
                 }
-                let without = try call(endpoint, by: key.without).status
-                cells = ["`\(right.jsonName)`", with < 300 ? "yes" : "\(with)", "\(without)"]
+                let without = try attempt(endpoint, by: key.without).response.status
+                let isAudited = try Self.isAudited(endpoint, in: &after, as: "shop")
+                cells = [
+                    "`\(right.jsonName)`", Self.cell(with), "\(without)", isAudited ? "yes" : "no",
+                ]
             }
             rows.append("| on behalf: `\(endpoint)` | \(cells.joined(separator: " | ")) |")
         }
@@ -283,7 +213,7 @@ struct RoleTests {
 
     @Test("a server key as itself has the results that the reference names for a group of others")
     func keysAsThemselves() throws {
-        var scene = try Scene()
+        var scene = try RoleScene()
         let rights: [[KeyRight]] = [
             [.chats, .read], [.chats, .write], [.chats, .members],
             KeyRight.allCases.filter { $0 != .chats },
@@ -293,13 +223,16 @@ struct RoleTests {
             "GET /v1/search", "DELETE /v1/invites/{key}", "GET /v1/attachments/{key}",
             "DELETE /v1/attachments/{key}",
         ]
-        let calls = (OperationTable.endpoints + Self.variants).filter { $0.contains("/chats/{id}") }
+        let calls = (OperationTable.endpoints + RoleScene.variants).filter {
+            $0.contains("/chats/{id}")
+        }
         var rows: [String] = []
         for endpoint in (calls + others).sorted() {
             let cells = try keys.map { key in
                 scene.persons[.outsider] = key
-                let status = try scene.call(endpoint, by: .outsider).status
-                return (200..<300).contains(status) ? "yes" : String(status)
+                var (response, after) = try scene.attempt(endpoint, by: .outsider)
+                let isAudited = try Self.isAudited(endpoint, in: &after, as: "shop")
+                return Self.cell(response.status) + (isAudited ? "†" : "")
             }
             rows.append("| as itself: `\(endpoint)` | \(cells.joined(separator: " | ")) |")
         }
@@ -308,7 +241,7 @@ struct RoleTests {
 
     @Test("a chat of others cannot be told from one that does not exist")
     func hiddenChats() throws {
-        let scene = try Scene()
+        let scene = try RoleScene()
         for endpoint in OperationTable.endpoints
         where endpoint.contains("/chats/{id}") || endpoint.hasSuffix("/search") {
             let hidden = try scene.call(endpoint, by: .outsider)
@@ -316,5 +249,77 @@ struct RoleTests {
             #expect(hidden == missing, "\(endpoint)")
             #expect(hidden.status == (endpoint.hasSuffix("/import") ? 403 : 404))
         }
+    }
+
+    @Test("an audit entry has only those parts of a request that the call reads")
+    func auditedDetails() throws {
+        var scene = try RoleScene()
+        let (owner, chat) = (try scene.person(.owner), "/v1/chats/\(scene.group.digits)")
+        try scene.cluster.perform(
+            "PATCH \(chat)?ban=true", #"{"slow_s":5,"role":"owner"}"#, by: owner)
+        #expect(try scene.newAuditEntries().map(\.action) == ["PATCH \(chat) slow_s=5"])
+    }
+
+    @Test("an admin who removes all of their own messages is no moderator")
+    func ownMessages() throws {
+        var scene = try RoleScene()
+        let owner = try scene.person(.owner)
+        let answer = try scene.cluster.perform(
+            "DELETE /v1/chats/\(scene.group.digits)/messages?from=\(owner.user.digits)", by: owner)
+        #expect(answer["removed"] != 0)
+        #expect(try scene.newAuditEntries().isEmpty)
+    }
+
+    @Test("the audit log names a bot's key also in a session of long polling")
+    func polledKey() throws {
+        var scene = try RoleScene()
+        let bot = try scene.person(.bot)
+        let hello = try scene.cluster.perform("POST /v1/poll", #"{"op":"hello"}"#, by: bot)
+        let session = try #require(hello["session"]?.string)
+        let seq = try #require(scene.messages[scene.group]).digits
+        let draft = try #require(scene.cluster.draft(9, "").text).dropLast()
+        let frame =
+            #"\#(draft),"op":"delete","id":2,"chat":"\#(scene.group.digits)","seq":\#(seq)}"#
+        try scene.cluster.perform("POST /v1/poll/\(session)", #"{"frames":[\#(frame)]}"#, by: bot)
+        #expect(try scene.newAuditEntries().map(\.key) == ["bot"])
+    }
+
+    @Test(
+        "an import writes as users and as its own bot, but not as the bot of another key",
+        arguments: [false, true])
+    func importedAuthors(isDryRun: Bool) throws {
+        var scene = try RoleScene()
+        let key = try scene.cluster.createKey("mover", may: [.import])
+        let chat = "/v1/chats/\(scene.group.digits)"
+        let time = scene.cluster.moment(0).wall.milliseconds
+        let authors = [key, scene.other, try scene.person(.bot), scene.other]
+        let entries = authors.enumerated().map { number, author in
+            #"{"source":"\#(number)","time":\#(time),"from":"\#(author.user.digits)","kind":"message","text":"old \#(number)"}"#
+        }
+        let body =
+            #"{"dry_run":\#(isDryRun),"former_members":["\#(key.user.digits)"],"entries":[\#(entries.joined(separator: ","))]}"#
+        let answer = try scene.cluster.perform("POST \(chat)/import", body, by: key)
+        let fields = answer["entries"]?.array?.map {
+            $0["error"]?["field"]?.string ?? ($0["seq"] == nil ? "?" : "")
+        }
+        #expect(fields == ["", "", "from"] + (isDryRun ? [""] : []))
+        let texts = try scene.cluster.texts(of: scene.group, by: scene.other, at: 0)
+        #expect(texts.filter { $0.hasPrefix("old") } == (isDryRun ? [] : ["old 0", "old 1"]))
+    }
+
+    @Test("a repeated creation confirms the group's settings only to a member")
+    func repeatedCreation() throws {
+        var cluster = try Cluster(1, shards: 1)
+        var (anna, ben) = (try cluster.register("anna"), try cluster.register("ben"))
+        anna.idempotencyKey = "choir"
+        func create(about: String) throws -> JSONValue {
+            let body = #"{"kind":"group","members":["\#(ben.user.digits)"],"about":"\#(about)"}"#
+            return try cluster.perform("POST /v1/chats", body, by: anna)
+        }
+        let chat = try #require(try create(about: "Welcome")["chat"]?.string)
+        #expect(try create(about: "Welcome")["ignored"] == nil)
+        try cluster.perform("DELETE /v1/chats/\(chat)/members/\(anna.user.digits)", by: anna)
+        try cluster.perform("PATCH /v1/chats/\(chat)", #"{"about":"4711"}"#, by: ben)
+        for guess in ["4711", "4712"] { #expect(try create(about: guess)["ignored"] == ["about"]) }
     }
 }
