@@ -10,9 +10,19 @@ public struct Endpoint: Sendable {
     /// Whether a server key may make the call on behalf of a user.
     enum KeyAccess: Sendable {
         case never
-        /// The right also decides whether the call is audited, and whether a key may make it for a
-        /// disabled user.
+        /// The right also decides whether a key may make the call for a disabled user.
         case needs(KeyRight)
+    }
+
+    /// Whose calls the audit log records by their route.
+    enum Audit: Sendable {
+        /// For reads, messages and log-ins. An operation that removes what others have written
+        /// ends with a `Step.audit` of its own.
+        case never
+        /// A user who makes the call is no moderator.
+        case forKeys
+        /// The call changes a group or its members.
+        case always
     }
 
     /// As declared, such as `PUT /v1/chats/{id}/members/{id}`.
@@ -24,14 +34,15 @@ public struct Endpoint: Sendable {
     private let idPositions: [Int]
     public let access: Access
     let onBehalf: KeyAccess
+    let audit: Audit
     /// The first cluster format that has the call.
     private let firstFormat: ClusterFormat
     /// Without this parameter in the query, the endpoint does not match.
     let requiredParameter: StaticString?
 
-    /// `onBehalf` has no default, so that each new endpoint must say what a key needs.
+    /// `onBehalf` and `audit` have no defaults, so that each new endpoint must decide them.
     init(
-        _ route: String, _ access: Access, onBehalf: KeyAccess,
+        _ route: String, _ access: Access, onBehalf: KeyAccess, audit: Audit,
         since firstFormat: ClusterFormat = .first, requiring requiredParameter: StaticString? = nil
     ) {
         self.route = route
@@ -42,6 +53,7 @@ public struct Endpoint: Sendable {
             \.offset)
         self.access = access
         self.onBehalf = onBehalf
+        self.audit = audit
         self.firstFormat = firstFormat
         self.requiredParameter = requiredParameter
     }

@@ -37,6 +37,9 @@ extension Operation {
 
 /// The steps of an operation.
 public protocol RunningOperation: Sendable {
+    /// Whether a call with `audit: .always` has moderated nothing, as when a member leaves. It is
+    /// read when the operation ends.
+    var isOwnAffair: Bool { get }
     mutating func start() -> Step
     /// Returns nil for a failure, a refusal or an unexpected answer, which all operations report in
     /// the same way.
@@ -47,6 +50,8 @@ public protocol RunningOperation: Sendable {
 }
 
 extension RunningOperation {
+    var isOwnAffair: Bool { false }
+
     mutating func next(_ answer: ClusterResponse) -> Step? { nil }
     mutating func next(_ result: OperationWorkResult) -> Step? { nil }
     mutating func next(_ token: RefreshToken) -> Step? { nil }

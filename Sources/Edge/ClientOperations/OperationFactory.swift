@@ -59,8 +59,7 @@ public struct OperationFactory: Sendable {
             ? plain
             : ExplainedOperation(
                 KeyGuardedOperation(plain, of: type, request) ?? plain, under: request.limits)
-        guard let entry = AuditEntry(endpoint, request, at: request.time) else { return operation }
-        return AuditedOperation(operation, entry)
+        return AuditedOperation(operation, of: type, request) ?? operation
     }
 
     private func appOperation(
@@ -96,9 +95,8 @@ public struct OperationFactory: Sendable {
             {
                 return logIn
             }
-            let claims = try assertions.claims(of: text)
-            return use.operation(
-                for: VerifiedAssertion(claims: try Assertion(claims: claims, at: request.time)))
+            let claims = try Assertion(claims: try assertions.claims(of: text), at: request.time)
+            return use.operation(for: try VerifiedAssertion(claims, idFrom: .signer))
         } catch {
             throw ErrorReport(error)
         }

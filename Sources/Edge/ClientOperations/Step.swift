@@ -31,7 +31,7 @@ public enum Step: Sendable {
     indirect case restart(any Operation.Type, OperationRequest)
     case end(OperationResult)
     /// End, and add an entry to the audit log.
-    case audit(AuditEntry, end: OperationResult)
+    case audit(AuditedAct, end: OperationResult)
 
     // These end the operation as well. Only the gateway knows what their results contain.
 

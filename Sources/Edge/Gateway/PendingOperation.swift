@@ -22,7 +22,7 @@ enum PendingOperation: Sendable {
     /// A post on its way through the app's check.
     case check(MessageChecks.Ticket)
     /// Whose message this post has deleted.
-    indirect case deleted(Post)
+    indirect case deleted(Post, RequestContext)
     indirect case download(Download, RequestContext)
     indirect case part(PendingPart, since: Instant)
     /// The refusal of a call that revokes tokens, until all nodes know of earlier revocations.

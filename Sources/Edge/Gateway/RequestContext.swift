@@ -19,4 +19,7 @@ struct RequestContext: Hashable, Sendable {
     var revokes: RevocationScope?
     /// The fields of the body that the call does not read; nil if there are none.
     var ignored: [String]?
+    /// The name of the caller's server key, for the audit log. The request keeps it, since its
+    /// connection may close before the answer.
+    @Indirect var keyName: String?
 }

@@ -150,23 +150,23 @@ extension CoordinationServiceInstance {
         _ set: SetWatchesRequest, _ slot: Int, _ machine: CoordinationMachine
     ) {
         for path in set.data {
-            switch change(machine, path, since: set.relativeZxid, of: \.mzxid) {
+            switch change(machine, path, slot, since: set.relativeZxid, of: \.mzxid) {
             case .gone: sendEvent(.nodeDeleted, path, slot)
             case .changed: sendEvent(.nodeDataChanged, path, slot)
-            case .nothing: watch(.data, at: path, slot)
+            case .nothing, .hidden: watch(.data, at: path, slot)
             }
         }
         for path in set.exist {
-            switch change(machine, path, since: set.relativeZxid, of: \.mzxid) {
-            case .gone: watch(.data, at: path, slot)
+            switch change(machine, path, slot, since: set.relativeZxid, of: \.mzxid) {
+            case .gone, .hidden: watch(.data, at: path, slot)
             case .changed, .nothing: sendEvent(.nodeCreated, path, slot)
             }
         }
         for path in set.child {
-            switch change(machine, path, since: set.relativeZxid, of: \.pzxid) {
+            switch change(machine, path, slot, since: set.relativeZxid, of: \.pzxid) {
             case .gone: sendEvent(.nodeDeleted, path, slot)
             case .changed: sendEvent(.nodeChildrenChanged, path, slot)
-            case .nothing: watch(.child, at: path, slot)
+            case .nothing, .hidden: watch(.child, at: path, slot)
             }
         }
         for path in set.persistent { watch(.persistent, at: path, slot) }
@@ -177,22 +177,22 @@ extension CoordinationServiceInstance {
         case gone
         case changed
         case nothing
+        /// The client may not read the znode. It gets the watch, since `notify` checks each event.
+        case hidden
     }
 
     private func change(
-        _ machine: CoordinationMachine, _ path: ZnodePath, since zxid: Zxid,
+        _ machine: CoordinationMachine, _ path: ZnodePath, _ slot: Int, since zxid: Zxid,
         of field: KeyPath<ZnodeStat, Zxid>
     ) -> ChangeSince {
         do throws(ZooKeeperError) {
-            // The client had permission when it set the watch, and the event reveals nothing more.
-            let stat = try machine.stat(at: path, for: Self.superuser)
+            // A client can name any path and zxid, whether or not it had this watch before.
+            let stat = try machine.stat(at: path, for: table[slot].identities)
             return stat[keyPath: field] > zxid ? .changed : .nothing
         } catch {
-            return .gone
+            return error == .noAuth ? .hidden : .gone
         }
     }
-
-    static let superuser = [AccessIdentity(scheme: "super", id: Bytes())]
 
     private mutating func sendEvent(_ kind: WatchEvent.Kind, _ path: ZnodePath, _ slot: Int) {
         let zxid = zxid

@@ -14,7 +14,8 @@ extension OperationTable {
 }
 
 struct CreateUser: Operation {
-    static let endpoint = Endpoint("POST /v1/users", .anyone, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "POST /v1/users", .anyone, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "createUser", body: .registration, answers: [200: .userAnswer, 201: .userAnswer],
         errors: [.nameTaken])
@@ -57,7 +58,7 @@ struct CreateUser: Operation {
 }
 
 struct ShowGateway: Operation {
-    static let endpoint = Endpoint("GET /v1/gateway", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint("GET /v1/gateway", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract("showGateway", answers: [200: .homeNodeAnswer])
     private let user: UserID
     init(_ request: OperationRequest) { user = request.user }
@@ -65,7 +66,8 @@ struct ShowGateway: Operation {
 }
 
 struct ShowOwnUser: Operation {
-    static let endpoint = Endpoint("GET /v1/users/me", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/users/me", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract("showOwnUser", answers: [200: .ownUserAnswer])
     private let user: UserID
     private let format: ClusterFormat
@@ -100,7 +102,8 @@ struct ShowOwnUser: Operation {
 }
 
 struct EditProfile: Operation, ProvenOperation {
-    static let endpoint = Endpoint("PATCH /v1/users/me", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "PATCH /v1/users/me", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "editProfile", body: .profileRequest, answers: [204: .nothing], errors: [.wrongCredentials])
 
@@ -195,7 +198,8 @@ struct EditProfile: Operation, ProvenOperation {
 
 /// The user leaves all groups, some with each command, then the account is emptied.
 struct DeleteUser: Operation, ProvenOperation {
-    static let endpoint = Endpoint("DELETE /v1/users/me", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/users/me", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let revokesTokens = true
     static let contract = Contract(
         "deleteUser", body: .object("DeletionRequest", extending: .proof, with: [:]),

@@ -14,7 +14,8 @@ extension OperationTable {
 
 struct ListIdentities: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/users/me/identities", .user, onBehalf: .needs(.read), since: .fourth)
+        "GET /v1/users/me/identities", .user, onBehalf: .needs(.read), audit: .never, since: .fourth
+    )
     static let contract = Contract(
         "listIdentities",
         answers: [200: .object("IdentitiesAnswer", ["identities": .list(.linkedIdentity)])])
@@ -47,7 +48,8 @@ struct ListIdentities: Operation {
 /// would get the account.
 struct LinkIdentity: Operation {
     static let endpoint = Endpoint(
-        "POST /v1/users/me/identities", .user, onBehalf: .needs(.users), since: .fourth)
+        "POST /v1/users/me/identities", .user, onBehalf: .needs(.users), audit: .forKeys,
+        since: .fourth)
     static let contract = Contract(
         "linkIdentity", body: .linkRequest, answers: [201: .linkedIdentity],
         errors: [.wrongCredentials, .nameTaken])
@@ -119,7 +121,8 @@ struct ProvenLink: ProvenOperation {
 
 struct UnlinkIdentity: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/users/me/identities/{key}", .user, onBehalf: .needs(.users), since: .fourth)
+        "DELETE /v1/users/me/identities/{key}", .user, onBehalf: .needs(.users), audit: .forKeys,
+        since: .fourth)
     static let contract = Contract(
         "unlinkIdentity", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])

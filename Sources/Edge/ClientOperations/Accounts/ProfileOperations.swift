@@ -13,7 +13,7 @@ extension OperationTable {
 
 struct FindUser: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/users", .user, onBehalf: .needs(.read), requiring: "name")
+        "GET /v1/users", .user, onBehalf: .needs(.read), audit: .never, requiring: "name")
     static let contract = Contract(
         "findUsers", query: ["name?": .text], answers: [200: .usersAnswer])
     private let name: String
@@ -44,7 +44,8 @@ struct FindUser: Operation {
 }
 
 struct ShowUser: Operation {
-    static let endpoint = Endpoint("GET /v1/users/{id}", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/users/{id}", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract("showUser", answers: [200: .userProfile])
     private let user: UserID
     private let viewer: Viewer
@@ -72,7 +73,7 @@ struct ShowUser: Operation {
 /// Profiles of several users. Ids of nobody are left out.
 struct ListUsers: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/users", .user, onBehalf: .needs(.read), requiring: "ids")
+        "GET /v1/users", .user, onBehalf: .needs(.read), audit: .never, requiring: "ids")
     static let contract = Contract(
         "findUsers", query: ["ids?": .text(matching: "^[0-9]+(,[0-9]+){0,\(idsMaximum - 1)}$")],
         answers: [200: .usersAnswer])

@@ -15,7 +15,8 @@ struct SearchDirectory: Operation {
     private enum Stage { case contacts, matchingContacts, accounts, profiles }
 
     static let endpoint = Endpoint(
-        "GET /v1/users", .user, onBehalf: .needs(.read), since: .third, requiring: "q")
+        "GET /v1/users", .user, onBehalf: .needs(.read), audit: .never, since: .third,
+        requiring: "q")
     static let contract = Contract(
         "findUsers", query: ["q?": .text(bytes: textBytes), "cursor?": .cursor],
         answers: [200: .usersAnswer])

@@ -15,7 +15,8 @@ extension OperationTable {
 }
 
 struct CreateAttachment: Operation {
-    static let endpoint = Endpoint("POST /v1/attachments", .user, onBehalf: .needs(.write))
+    static let endpoint = Endpoint(
+        "POST /v1/attachments", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract(
         "createAttachment", body: .uploadRequest,
         answers: [201: .object("UploadAnswer", ["attachment": .text])])
@@ -60,7 +61,8 @@ struct CreateAttachment: Operation {
 
 /// Stores a chunk as parts of equal size, one after the other.
 struct PutChunk: Operation {
-    static let endpoint = Endpoint("PUT /v1/attachments/{key}", .user, onBehalf: .needs(.write))
+    static let endpoint = Endpoint(
+        "PUT /v1/attachments/{key}", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract(
         "putChunk", query: ["offset?": .number.noting("Only an empty chunk needs none.")],
         body: .file, isBodyOptional: true,
@@ -100,7 +102,8 @@ struct PutChunk: Operation {
 }
 
 struct GetAttachment: Operation {
-    static let endpoint = Endpoint("GET /v1/attachments/{key}", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/attachments/{key}", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "getAttachment", headers: ["Range?": .text, "If-Range?": .text, "If-None-Match?": .text],
         answers: [200: .file, 206: .file, 304: .nothing, 416: .errorReport])

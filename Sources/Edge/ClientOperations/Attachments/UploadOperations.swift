@@ -9,7 +9,7 @@ import MessageWire
 /// A page of the user's uploads. One message group has them all.
 struct ListUploads: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/attachments", .user, onBehalf: .needs(.read), since: .third)
+        "GET /v1/attachments", .user, onBehalf: .needs(.read), audit: .never, since: .third)
     static let contract = Contract(
         "listUploads", query: ["cursor?": .cursor],
         answers: [
@@ -46,19 +46,19 @@ struct ListUploads: Operation {
 /// already is no error.
 struct DeleteUpload: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write), since: .third)
+        "DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write), audit: .never,
+        since: .third)
     static let contract = Contract("deleteUpload", answers: [204: .nothing])
     private let user: UserID
     private let id: AttachmentID
-    private let now: WallTime
-    /// The name of the server key, if one deletes the upload as a moderator.
-    private let keyName: String?
+    /// Whether a server key deletes the upload as a moderator.
+    private let isModerator: Bool
     private var owner: UserID
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        (user, id, now) = (request.user, try request.attachment(), request.time)
-        (owner, keyName) = (user, request.moderatesAsKey ? request.serverKey?.name : nil)
-        guard keyName == nil else { return }
+        (user, id) = (request.user, try request.attachment())
+        (owner, isModerator) = (user, request.moderatesAsKey)
+        guard !isModerator else { return }
         // It cannot be this user's, and the answer must not tell whether it exists.
         guard PartitionID.of(chat: id.route) == PartitionID.of(chat: user.uploadsRoute) else {
             throw ErrorReport(MessageRefusal.attachmentMissing)
@@ -66,7 +66,7 @@ struct DeleteUpload: Operation {
     }
 
     func start() -> Step {
-        keyName == nil ? deletion : .ask(.query(.attachment(.describe(id)), chat: id.route))
+        isModerator ? .ask(.query(.attachment(.describe(id)), chat: id.route)) : deletion
     }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
@@ -88,11 +88,9 @@ struct DeleteUpload: Operation {
 
     /// The audit log notes the deletion of another user's file.
     private func end(_ result: OperationResult, as outcome: String) -> Step {
-        guard let keyName, owner != user else { return .end(result) }
-        var entry = AuditEntry(
-            .key, action: "delete attachment \(id.text) of \(owner)", result: outcome, at: now)
-        (entry.key, entry.user) = (keyName, user)
-        return .audit(entry, end: result)
+        guard owner != user else { return .end(result) }
+        let action = "delete attachment \(id.text) of \(owner)"
+        return .audit(AuditedAct(action, as: user, result: outcome), end: result)
     }
 }
 

@@ -14,7 +14,8 @@ extension OperationTable {
 }
 
 struct ListMembers: Operation {
-    static let endpoint = Endpoint("GET /v1/chats/{id}/members", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/members", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listMembers",
         answers: [
@@ -51,7 +52,7 @@ struct ListMembers: Operation {
 
 struct PutMember: Operation {
     static let endpoint = Endpoint(
-        "PUT /v1/chats/{id}/members/{id}", .user, onBehalf: .needs(.members))
+        "PUT /v1/chats/{id}/members/{id}", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract(
         "putMember", query: ["time?": .importTime],
         body: .object("MemberRequest", ["role?": .role, "silenced_until?": .time]),
@@ -84,7 +85,7 @@ struct PutMember: Operation {
 
 struct RemoveMember: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/chats/{id}/members/{id}", .user, onBehalf: .needs(.members))
+        "DELETE /v1/chats/{id}/members/{id}", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract(
         "removeMember", query: ["ban?": .flag, "time?": .importTime],
         answers: [200: .memberAnswer], errors: [.notMember])
@@ -93,11 +94,13 @@ struct RemoveMember: Operation {
     /// call returns.
     private var settlement: Settlement?
     private var end: Step?
+    let isOwnAffair: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let (chat, user): (ChatID, UserID) = (try request.id(0), try request.id(1))
         let isByKey = request.managesChats(with: .members)
         let time = try request.importTime()
+        isOwnAffair = user == request.user
         if try request.query.flag("ban") {
             command = .group(request.groupCommand(.ban(user), in: chat, at: time))
         } else if isByKey || time != nil {
@@ -138,7 +141,8 @@ extension ClusterResponse {
 
 /// Moves the user's own positions, like a `mark` frame. The answer follows when this is committed.
 struct PutMarks: Operation {
-    static let endpoint = Endpoint("PUT /v1/chats/{id}/marks", .user, onBehalf: .needs(.write))
+    static let endpoint = Endpoint(
+        "PUT /v1/chats/{id}/marks", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract("putMarks", body: .marksRequest, answers: [204: .nothing])
     let mark: Mark
 
@@ -161,7 +165,8 @@ struct PutMarks: Operation {
 
 /// How far the other members have received and read the chat.
 struct ListReceipts: Operation {
-    static let endpoint = Endpoint("GET /v1/chats/{id}/receipts", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/receipts", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listReceipts", query: ["thread?": .thread],
         answers: [200: .object("ReceiptsAnswer", ["receipts": .list(.positions)])])

@@ -20,7 +20,8 @@ struct CreateChat: Operation {
         case settingPicture
     }
 
-    static let endpoint = Endpoint("POST /v1/chats", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "POST /v1/chats", .user, onBehalf: .needs(.members), audit: .forKeys)
     static let contract = Contract(
         "createChat", headers: ["Idempotency-Key?": .idempotencyKey], body: .conversationRequest,
         answers: [200: .conversationAnswer, 201: .conversationAnswer], errors: [.clientIDConflict])
@@ -78,6 +79,10 @@ struct CreateChat: Operation {
         case .comparing:
             let image: ChatImage? =
                 if case .found(.image(let image)) = answer { image } else { nil }
+            if let image, !mayCompare(with: image) {
+                missing = isNew ? wanted.settings.fieldNames : wanted.fields(missingIn: nil)
+                return end
+            }
             if isNew { return complete(image?.settings ?? sentSettings) }
             missing = wanted.fields(missingIn: image)
             return end
@@ -110,6 +115,12 @@ struct CreateChat: Operation {
     private mutating func compare() -> Step {
         stage = .comparing
         return .ask(.lookUp(.image(of: body.chat)))
+    }
+
+    /// `ignored` confirms a guess at the chat's values, so a former member must not get a
+    /// comparison. A key that names the chat by its own id, or manages all chats, may get one.
+    private func mayCompare(with chat: ChatImage) -> Bool {
+        reader.isKey || wanted.hasExternalID || chat.members.contains { $0.user == reader.user }
     }
 
     private var sentSettings: GroupSettings {

@@ -32,6 +32,8 @@ struct WantedChat: Sendable {
         if app.external == nil { members = nil }
     }
 
+    var hasExternalID: Bool { members != nil }
+
     /// The fields whose values an existing chat lacks. Without its image, all that it may lack.
     func fields(missingIn chat: ChatImage?) -> [String] {
         var names: [String] = []

@@ -20,6 +20,8 @@ struct ExplainedOperation: RunningOperation {
         self.limits = limits
     }
 
+    var isOwnAffair: Bool { operation.isOwnAffair }
+
     mutating func start() -> Step { noting(operation.start()) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {

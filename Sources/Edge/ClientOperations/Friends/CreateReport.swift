@@ -9,7 +9,8 @@ import MessageWire
 /// Reads the message, and stores the report with a copy. The answer never has the copy, because it
 /// can contain what the user may not read.
 struct CreateReport: Operation {
-    static let endpoint = Endpoint("POST /v1/reports", .user, onBehalf: .needs(.write))
+    static let endpoint = Endpoint(
+        "POST /v1/reports", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract(
         "createReport", body: .reportRequest, answers: [200: .reportAnswer, 201: .reportAnswer])
     private let user: UserID

@@ -13,7 +13,7 @@ extension OperationTable {
 }
 
 struct ListFriends: Operation {
-    static let endpoint = Endpoint("GET /v1/friends", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint("GET /v1/friends", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listFriends",
         answers: [
@@ -59,7 +59,8 @@ extension FriendsAnswer.Relation {
 }
 
 struct RequestFriend: Operation {
-    static let endpoint = Endpoint("POST /v1/friends", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "POST /v1/friends", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "requestFriend", body: .object("FriendRequest", ["user": .id]), answers: [204: .nothing],
         errors: [.alreadyFriends])
@@ -77,7 +78,8 @@ struct RequestFriend: Operation {
 }
 
 struct AcceptFriend: Operation {
-    static let endpoint = Endpoint("POST /v1/friends/{id}/accept", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "POST /v1/friends/{id}/accept", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("acceptFriend", answers: [204: .nothing])
     private let command: AccountCommand
 
@@ -90,7 +92,8 @@ struct AcceptFriend: Operation {
 }
 
 struct DeclineFriend: Operation {
-    static let endpoint = Endpoint("POST /v1/friends/{id}/decline", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "POST /v1/friends/{id}/decline", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("declineFriend", answers: [204: .nothing])
     private let command: AccountCommand
 
@@ -103,7 +106,8 @@ struct DeclineFriend: Operation {
 }
 
 struct RemoveFriend: Operation {
-    static let endpoint = Endpoint("DELETE /v1/friends/{id}", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/friends/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("removeFriend", answers: [204: .nothing])
     private let command: AccountCommand
 
@@ -116,7 +120,7 @@ struct RemoveFriend: Operation {
 }
 
 struct ListBlocks: Operation {
-    static let endpoint = Endpoint("GET /v1/blocks", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint("GET /v1/blocks", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listBlocks", answers: [200: .object("BlocksAnswer", ["blocks": .list(.id)])])
     private let user: UserID
@@ -131,7 +135,8 @@ struct ListBlocks: Operation {
 
 /// Answered when the blocked user can no longer write in the direct chat of the two.
 struct Block: Operation {
-    static let endpoint = Endpoint("PUT /v1/blocks/{id}", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "PUT /v1/blocks/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("blockUser", answers: [204: .nothing])
     private let command: AccountCommand
 
@@ -144,7 +149,8 @@ struct Block: Operation {
 }
 
 struct Unblock: Operation {
-    static let endpoint = Endpoint("DELETE /v1/blocks/{id}", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/blocks/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("unblockUser", answers: [204: .nothing])
     private let command: AccountCommand
 

@@ -15,13 +15,17 @@ extension OperationTable {
 }
 
 struct EditGroup: Operation {
-    static let endpoint = Endpoint("PATCH /v1/chats/{id}", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "PATCH /v1/chats/{id}", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract(
         "editGroup", query: ["time?": .importTime], body: .groupEditRequest,
         answers: [200: .object("GroupEditAnswer", ["seq": .number, "expire_s?": .expireSeconds])])
     private let command: GroupCommand
     private let expireSeconds: UInt32?
     private var claims: AttachmentClaims
+    /// Expiry is all that a user can change in a direct chat, and that is no moderation.
+    private var mayBeDirect: Bool
+    private(set) var isOwnAffair = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let chat: ChatID = try request.id()
@@ -32,11 +36,21 @@ struct EditGroup: Operation {
         try request.check(edit.settings.data, needing: .members)
         command = request.groupCommand(.edit(edit), in: chat, at: try request.importTime())
         claims = AttachmentClaims(edit.settings.avatar, for: .groupPicture(chat), by: request.user)
+        mayBeDirect = edit.title == nil && edit.settings.fieldNames == ["expire_s"]
     }
 
-    func start() -> Step { claims.start() ?? .ask(.decide(.group(command))) }
+    func start() -> Step {
+        if mayBeDirect { return .ask(.lookUp(.image(of: command.chat))) }
+        return claims.start() ?? .ask(.decide(.group(command)))
+    }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
+        if mayBeDirect {
+            // Only the command's answer reaches the caller, who may be no member.
+            if case .found(.image(let chat)) = answer { isOwnAffair = chat.kind == .direct }
+            mayBeDirect = false
+            return start()
+        }
         guard claims.isDone else { return claims.next(answer) ?? start() }
         guard case .membership(.settled(_, _, let seq, _)) = answer else { return nil }
         var body = GroupEditAnswer(seq: seq)
@@ -46,7 +60,8 @@ struct EditGroup: Operation {
 }
 
 struct CreateInvite: Operation {
-    static let endpoint = Endpoint("POST /v1/chats/{id}/invites", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "POST /v1/chats/{id}/invites", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract(
         "createInvite", headers: ["Idempotency-Key?": .idempotencyKey],
         body: .object("InviteRequest", ["uses?": .number(from: 1), "expires?": .time]),
@@ -86,7 +101,8 @@ struct CreateInvite: Operation {
 
 struct ListInvites: Operation {
     // The codes let anybody join, so a key needs more than `read`.
-    static let endpoint = Endpoint("GET /v1/chats/{id}/invites", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/invites", .user, onBehalf: .needs(.members), audit: .never)
     static let contract = Contract(
         "listInvites", answers: [200: .object("InvitesAnswer", ["invites": .list(.inviteAnswer)])])
     private var query: InviteQuery
@@ -112,7 +128,8 @@ struct ListInvites: Operation {
 }
 
 struct ShowInvite: Operation {
-    static let endpoint = Endpoint("GET /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "GET /v1/invites/{key}", .user, onBehalf: .needs(.members), audit: .never)
     static let contract = Contract(
         "showInvite",
         answers: [
@@ -141,7 +158,8 @@ struct ShowInvite: Operation {
 }
 
 struct JoinGroup: Operation {
-    static let endpoint = Endpoint("POST /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "POST /v1/invites/{key}", .user, onBehalf: .needs(.members), audit: .forKeys)
     static let contract = Contract("joinGroup", answers: [200: .conversationAnswer])
     private let command: GroupCommand
 
@@ -161,7 +179,8 @@ struct JoinGroup: Operation {
 }
 
 struct RevokeInvite: Operation {
-    static let endpoint = Endpoint("DELETE /v1/invites/{key}", .user, onBehalf: .needs(.members))
+    static let endpoint = Endpoint(
+        "DELETE /v1/invites/{key}", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract("revokeInvite", answers: [204: .nothing])
     private let command: GroupCommand
 
@@ -180,7 +199,7 @@ struct RevokeInvite: Operation {
 
 struct ListBans: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/chats/{id}/bans", .user, onBehalf: .needs(.members), since: .third)
+        "GET /v1/chats/{id}/bans", .user, onBehalf: .needs(.members), audit: .never, since: .third)
     static let contract = Contract(
         "listBans",
         answers: [
@@ -222,7 +241,8 @@ struct ListBans: Operation {
 
 struct LiftBan: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members), since: .third)
+        "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members), audit: .always,
+        since: .third)
     static let contract = Contract("liftBan", answers: [204: .nothing])
     private let command: GroupCommand
 

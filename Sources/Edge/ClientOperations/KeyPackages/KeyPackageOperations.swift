@@ -12,7 +12,7 @@ extension OperationTable {
 
 struct StoreKeyPackages: Operation {
     static let endpoint = Endpoint(
-        "PUT /v1/devices/{id}/keys", .user, onBehalf: .never, since: .third)
+        "PUT /v1/devices/{id}/keys", .user, onBehalf: .never, audit: .never, since: .third)
     static let contract = Contract(
         "storeKeyPackages", body: .keyPackagesRequest, answers: [200: .keyPackagesAnswer])
     private let command: KeyPackageCommand
@@ -44,7 +44,8 @@ struct StoreKeyPackages: Operation {
 }
 
 struct ClaimKeyPackages: Operation {
-    static let endpoint = Endpoint("POST /v1/keys", .user, onBehalf: .never, since: .third)
+    static let endpoint = Endpoint(
+        "POST /v1/keys", .user, onBehalf: .never, audit: .never, since: .third)
     static let contract = Contract(
         "claimKeyPackages", body: .claimKeysRequest, answers: [200: .claimKeysAnswer])
     private let claim: KeyPackageClaim

@@ -10,7 +10,7 @@ extension OperationTable {
 }
 
 struct ListDevices: Operation {
-    static let endpoint = Endpoint("GET /v1/devices", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint("GET /v1/devices", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listDevices", answers: [200: .object("DevicesAnswer", ["devices": .list(.device)])])
     private let user: UserID
@@ -31,7 +31,8 @@ struct ListDevices: Operation {
 }
 
 struct RemoveDevice: Operation, ProvenOperation {
-    static let endpoint = Endpoint("DELETE /v1/devices/{id}", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/devices/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let revokesTokens = true
     static let contract = Contract(
         "removeDevice", body: .proof, isBodyOptional: true, answers: [204: .nothing],

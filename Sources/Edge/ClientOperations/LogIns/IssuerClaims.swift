@@ -30,12 +30,14 @@ struct IssuerClaims: Sendable {
         }
         let sub = assertion.subject
         assertion.subject = try externalID(sub: sub)
+        var verified = try VerifiedAssertion(
+            assertion, idFrom: issuer.sharesUsers ? .signer : .hash)
+        (verified.issuer, verified.fingerprint) = (issuer.name, SHA256.hash(token.signed))
         // Among shared ids, this user's `sub` may be the id of somebody else.
-        let hasEarlier = issuer.subjectClaim != nil && !issuer.sharesUsers
-        return VerifiedAssertion(
-            claims: assertion, issuer: issuer.name,
-            earlierSubject: hasEarlier ? hashedID(of: sub.array) : nil,
-            fingerprint: SHA256.hash(token.signed))
+        if issuer.subjectClaim != nil, !issuer.sharesUsers {
+            verified.earlierSubject = hashedID(of: sub.array)
+        }
+        return verified
     }
 
     // Source: OpenID Connect Core §3.1.3.7. Beside a single audience, `azp` may name another
@@ -96,10 +98,8 @@ struct IssuerClaims: Sendable {
 
     private func sharedID(_ id: Bytes, in claim: String) throws(AssertionFailure) -> Bytes {
         let maximum = Assertion.Signer.app.subjectBytesMaximum
-        guard id.count <= maximum, !OutsideIdentity(id).isIssuers else {
-            throw .invalid(
-                "with sharesUsers, \(claim) must have \(maximum) bytes at most and not be the id of"
-                    + " another issuer's user")
+        guard id.count <= maximum else {
+            throw .invalid("with sharesUsers, \(claim) must have \(maximum) bytes at most")
         }
         return id
     }

@@ -17,7 +17,7 @@ extension OperationTable {
 /// Finds the account, checks the password, opens a device and returns its tokens.
 struct OpenSession: Operation {
     // On behalf of a user, a log-in would give the key that user's tokens.
-    static let endpoint = Endpoint("POST /v1/sessions", .anyone, onBehalf: .never)
+    static let endpoint = Endpoint("POST /v1/sessions", .anyone, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "logIn", body: .logIn, answers: [201: .sessionAnswer], errors: [.wrongCredentials])
     private let request: SessionRequest
@@ -72,7 +72,8 @@ struct OpenSession: Operation {
 
 /// Exchanges a refresh token for a new pair of tokens.
 struct RefreshSession: Operation {
-    static let endpoint = Endpoint("POST /v1/sessions/refresh", .anyone, onBehalf: .never)
+    static let endpoint = Endpoint(
+        "POST /v1/sessions/refresh", .anyone, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "refreshSession", body: .object("RefreshRequest", ["refresh?": .text]),
         answers: [200: .refreshAnswer])
@@ -121,7 +122,7 @@ struct RefreshSession: Operation {
 
 struct ListLogIns: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/sessions", .user, onBehalf: .needs(.users), since: .fourth)
+        "GET /v1/sessions", .user, onBehalf: .needs(.users), audit: .never, since: .fourth)
     static let contract = Contract("listLogIns", answers: [200: .sessionsAnswer])
 
     private let identity: Identity
@@ -148,7 +149,8 @@ struct ListLogIns: Operation {
 }
 
 struct LogOut: Operation {
-    static let endpoint = Endpoint("DELETE /v1/sessions/current", .user, onBehalf: .never)
+    static let endpoint = Endpoint(
+        "DELETE /v1/sessions/current", .user, onBehalf: .never, audit: .never)
     static let revokesTokens = true
     static let contract = Contract("logOut", answers: [204: .nothing])
     private let command: AccountCommand
@@ -163,7 +165,8 @@ struct LogOut: Operation {
 
 struct EndOtherLogIns: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/sessions/others", .user, onBehalf: .needs(.users), since: .fourth)
+        "DELETE /v1/sessions/others", .user, onBehalf: .needs(.users), audit: .forKeys,
+        since: .fourth)
     static let revokesTokens = true
     static let contract = Contract(
         "endOtherLogIns", body: .proof, isBodyOptional: true, answers: [204: .nothing],
@@ -180,7 +183,8 @@ struct EndOtherLogIns: Operation, ProvenOperation {
 
 struct EndLogIn: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/sessions/{key}", .user, onBehalf: .needs(.users), since: .fourth)
+        "DELETE /v1/sessions/{key}", .user, onBehalf: .needs(.users), audit: .forKeys,
+        since: .fourth)
     static let revokesTokens = true
     static let contract = Contract(
         "endLogIn", body: .proof, isBodyOptional: true, answers: [204: .nothing],

@@ -7,9 +7,11 @@ import MembershipWire
 import MessageWire
 
 /// Adds the history of a chat from another system, with one command. Before that it checks that
-/// the former members exist, and holds the attachments in the names of their senders.
+/// the former members exist and that no author is another key's bot, and holds the attachments in
+/// the names of their senders.
 struct ImportEntries: Operation {
-    static let endpoint = Endpoint("POST /v1/chats/{id}/import", .user, onBehalf: .needs(.import))
+    static let endpoint = Endpoint(
+        "POST /v1/chats/{id}/import", .user, onBehalf: .needs(.import), audit: .forKeys)
     static let contract = Contract(
         "importEntries", body: .importRequest, answers: [200: .importAnswer])
     /// Leaves room in a log entry for what the leader looks up.
@@ -20,6 +22,9 @@ struct ImportEntries: Operation {
     private var batch: EntryImport
     private let limits: MachineLimits
     private var needsFormerMembers: Bool
+    /// The authors besides the key's own bot, until they are looked up.
+    private var uncheckedAuthors: [UserID]
+    private var otherBots: Set<UserID> = []
     /// For each entry, up to the last one whose attachments are not held yet.
     private var claims: [AttachmentClaims] = []
 
@@ -46,6 +51,7 @@ struct ImportEntries: Operation {
         batch = EntryImport(chat: try request.id(), isDryRun: body.isDryRun, entries: entries)
         batch.formerMembers = Set(body.formerMembers).sorted()
         needsFormerMembers = !body.formerMembers.isEmpty
+        uncheckedAuthors = Set(entries.map(\.from)).filter { $0 != request.serverKey?.bot }.sorted()
         if batch.hasThreads { try request.requireThirdFormat(field: "thread") }
         guard request.format >= .third || !batch.needsThirdFormat else {
             throw .invalidField(
@@ -78,6 +84,7 @@ struct ImportEntries: Operation {
 
     func start() -> Step {
         if needsFormerMembers { return .ask(.lookUp(.profiles(batch.formerMembers))) }
+        if !uncheckedAuthors.isEmpty { return .ask(.lookUp(.people(Array(nextAuthors)))) }
         return claims.last?.start() ?? .ask(.command(.importEntries(batch), chat: batch.chat))
     }
 
@@ -90,6 +97,13 @@ struct ImportEntries: Operation {
             needsFormerMembers = false
             return start()
         }
+        if !uncheckedAuthors.isEmpty {
+            guard case .found(.profiles(let profiles)) = answer else { return nil }
+            otherBots.formUnion(profiles.filter(\.app.isBot).map(\.user))
+            uncheckedAuthors.removeFirst(nextAuthors.count)
+            dropEntriesOfOtherBots()
+            return start()
+        }
         guard let last = claims.indices.last else { return end(with: answer) }
         if let step = claims[last].next(answer), claims[last].unseen == nil { return step }
         batch.entries[last].extras.unseenAttachment = claims.removeLast().unseen
@@ -97,13 +111,31 @@ struct ImportEntries: Operation {
         return start()
     }
 
+    private var nextAuthors: ArraySlice<UserID> {
+        uncheckedAuthors.prefix(MembershipBounds.peopleMaximum)
+    }
+
+    /// Like any refused entry, the first of them ends the import unless that is a dry run.
+    private mutating func dropEntriesOfOtherBots() {
+        let bots = otherBots
+        batch.entries =
+            batch.isDryRun
+            ? batch.entries.filter { !bots.contains($0.from) }
+            : Array(batch.entries.prefix { !bots.contains($0.from) })
+        claims = Array(claims.prefix(batch.entries.count))
+        dropHeldClaims()
+    }
+
     private func end(with answer: ClusterResponse) -> Step? {
         guard case .message(.imported(let all, let head)) = answer else { return nil }
         var results = all[...]
         var answer = ImportAnswer(items: [], head: head)
         for item in items {
-            let seq: Result<SequenceNumber, ErrorReport> = item.entry.flatMap { _ in
-                switch results.popFirst() {
+            let seq: Result<SequenceNumber, ErrorReport> = item.entry.flatMap { entry in
+                guard !otherBots.contains(entry.from) else {
+                    return .failure(.invalidField("from", "is the bot of another key"))
+                }
+                return switch results.popFirst() {
                 case .stored(let seq)?: .success(seq)
                 case .refused(let refusal)?: .failure(report(refusal))
                 case nil: .failure(.unexpectedAnswer)

@@ -14,7 +14,8 @@ extension OperationTable {
 
 /// Repeated HTTP requests do not come here: `HTTPSession.Call` keeps what they need.
 struct PostMessage: Operation {
-    static let endpoint = Endpoint("POST /v1/chats/{id}/messages", .user, onBehalf: .needs(.write))
+    static let endpoint = Endpoint(
+        "POST /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract(
         "postMessage",
         headers: [

@@ -10,7 +10,8 @@ import MessageWire
 /// A key that manages chats may signal where it may post without being a member: in groups that
 /// are not sealed. This operation finds the recipients in that case. The gateway does all the rest.
 struct PostSignal: Operation {
-    static let endpoint = Endpoint("POST /v1/chats/{id}/signals", .user, onBehalf: .needs(.write))
+    static let endpoint = Endpoint(
+        "POST /v1/chats/{id}/signals", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract("postSignal", body: .signalRequest, answers: [204: .nothing])
     private let call: SignalCall
     private let reader: ChatReader

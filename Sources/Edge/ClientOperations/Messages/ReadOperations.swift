@@ -14,7 +14,8 @@ extension OperationTable {
 }
 
 struct ShowChat: Operation {
-    static let endpoint = Endpoint("GET /v1/chats/{id}", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract("showChat", answers: [200: .conversationHead])
     private let reader: ChatReader
     private var user: UserID { reader.user }
@@ -87,7 +88,7 @@ struct ShowChat: Operation {
 }
 
 struct ListChats: Operation {
-    static let endpoint = Endpoint("GET /v1/chats", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint("GET /v1/chats", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listChats", query: ["cursor?": .cursor, "limit?": .limit],
         answers: [200: .conversationPage])
@@ -135,7 +136,8 @@ struct ListChats: Operation {
 }
 
 struct ReadPage: Operation {
-    static let endpoint = Endpoint("GET /v1/chats/{id}/messages", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/chats/{id}/messages", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "readPage",
         query: [
@@ -254,7 +256,7 @@ struct ReadPage: Operation {
 /// The welcomes that commits in a sealed chat have for the caller's device.
 struct ListWelcomes: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/chats/{id}/welcomes", .user, onBehalf: .never, since: .third)
+        "GET /v1/chats/{id}/welcomes", .user, onBehalf: .never, audit: .never, since: .third)
     static let contract = Contract(
         "listWelcomes",
         answers: [200: .object("WelcomesAnswer", ["welcomes": .list(.receivedWelcome)])])
@@ -277,7 +279,7 @@ struct ListWelcomes: Operation {
 /// What a member's device needs to join the MLS group of a sealed chat by itself.
 struct ListGroupInfos: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/chats/{id}/group-infos", .user, onBehalf: .never, since: .fourth)
+        "GET /v1/chats/{id}/group-infos", .user, onBehalf: .never, audit: .never, since: .fourth)
     static let contract = Contract(
         "listGroupInfos",
         answers: [200: .object("GroupInfosAnswer", ["group_infos": .list(.receivedWelcome)])])

@@ -12,7 +12,8 @@ import MessageWire
 /// after the other, so a call takes no more from the chat's group than one busy sender.
 struct RemoveMessages: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), since: .fourth)
+        "DELETE /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), audit: .never,
+        since: .fourth)
     static let contract = Contract(
         "removeMessages", query: ["from": .reference, "before?": .number],
         answers: [200: .object("RemovalAnswer", ["removed": .number, "before?": .number])])
@@ -22,8 +23,8 @@ struct RemoveMessages: Operation {
 
     private let wanted: WantedRemovals
     private let now: WallTime
-    /// The caller's key, also if it acts on behalf of an admin.
     private let keyName: String?
+    private let isFromKey: Bool
     private let reader: ChatReader
     /// Makes the ids of the posts.
     private var random: (high: UInt64, low: UInt64) = (0, 0)
@@ -39,7 +40,7 @@ struct RemoveMessages: Operation {
         wanted = WantedRemovals(
             chat: try request.id(), moderator: request.user, author: UserID(author),
             before: try request.query.sequence("before"))
-        (now, keyName) = (request.time, request.serverKey?.name)
+        (now, keyName, isFromKey) = (request.time, request.serverKey?.name, request.isFromKey)
         reader = ChatReader(user: request.user, isKey: request.moderatesAsKey)
     }
 
@@ -96,11 +97,8 @@ struct RemoveMessages: Operation {
         } else if answer.removed == 0 {
             return .end(result)
         }
-        var entry = AuditEntry(
-            keyName == nil ? .moderator : .key,
-            action: "delete messages of \(wanted.author) in \(wanted.chat)", result: outcome,
-            at: now)
-        (entry.key, entry.user) = (keyName ?? "", wanted.moderator)
-        return .audit(entry, end: result)
+        guard isFromKey || wanted.author != wanted.moderator else { return .end(result) }
+        let action = "delete messages of \(wanted.author) in \(wanted.chat)"
+        return .audit(AuditedAct(action, as: wanted.moderator, result: outcome), end: result)
     }
 }

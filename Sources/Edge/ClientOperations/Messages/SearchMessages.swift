@@ -8,7 +8,7 @@ import MessageWire
 import Settings
 
 struct SearchMessages: Operation {
-    static let endpoint = Endpoint("GET /v1/search", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint("GET /v1/search", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "searchMessages",
         query: [

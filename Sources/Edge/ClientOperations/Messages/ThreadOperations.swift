@@ -9,7 +9,7 @@ public import MessageWire
 /// The threads in which replies have concerned the user, in all her chats or in one.
 struct ListThreads: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/threads", .user, onBehalf: .needs(.read), since: .fourth)
+        "GET /v1/threads", .user, onBehalf: .needs(.read), audit: .never, since: .fourth)
     static let contract = Contract(
         "listThreads",
         query: ["chat?": .reference, "unread?": .flag, "cursor?": .cursor, "limit?": .limit],
@@ -73,7 +73,8 @@ struct ListThreads: Operation {
 /// The user begins or ends following a thread.
 struct PutFollowing: Operation {
     static let endpoint = Endpoint(
-        "PUT /v1/chats/{id}/threads/{id}", .user, onBehalf: .needs(.write), since: .fourth)
+        "PUT /v1/chats/{id}/threads/{id}", .user, onBehalf: .needs(.write), audit: .never,
+        since: .fourth)
     static let contract = Contract(
         "putFollowing", body: .followingRequest, answers: [204: .nothing])
     private let following: Following

@@ -14,7 +14,8 @@ extension OperationTable {
 
 /// Changes how the user sees a chat.
 struct PutSettings: Operation {
-    static let endpoint = Endpoint("PUT /v1/chats/{id}/settings", .user, onBehalf: .needs(.write))
+    static let endpoint = Endpoint(
+        "PUT /v1/chats/{id}/settings", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract("putSettings", body: .settingsRequest, answers: [204: .nothing])
     private let user: UserID
     private let chat: ChatID
@@ -85,7 +86,8 @@ struct PutSettings: Operation {
 }
 
 struct ListValues: Operation {
-    static let endpoint = Endpoint("GET /v1/users/me/data", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/users/me/data", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listValues", answers: [200: .object("ValuesAnswer", ["data": .list(.valueAnswer)])])
     private let user: UserID
@@ -101,7 +103,8 @@ struct ListValues: Operation {
 }
 
 struct ShowValue: Operation {
-    static let endpoint = Endpoint("GET /v1/users/me/data/{key}", .user, onBehalf: .needs(.read))
+    static let endpoint = Endpoint(
+        "GET /v1/users/me/data/{key}", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract("showValue", answers: [200: .valueAnswer])
     private let user: UserID
     private let key: String
@@ -128,7 +131,8 @@ struct ShowValue: Operation {
 }
 
 struct PutValue: Operation {
-    static let endpoint = Endpoint("PUT /v1/users/me/data/{key}", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "PUT /v1/users/me/data/{key}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "putValue", body: .object("ValueRequest", ["value": .anyJSON, "version?": .number]),
         answers: [200: .valueAnswer], errors: [.versionConflict])
@@ -151,7 +155,7 @@ struct PutValue: Operation {
 
 struct RemoveValue: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/users/me/data/{key}", .user, onBehalf: .needs(.users))
+        "DELETE /v1/users/me/data/{key}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("removeValue", answers: [204: .nothing])
     private let command: AccountCommand
 

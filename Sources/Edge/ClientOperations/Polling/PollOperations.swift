@@ -19,7 +19,7 @@ extension PollRequest {
 
 struct BeginPolling: Operation {
     // A polled session belongs to the caller's own device, and a key has none of the user's.
-    static let endpoint = Endpoint("POST /v1/poll", .user, onBehalf: .never)
+    static let endpoint = Endpoint("POST /v1/poll", .user, onBehalf: .never, audit: .never)
     static let contract = Contract("beginPolling", body: .pollHello, answers: [201: .welcome])
     private let step: Step
 
@@ -38,7 +38,7 @@ struct BeginPolling: Operation {
 }
 
 struct ReceiveFrames: Operation {
-    static let endpoint = Endpoint("GET /v1/poll/{id}", .user, onBehalf: .never)
+    static let endpoint = Endpoint("GET /v1/poll/{id}", .user, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "receiveFrames", query: ["ack?": .number, "wait_ms?": .number],
         answers: [200: .object("PolledFrames", ["ack": .number, "frames": .list(.serverFrame)])],
@@ -56,7 +56,7 @@ struct ReceiveFrames: Operation {
 }
 
 struct PostFrames: Operation {
-    static let endpoint = Endpoint("POST /v1/poll/{id}", .user, onBehalf: .never)
+    static let endpoint = Endpoint("POST /v1/poll/{id}", .user, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "postFrames",
         body: .object(
@@ -72,7 +72,7 @@ struct PostFrames: Operation {
 }
 
 struct EndPolling: Operation {
-    static let endpoint = Endpoint("DELETE /v1/poll/{id}", .user, onBehalf: .never)
+    static let endpoint = Endpoint("DELETE /v1/poll/{id}", .user, onBehalf: .never, audit: .never)
     static let contract = Contract("endPolling", answers: [204: .nothing], errors: [.wrongNode])
     private let request: PollRequest
 

@@ -12,7 +12,8 @@ extension OperationTable {
 }
 
 struct ShowPush: Operation {
-    static let endpoint = Endpoint("GET /v1/push", .user, onBehalf: .needs(.read), since: .third)
+    static let endpoint = Endpoint(
+        "GET /v1/push", .user, onBehalf: .needs(.read), audit: .never, since: .third)
     static let contract = Contract(
         "showPush",
         answers: [
@@ -28,7 +29,8 @@ struct ShowPush: Operation {
 }
 
 struct SetPush: Operation {
-    static let endpoint = Endpoint("PUT /v1/devices/{id}/push", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "PUT /v1/devices/{id}/push", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "setPush",
         body: .object(
@@ -68,7 +70,8 @@ struct SetPush: Operation {
 }
 
 struct RemovePush: Operation {
-    static let endpoint = Endpoint("DELETE /v1/devices/{id}/push", .user, onBehalf: .needs(.users))
+    static let endpoint = Endpoint(
+        "DELETE /v1/devices/{id}/push", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("removePush", answers: [204: .nothing])
     private let command: AccountCommand
 

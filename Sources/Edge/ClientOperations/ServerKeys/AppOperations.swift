@@ -93,7 +93,7 @@ struct CreateAppUser: RunningOperation {
 
 struct FindExternalUser: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/users", .user, onBehalf: .needs(.read), requiring: "external")
+        "GET /v1/users", .user, onBehalf: .needs(.read), audit: .never, requiring: "external")
     static let contract = Contract(
         "findUsers", query: ["external?": .externalID], answers: [200: .usersAnswer])
     private let external: Bytes

@@ -1,4 +1,5 @@
 import Base
+import ChatSchema
 import ChatTypes
 import ChatWire
 import ClusterRequests
@@ -8,12 +9,24 @@ import MembershipWire
 /// Runs another operation, and notes its end for the audit log unless it has changed nothing.
 struct AuditedOperation: RunningOperation {
     private var operation: any RunningOperation
-    /// Without its result.
-    private let entry: AuditEntry
+    private let action: String
+    private let user: UserID
+    private let isFromKey: Bool
 
-    init(_ operation: any RunningOperation, _ entry: AuditEntry) {
-        self.operation = operation
-        self.entry = entry
+    /// Nil if the endpoint is not audited for this caller.
+    init?(
+        _ operation: any RunningOperation, of type: any Operation.Type, _ request: OperationRequest
+    ) {
+        let endpoint = type.endpoint
+        switch endpoint.audit {
+        case .never: return nil
+        case .forKeys: guard request.isFromKey else { return nil }
+        case .always: break
+        }
+        let isCreation = endpoint.segments.count == 1
+        let details = isCreation ? [] : Self.details(of: type, request)
+        action = ([Self.path(of: endpoint, request)] + details).joined(separator: " ")
+        (self.operation, user, isFromKey) = (operation, request.user, request.isFromKey)
     }
 
     mutating func start() -> Step { noting(operation.start()) }
@@ -29,10 +42,10 @@ struct AuditedOperation: RunningOperation {
     mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(noting) }
 
     private func noting(_ step: Step) -> Step {
-        guard case .end(let result) = step, let outcome = outcome(of: result) else { return step }
-        var noted = AuditEntry(entry.actor, action: entry.action, result: outcome, at: entry.time)
-        (noted.key, noted.user) = (entry.key, entry.user)
-        return .audit(noted, end: result)
+        guard case .end(let result) = step, isFromKey || !operation.isOwnAffair,
+            let outcome = outcome(of: result)
+        else { return step }
+        return .audit(AuditedAct(action, as: user, result: outcome), end: result)
     }
 
     /// Nil if nothing was changed.
@@ -41,7 +54,7 @@ struct AuditedOperation: RunningOperation {
             guard report.isOutcomeUnknown else { return nil }
             return "unknown: " + (report.code == .timeout ? "no answer in time" : "internal error")
         }
-        guard [CreateUser.endpoint.route, CreateChat.endpoint.route].contains(entry.action) else {
+        guard [CreateUser.endpoint.route, CreateChat.endpoint.route].contains(action) else {
             return "done"
         }
         let (status, body) = result.document
@@ -52,37 +65,11 @@ struct AuditedOperation: RunningOperation {
     }
 }
 
-extension AuditEntry {
+extension AuditedOperation {
     /// Members of a body that say what a moderator did, and are no texts of users.
     private static let notedMembers: [StaticString] = [
         "role", "silenced_until", "disabled", "post", "slow_s", "dry_run",
     ]
-
-    /// The entry for a call, without its result. Nil for reads, messages and users' own affairs.
-    init?(_ endpoint: Endpoint, _ request: OperationRequest, at time: WallTime) {
-        guard !endpoint.method.equals("GET"), case .needs(let right) = endpoint.onBehalf,
-            right != .write,
-            request.serverKey != nil || right == .members && Self.moderates(endpoint, request)
-        else { return nil }
-        let path = Self.path(of: endpoint, request)
-        let isCreation = endpoint.segments.count == 1
-        let action = [path] + (isCreation ? [] : Self.details(of: request))
-        self.init(
-            request.serverKey == nil ? .moderator : .key, action: action.joined(separator: " "),
-            result: "", at: time)
-        key = request.serverKey?.name ?? ""
-        user = request.user
-    }
-
-    /// Everybody may create a chat, follow an invite and leave.
-    private static func moderates(_ endpoint: Endpoint, _ request: OperationRequest) -> Bool {
-        let isRemoval = endpoint.method.equals("DELETE")
-        guard endpoint.segments[0].equals("chats") else { return isRemoval }
-        let isLeave =
-            isRemoval && request.ids.count == 2
-            && request.ids[1].decimalNumber == request.user.rawValue
-        return endpoint.segments.count > 1 && !isLeave
-    }
 
     /// The route with its ids. Other variable parts may be secrets, so they stay `{key}`.
     private static func path(of endpoint: Endpoint, _ request: OperationRequest) -> String {
@@ -95,9 +82,14 @@ extension AuditEntry {
         }.joined(separator: "/")
     }
 
-    private static func details(of request: OperationRequest) -> [String] {
+    /// It leaves out what the call ignores, such as `role` in the body of a `PATCH`.
+    private static func details(of type: any Operation.Type, _ request: OperationRequest)
+        -> [String]
+    {
         let body = request.body.smallValue
-        let members: [String] = notedMembers.compactMap { name in
+        let ignored = body.map { type.contract.unreadFields(in: $0).names } ?? []
+        let members: [String] = notedMembers.filter { !ignored.contains("\($0)") }.compactMap {
+            name in
             switch body?[name] {
             case .bool(let flag)?: return "\(name)=\(flag)"
             case .integer(let number)?: return "\(name)=\(number)"
@@ -105,8 +97,9 @@ extension AuditEntry {
             default: return nil
             }
         }
+        guard type is RemoveMember.Type else { return members }
         do throws(ErrorReport) {
-            let bans = try request.query.value(of: "ban")?.equals("true") == true
+            let bans = try request.query.flag("ban")
             return (bans ? ["ban=true"] : []) + members
         } catch {
             // What cannot be read bans nobody.

@@ -40,6 +40,8 @@ struct SocketSession: Sendable {
     var isPolled = false
     /// `hello` had a server key, so the stage is `greeting` until the key is looked up.
     var isCheckingKey = false
+    /// The name of the server key that has begun the session.
+    @Indirect var keyName: String?
     /// Whether every message is sent back, for tests of the framing.
     private(set) var isEcho = false
     /// The user's home node when this node last looked.

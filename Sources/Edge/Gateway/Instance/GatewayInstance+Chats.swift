@@ -49,7 +49,7 @@ extension GatewayInstance {
         ask(
             .command(.post(post), chat: post.chat),
             post.isRemoval
-                ? .deletion(post, context, since: now.monotonic)
+                ? .deletion(post, namingKey(in: context), since: now.monotonic)
                 : .post(context, since: now.monotonic))
     }
 

@@ -1,18 +1,40 @@
 import Base
 import ChatTypes
+import ClientOperations
 import ClusterRequests
 import MembershipWire
 import MessageWire
 
-// The audit log notes it when an admin or a server key removes what another user has added.
+// The audit log's entries for server keys and moderators.
 extension GatewayInstance {
-    /// For a deletion it first asks whose message that was.
-    mutating func audit(_ removal: Post, _ answer: ClusterResponse) {
+    /// Makes every entry for a client, so that its actor is always the authenticated caller.
+    mutating func audit(_ act: AuditedAct, for context: RequestContext) {
+        var entry = AuditEntry(
+            context.keyName == nil ? .moderator : .key, action: act.action, result: act.result,
+            at: now.wall)
+        (entry.key, entry.user) = (context.keyName ?? "", act.user)
+        directives.append(.audit(entry))
+    }
+
+    /// Gives a frame's request the key of its session. Ordinary messages skip this look-up.
+    @inline(never) mutating func namingKey(in context: RequestContext) -> RequestContext {
+        if case .exchange = context.form { return context }
+        var context = context
+        if let name = sockets.update(context.connection, { $0.keyName }) ?? nil {
+            context.keyName = name
+        }
+        return context
+    }
+
+    /// Records that a post has removed what another user has added. For a deletion it first asks
+    /// whose message that was.
+    mutating func audit(_ removal: Post, _ answer: ClusterResponse, for context: RequestContext) {
         guard case .message(.posted(let posted)) = answer, !posted.isDuplicate,
             let target = removal.extras?.amendment?.target
         else { return }
         if let reactor = removal.reactor {
-            return audit(removal, as: "remove a reaction of \(reactor) to", target)
+            let action = "remove a reaction of \(reactor) to \(removal.chat):\(target.digits)"
+            return audit(AuditedAct(action, as: removal.sender, result: "done"), for: context)
         }
         // A key is no member, so it gets no page.
         let span = ChatSpan(
@@ -21,10 +43,12 @@ extension GatewayInstance {
             removal.extras?.key == nil
             ? .page(chat: removal.chat, user: removal.sender, anchor: .at(target), limit: 1)
             : .entries([span])
-        ask(.query(query, chat: removal.chat), .deleted(removal))
+        ask(.query(query, chat: removal.chat), .deleted(removal, context))
     }
 
-    mutating func deletedFound(_ answer: ClusterResponse, by deletion: Post) {
+    mutating func deletedFound(
+        _ answer: ClusterResponse, by deletion: Post, for context: RequestContext
+    ) {
         guard let target = deletion.extras?.amendment?.target else { return }
         var author: UserID?
         if case .page(.page(let entries, _)) = answer { author = entries.first?.from }
@@ -33,17 +57,7 @@ extension GatewayInstance {
         guard author != deletion.sender, author != nil || deletion.extras?.key != nil else {
             return
         }
-        audit(deletion, as: "delete", target, of: author)
-    }
-
-    private mutating func audit(
-        _ removal: Post, as verb: String, _ target: SequenceNumber, of author: UserID? = nil
-    ) {
-        let key = removal.extras?.key
-        let action = "\(verb) \(removal.chat):\(target.digits)" + (author.map { " of \($0)" } ?? "")
-        var entry = AuditEntry(
-            key == nil ? .moderator : .key, action: action, result: "done", at: now.wall)
-        (entry.key, entry.user) = (key ?? "", removal.sender)
-        directives.append(.audit(entry))
+        let action = "delete \(deletion.chat):\(target.digits)" + (author.map { " of \($0)" } ?? "")
+        audit(AuditedAct(action, as: deletion.sender, result: "done"), for: context)
     }
 }

@@ -12,6 +12,7 @@ extension GatewayInstance {
         _ type: any Operation.Type, _ request: OperationRequest, for context: RequestContext
     ) -> OperationResult? {
         var (request, context) = (request, context)
+        if let key = request.serverKey { context.keyName = key.name }
         if type.revokesTokens {
             context.revokes =
                 type.endpoint.access == .user ? RevocationScope(request.user) : .allPartitions
@@ -44,7 +45,7 @@ extension GatewayInstance {
     ) -> OperationResult? {
         var operation = operation
         let step = operation.start()
-        return take(step, of: operation, for: context)
+        return take(step, of: operation, for: namingKey(in: context))
     }
 
     private mutating func take(
@@ -89,8 +90,8 @@ extension GatewayInstance {
         case .continueWith(let next): return start(next, for: context)
         case .restart(let type, let request): return start(type, request, for: context)
         case .end(let result): return result
-        case .audit(let entry, let result):
-            directives.append(.audit(entry))
+        case .audit(let act, let result):
+            audit(act, for: context)
             return result
         case .readRefreshToken(let text):
             return read(refreshToken: text, of: operation, for: context)
@@ -176,10 +177,10 @@ extension GatewayInstance {
             settle(holds, after: result)
             finish(context, result)
         case .deletion(let post, let context, let since):
-            audit(post, answer)
+            audit(post, answer, for: context)
             finish(context, posted(answer, since: since))
         case .check(let ticket): carryOut(checks.answered(ticket, answer, at: now.monotonic))
-        case .deleted(let post): deletedFound(answer, by: post)
+        case .deleted(let post, let context): deletedFound(answer, by: post, for: context)
         case .download(let download, let context): partFound(answer, for: download, context)
         case .part(let part, let since): partAnswered(answer, for: part, since: since)
         case .refusal(let report, let context): release(report, after: answer, for: context)

@@ -133,6 +133,7 @@ extension GatewayInstance {
             guard sockets.contains(connection) else { return }
             do throws(ErrorReport) {
                 let (key, _) = try logIns.validKey(in: answer, hash: check.hash)
+                sockets.update(connection) { $0.keyName = key.name }
                 greet(connection, hello, with: AccessToken(key))
             } catch {
                 let isWrong = error.code == .unauthenticated

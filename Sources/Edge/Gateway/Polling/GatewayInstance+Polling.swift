@@ -28,7 +28,7 @@ extension GatewayInstance {
         if let report = admitSession() { return .refused(report) }
         let connection = polls.add(greetedBy: context)
         var socket = SocketSession(on: node, settings, at: now.monotonic)
-        socket.isPolled = true
+        (socket.isPolled, socket.keyName) = (true, context.keyName)
         connections.insert(ClientConnection(settings), as: connection)
         sockets.insert(socket, as: connection)
         clients[connection] = clients[context.connection]

@@ -2,7 +2,7 @@ import AdminWire
 import Base
 import SystemIO
 
-/// Passes the objects of the client protocol on as they are, one page at a time.
+/// Prints the `ExportedFields` of the client protocol's objects, one page at a time.
 struct UserExport {
     /// These are the operator's lists, since the user's own leaves out the ids of apps and imports.
     typealias Access = (logIns: LogInStatusList, identities: IdentityList)
@@ -63,16 +63,16 @@ struct UserExport {
     ) throws(ControlFailure) {
         let account = try get("/v1/users/me")
         noteAttachments([account["avatar"] ?? .null])
-        console.write(Self.line("account", account.encoded()))
+        console.write(Self.line("account", .account, of: account))
         console.write(devices.encoded().line)
-        console.write(Self.line("friends", try get("/v1/friends").encoded()))
-        console.write(Self.line("blocks", try get("/v1/blocks").encoded()))
+        console.write(Self.line("friends", .friends, of: try get("/v1/friends")))
+        console.write(Self.line("blocks", .blocks, of: try get("/v1/blocks")))
         let values = try get("/v1/users/me/data")["data"]?.array ?? []
         for key in values.compactMap({ $0["key"]?.string }) {
             let target = "/v1/users/me/data/" + PercentText.encode(key)
             guard var value = try calls.get(target)?.object else { continue }
             value.set("key", to: .text(key))
-            console.write(Self.line("data", JSONValue.object(value).encoded()))
+            console.write(Self.line("data", .data, of: .object(value)))
         }
     }
 
@@ -82,7 +82,7 @@ struct UserExport {
         while !console.hasFailed, let page = try calls.get("/v1/attachments?cursor=" + cursor) {
             for upload in page["attachments"]?.array ?? [] {
                 noteAttachments([upload["attachment"] ?? .null])
-                console.write(Self.line("upload", upload.encoded()))
+                console.write(Self.line("upload", .upload, of: upload))
             }
             guard page["done"]?.bool != true else { return }
             guard let next = page["cursor"]?.string.map(PercentText.encode), next != cursor else {
@@ -111,13 +111,7 @@ struct UserExport {
             for row in page["chats"]?.array ?? [] {
                 guard let chat = Self.chat(of: row), chats[chat] == nil else { continue }
                 chats[chat] = 0
-                // The newest entry and the newest message may be somebody else's.
-                var own = JSONObject()
-                for member in row.object?.members ?? []
-                where member.key != "last" && member.key != "last_message" {
-                    own.set(member.key.text ?? "", to: member.value)
-                }
-                console.write(Self.line("chat", JSONValue.object(own).encoded()))
+                console.write(Self.line("chat", .chat, of: row))
             }
             guard let next = page["cursor"]?.string,
                 hasAllChats || page["chats"]?.array?.isEmpty == false
@@ -184,7 +178,7 @@ struct UserExport {
             if hasAllChats { row.set("left", to: .bool(true)) }
             console.write(Self.line("chat", JSONValue.object(row).encoded()))
         }
-        console.write(Self.line("entry", entry.encoded()))
+        console.write(Self.line("entry", .entry, of: entry))
         noteAttachments(entry["attachments"]?.array ?? [])
         entriesCount += 1
     }
@@ -234,6 +228,12 @@ struct UserExport {
     private mutating func get(_ target: String) throws(ControlFailure) -> JSONValue {
         guard let answer = try calls.get(target) else { throw .bad("GET \(target): not found") }
         return answer
+    }
+
+    private static func line(_ key: StaticString, _ fields: ExportedFields, of object: JSONValue)
+        -> String
+    {
+        line(key, fields.taken(from: object).encoded())
     }
 
     private static func line(_ key: StaticString, _ value: Bytes) -> String {

@@ -23,6 +23,14 @@ struct RoleTests {
             || ["GET /v1/attachments/{key}", "PUT /v1/attachments/{key}"].contains(endpoint)
     }
 
+    /// The result in a frame, where that differs. A call that ends its own log-in closes the socket
+    /// first. A key may not delete its own bot, which a session says with another status.
+    private static func resultInFrame(of endpoint: String, by role: Role) -> String? {
+        if endpoint == "DELETE /v1/users/me" { return role == .bot ? "403" : "closed" }
+        return ["DELETE /v1/devices/{id}", "DELETE /v1/sessions/current"].contains(endpoint)
+            ? "closed" : nil
+    }
+
     private static func cell(_ status: Int) -> String {
         (200..<300).contains(status) ? "yes" : String(status)
     }
@@ -84,7 +92,9 @@ struct RoleTests {
             if let phone, !needsHTTP(endpoint) {
                 let (response, after) = try connected.attempt(endpoint, by: role, over: phone)
                 let inFrame = try cell(endpoint, response, after)
-                #expect(inFrame == overHTTP, "\(endpoint) by \(role)")
+                #expect(
+                    inFrame == (resultInFrame(of: endpoint, by: role) ?? overHTTP),
+                    "\(endpoint) by \(role)")
             }
             return overHTTP
         }
