@@ -289,7 +289,7 @@ struct RoleScene {
         return log.entries.filter { $0.number > lastAuditEntry && $0.actor != .operator }
     }
 
-    /// The chat with its newest entry, and for the group its invites and bans, which add no entries.
+    /// The chat with its newest entry. For the group, also invites and bans, which add no entries.
     mutating func state(of chat: ChatID) throws -> [Bytes] {
         let reader = chat == group ? persons[.owner] : chat == declined ? persons[.declined] : rita
         return try (chat == group ? ["", "/invites", "/bans"] : [""]).map { part in
