@@ -216,7 +216,7 @@ class Export(Check):
     size = 1
 
     def test_an_export_has_no_text_of_others_and_none_that_is_gone(self) -> None:
-        """Each text has a word that begins with `own` or `hidden`, so new fields are covered too."""
+        """Each text has a word that begins with `own` or `hidden`, which covers new fields."""
         anna, ben, cleo = self.anna, self.ben, self.cleo
         profile = {"about": "hidden_profile", "status": {"text": "hidden_status"}}
         ben.call("PATCH", "/v1/users/me", profile)
