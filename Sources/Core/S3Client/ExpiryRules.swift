@@ -8,12 +8,15 @@ import Base
 struct ExpiryRules {
     /// An operator may change the rules at any time.
     private static let lifetime: Duration = .seconds(60)
+    /// For this long, rules that were read stand in for a look-up that fails.
+    private static let ageMaximum: Duration = .seconds(600)
 
-    /// Of the rules that delete current objects. Nil if the server has never shown its rules.
+    /// Of the rules that delete current objects. Nil if the server has not shown its rules lately.
     private let expiringPrefixes: [String]?
+    private let readAt: Instant
     let endsAt: Instant
 
-    /// - Parameter answer: the body of `GET ?lifecycle`. If that has failed, `earlier` stays true.
+    /// - Parameter answer: the body of `GET ?lifecycle`; nil if that has failed.
     init(_ answer: [UInt8]?, after earlier: ExpiryRules?, at now: Instant) {
         endsAt = now + Self.lifetime
         let rules: [XMLText] = XMLText(answer ?? []).all("Rule")
@@ -21,8 +24,13 @@ struct ExpiryRules {
             rule["Status"] != "Disabled"
                 && rule.all("Expiration").contains { $0["Days"] != nil || $0["Date"] != nil }
         }
-        expiringPrefixes =
-            rules.isEmpty ? earlier?.expiringPrefixes : expiring.map { $0["Prefix"] ?? "" }
+        if !rules.isEmpty {
+            (expiringPrefixes, readAt) = (expiring.map { $0["Prefix"] ?? "" }, now)
+        } else if let earlier, now - earlier.readAt < Self.ageMaximum {
+            (expiringPrefixes, readAt) = (earlier.expiringPrefixes, earlier.readAt)
+        } else {
+            (expiringPrefixes, readAt) = (nil, now)
+        }
     }
 
     func correcting(_ fields: LifecycleFields, of key: String) -> LifecycleFields {

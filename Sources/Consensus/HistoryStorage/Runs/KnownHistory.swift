@@ -64,6 +64,8 @@ public struct KnownHistory: Sendable {
         case .belongs where name.generation > seal.number:
             // The group's own purges would skip it.
             "it was purged at seal \(name.generation), and \(scope.group) has only \(seal.number)"
+        case .belongs where name.purgeStamp == nil && stamps?[name.generation] != nil:
+            "it was purged at a seal \(name.generation) of another history"
         case .belongs: nil
         case .ahead: "it needs seal \(name.reach), and \(scope.group) has only \(seal.number) here"
         case .unrelated: "it is from another split than that which made \(scope.group)"

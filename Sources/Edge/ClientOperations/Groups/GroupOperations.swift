@@ -36,7 +36,8 @@ struct EditGroup: Operation {
         try request.check(edit.settings.data, needing: .members)
         command = request.groupCommand(.edit(edit), in: chat, at: try request.importTime())
         claims = AttachmentClaims(edit.settings.avatar, for: .groupPicture(chat), by: request.user)
-        mayBeDirect = edit.title == nil && edit.settings.fieldNames == ["expire_s"]
+        mayBeDirect =
+            !request.isFromKey && edit.title == nil && edit.settings.fieldNames == ["expire_s"]
     }
 
     func start() -> Step {

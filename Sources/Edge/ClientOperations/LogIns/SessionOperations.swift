@@ -150,7 +150,7 @@ struct ListLogIns: Operation {
 
 struct LogOut: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/sessions/current", .user, onBehalf: .never, audit: .never)
+        "DELETE /v1/sessions/current", .user, onBehalf: .never, audit: .forKeys)
     static let revokesTokens = true
     static let contract = Contract("logOut", answers: [204: .nothing])
     private let command: AccountCommand

@@ -54,7 +54,7 @@ extension GatewayInstance {
         if case .page(.page(let entries, _)) = answer { author = entries.first?.from }
         if case .page(.entries(let found)) = answer { author = found.first?.entry.from }
         // Most deletions by users are of their own messages, and most by keys are not.
-        guard author != deletion.sender, author != nil || deletion.extras?.key != nil else {
+        guard author != deletion.sender, author != nil || context.keyName != nil else {
             return
         }
         let action = "delete \(deletion.chat):\(target.digits)" + (author.map { " of \($0)" } ?? "")

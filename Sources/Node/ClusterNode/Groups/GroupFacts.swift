@@ -80,8 +80,8 @@ struct GroupFacts: Sendable {
     let assignment: GroupAssignment?
     /// The voters that a leader of the group has written into the tables.
     let writtenVoters: [NodeID]?
-    /// Nil if the tree was recovered without them, although this node has read them before.
-    let votersVersion: Int32?
+    /// False if the tree was recovered without them, although this node has read them before.
+    let hasVotersZnode: Bool
     let recovery: GroupRecovery?
     /// Whether the tree has that recovery only for the group's parent.
     let isRecoveryInherited: Bool
@@ -116,7 +116,7 @@ struct GroupFacts: Sendable {
         self.routedLeader = routedLeader
         assignment = tables.assignments[group]
         writtenVoters = tables.voters[group]
-        votersVersion = tables.version(of: ClusterTables.voters(of: group))
+        hasVotersZnode = tables.version(of: ClusterTables.voters(of: group)) != nil
         recovery = tables.recoveries[group]
         isRecoveryInherited = tables.inheritedRecoveries.contains(group)
         plan = tables.plan(of: group)

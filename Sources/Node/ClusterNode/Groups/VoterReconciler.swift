@@ -13,14 +13,12 @@ package struct VoterReconciler: Sendable {
     /// whose move is called off must not stay a learner, unlike those that an operator has added.
     private struct Newcomers {
         let term: Term
-        /// The version of the report of the voters that this leader saw first.
-        let firstReport: Int32?
+        /// Whether a write of this leader has passed through its replica of the tree.
+        var hasWritten: Bool = false
         var nodes: Set<NodeID> = []
         private var avoided: [NodeID] = []
 
-        init(in term: Term, firstReport: Int32?) {
-            (self.term, self.firstReport) = (term, firstReport)
-        }
+        init(in term: Term) { self.term = term }
 
         /// An earlier leader may have added the target of a move that is now taken back. A target
         /// counts once in a term, so this leader keeps it if an operator adds it as a learner.
@@ -52,14 +50,12 @@ package struct VoterReconciler: Sendable {
             raft.configurationIndex <= raft.commitIndex
         else { return [] }
         let voters = raft.configuration.voterNodes
-        let isReported = group.writtenVoters == voters && group.votersVersion != nil
+        let isReported = group.writtenVoters == voters && group.hasVotersZnode
         let confirmation = Self.confirmation(of: voters, in: group)
         let report =
             confirmation.map { [$0] } ?? (isReported ? [] : [Self.write(voters, of: group.id)])
         if let lost = Self.lostAssignment(of: group, voters: voters) { return [lost] }
-        if newcomers[group.id]?.term != raft.term {
-            newcomers[group.id] = Newcomers(in: raft.term, firstReport: group.votersVersion)
-        }
+        if newcomers[group.id]?.term != raft.term { newcomers[group.id] = Newcomers(in: raft.term) }
         if !group.isCoordinationGroup {
             newcomers[group.id]?.note(avoided: group.assignment?.avoided ?? [])
         }
@@ -74,8 +70,8 @@ package struct VoterReconciler: Sendable {
             return report
         }
         // This node's replica of the tree may lag, and still have an assignment that was replaced.
-        // The write of a report checks its version, so a replica with a new one is recent enough.
-        guard isReported, group.votersVersion != newcomers[group.id]?.firstReport else {
+        // A write is answered when the replica has applied it, and so all that came before it.
+        guard isReported, newcomers[group.id]?.hasWritten == true else {
             return [confirmation ?? Self.write(voters, of: group.id)]
         }
         if !group.isCoordinationGroup {
@@ -87,6 +83,9 @@ package struct VoterReconciler: Sendable {
         }
         return report + Self.shift(group.id, from: raft.configuration, to: assigned)
     }
+
+    /// The tree has taken a write of this node for the group.
+    mutating func writeSucceeded(for group: ReplicaGroupID) { newcomers[group]?.hasWritten = true }
 
     /// Takes the nodes that do not vote out of the former voters. Until this leader has committed
     /// an entry of its own, a change that an earlier one began could still take effect.

@@ -154,7 +154,9 @@ extension NodeInstance {
         case .format(let format, let caller):
             let status = UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
             answerOperators([TableOrder.reply(to: format, error, status, for: caller)])
-        case .assignment, .record, .keptRetention: break
+        case .assignment(let group):
+            if error == nil { reconciler.call { $0.voters.writeSucceeded(for: group) } }
+        case .record, .keptRetention: break
         case .order(let caller): _ = admin.call { $0.resume(caller, with: .written(error)) }
         case .backup(let caller):
             answerOperators([TableOrder.replyToBackup(error, plan, for: caller)])

@@ -27,14 +27,26 @@ struct SlackMarkup {
         if whole.has(text) { return whole }
         func words(of text: String) -> [Substring] { text.split { !$0.isLetter && !$0.isNumber } }
         let known = words(of: text)
-        let (letters, vocabulary) = (known.joined(), Set(known))
+        let vocabulary = Set(known)
         let further = zip(blocks, texts).filter { block, shown in
             let own = words(of: shown)
             guard !own.isEmpty else { return !text.has(shown) }
-            return !letters.has(own.joined())
+            return !Self.spell(known, own.joined())
                 && !(block.words("type") == "rich_text" && vocabulary.isSuperset(of: own))
         }
         return String(parts: [text] + further.map(\.1))
+    }
+
+    /// Whether some consecutive words, joined, are these letters.
+    private static func spell(_ words: [Substring], _ letters: String) -> Bool {
+        words.indices.contains { start in
+            var rest = letters[...]
+            for word in words[start...] {
+                guard rest.hasPrefix(word) else { break }
+                rest = rest.dropFirst(word.count)
+            }
+            return rest.isEmpty
+        }
     }
 
     func plain(_ text: String) -> String {

@@ -35,6 +35,7 @@ struct ServiceTests {
             (#""text":"cut \ud83d""#, "cut \u{FFFD}"),
             (#""attachments":[{"title":"T","fields":[{"title":"a","value":"1"}]}]"#, "T\na: 1"),
             (#""text":"Hi","blocks":[{"type":"section","text":{"text":"Hi all"}}]"#, "Hi all"),
+            (#""text":"BROKEN","blocks":[{"text":"OK"}]"#, "BROKEN\nOK"),
             (#""text":"un*believ*able","blocks":[{"text":"unbelievable"}]"#, "un*believ*able"),
             (#""text":"3 of 5","blocks":[{"text":"5 of 5"}]"#, "3 of 5\n5 of 5"),
             (
