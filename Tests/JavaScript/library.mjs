@@ -532,6 +532,35 @@ check("the outbox uploads files in order, and removes a picture's metadata", asy
   assert.equal(await (await ben.attachments.download(attachments[1], { offset: 5 })).text(), "4");
 });
 
+/** Answers the first chunks of uploads with these temporary errors. Returns those that are left. */
+function refuseChunks(codes) {
+  network = (url, request) => {
+    if (!url.includes("?offset=") || codes.length === 0) return realFetch(url, request);
+    return Response.json({ code: codes.shift(), retry: "same", after_ms: 1 }, { status: 503 });
+  };
+  return codes;
+}
+
+check("a file that the cluster keeps refusing fails, and later messages pass it", async () => {
+  const { anna, ben, chat } = await pair();
+  refuseChunks(Array(8).fill("overloaded"));
+  const unsent = await anna.sendFiles(chat, "File", [new File(["Pier 4"], "a.txt")]);
+  await anna.sendConfirmed(chat, "Later");
+  assert.deepEqual(texts(await ben.messages.list(chat)), ["Later"]);
+  assert.deepEqual([unsent.error.code, unsent.error.file], ["overloaded", 0]);
+  await anna.outbox.retry(unsent);
+  await anna.sendConfirmed(chat, "Last");
+  assert.deepEqual(texts(await ben.messages.list(chat)), ["Later", "File", "Last"]);
+});
+
+check("a file outlasts a failover, also if an overload follows it", async () => {
+  const { anna, ben, chat } = await pair();
+  const left = refuseChunks([...Array(12).fill("no_quorum"), ...Array(7).fill("overloaded")]);
+  await anna.sendFiles(chat, "File", [new File(["Pier 4"], "a.txt")]);
+  await anna.sendConfirmed(chat, "Later");
+  assert.deepEqual([texts(await ben.messages.list(chat)), left], [["File", "Later"], []]);
+});
+
 /** Resolves when the condition holds for a timeline or a thread. */
 const until = (view, holds) =>
   new Promise((resolve) => (holds() ? resolve() : view.onChange(() => holds() && resolve())));

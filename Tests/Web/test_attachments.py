@@ -176,6 +176,25 @@ class Attachments(Check):
         mara.button("b.txt 1 byte · Save").click()
         mara.expect_text("This file is gone.")
 
+    def test_a_text_passes_a_file_that_low_disks_refuse(self):
+        refusal = {"code": "overloaded", "retry": "same", "after_ms": 1}
+        chunks = re.compile(r"\?offset=")
+        anna = self.log_in(self.anna, self.chat, self.new_device(service_workers="block"))
+        anna.page.route(chunks, lambda route: route.fulfill(status=503, json=refusal))
+        self.choose(anna, file("plan.txt", "text/plain", b"Pier 4"))
+        anna.press("Enter")
+        anna.write("Are you there?")
+        reason = "This server takes no files at the moment."
+        expect(anna.alert).to_have_text(f"Not sent. plan.txt: {reason}")
+
+        def texts():
+            return [message.get("text", "") for message in self.mara.messages(self.chat)]
+
+        wait_for(texts, ["Are you there?"])
+        anna.page.unroute(chunks)
+        anna.button("Try again").click()
+        wait_for(texts, ["Are you there?", ""])
+
     def test_refusals_say_why(self):
         limits = {
             "attachmentBytesMaximum": 100_000,

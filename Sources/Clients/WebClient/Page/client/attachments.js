@@ -129,7 +129,8 @@ export class Attachments {
   async #repeat(signal, position, transfer) {
     const { link } = this.#context;
     const { endpoints } = this.#account;
-    for (let failures = 0, isRepeat = false; ; isRepeat = true) {
+    let failures = [];
+    for (let isRepeat = false; ; isRepeat = true) {
       const [before, url] = [position(), endpoints.all[0]];
       try {
         throwIfAborted(signal);
@@ -137,10 +138,14 @@ export class Attachments {
       } catch (failure) {
         throwIfAborted(signal);
         const error = failure.retry ? failure : RookeryError.offline(failure.message);
-        failures = position() > before || !link.isOnline ? 0 : failures + 1;
-        if (!error.isTemporary || link.isStopped || failures === FAILURES_MAXIMUM) throw error;
+        failures = position() > before || !link.isOnline ? [] : [...failures, error];
+        if (!error.isTemporary || link.isStopped) throw error;
+        // The outbox gives a file up after `overloaded`, so all attempts must have got that.
+        if (failures.length === FAILURES_MAXIMUM) {
+          throw failures.findLast(({ code }) => code !== "overloaded") ?? error;
+        }
         if (error.code !== "rate_limited") endpoints.avoid(url);
-        await pause(error.after_ms ?? (link.isOnline ? 100 * 2 ** failures : 1000));
+        await pause(error.after_ms ?? (link.isOnline ? 100 * 2 ** failures.length : 1000));
       }
     }
   }

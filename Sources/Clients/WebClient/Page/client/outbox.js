@@ -214,7 +214,9 @@ export class Outbox {
     try {
       await this.#files.uploadNext(message, signal, save);
     } catch (error) {
-      await this.#handleRefusal(message, error);
+      // Low disks refuse files for days, to keep room for the messages that would wait here.
+      if (error.code === "overloaded") await this.#fail(message, error);
+      else await this.#handleRefusal(message, error);
     } finally {
       for (const stop of subscriptions) stop();
     }

@@ -13,6 +13,7 @@ export function uploadRefusals(client) {
     invalid_field: t("This server does not take files of this type."),
     limit_reached: t("Your space for files is full."),
     not_allowed: t("This server takes no files."),
+    overloaded: t("This server takes no files at the moment."),
     unreadable: t("This file cannot be read."),
   };
 }
