@@ -76,6 +76,7 @@ test("paths, patterns and faces stay as they are, in any order", () => {
   const words = (part) => part.parts?.map(words).join("") ?? part;
   for (const text of randomTexts(pieces, " ", 3000)) {
     assert.equal(parse(text).map(words).join(""), text);
+    assert.equal(parseOfBot(text).map(words).join(""), text);
   }
 });
 
@@ -173,6 +174,44 @@ test("bots have the page's links and mentions, and its deviations from CommonMar
   })) assert.equal(outline(parseOfBot(text)), shown);
 });
 
+test("a bot's paths, file names and formulas stay as they are", () => {
+  for (const text of [
+    "C:\\Program Files (x86)\\_old\\.git", "logs\\*.txt", "C:\\temp\\\nD:\\", ".\\_a and ~\\.ssh",
+    "__main__, __enter__() and __about__.py", "a*b*c", "2**8 + 3**2", "(a)*(b)*(c)", "a.*b.*",
+    "(a+b)**2 + (c)**2", "**/lib/**", "**/*.js, src/**/*.ts", "*.log or *.*", "SELECT a.*, b.*",
+  ]) assert.equal(outline(parseOfBot(text)), text);
+});
+
+test("a bot's emphasis and escapes work beside paths", () => {
+  for (const [text, shown] of Object.entries({
+    "**C:\\temp\\*.log**, *D:\\a*": "‹strong C:\\temp\\*.log›, ‹em D:\\a›",
+    "**C:\\temp\\** *del C:\\a\\* now*": "‹strong C:\\temp\\› ‹em del C:\\a\\* now›",
+    "C:\\temp and \\*a\\* b\\_c 1\\. \\\\": "C:\\temp and *a* b_c 1. \\",
+    "C:\\\\temp\\\\\\*.log *a\\\\*": "C:\\temp\\*.log ‹em a\\›",
+    "**__init__.py** _see __init__.py_": "‹strong __init__.py› ‹em see __init__.py›",
+    "**2*3*4** *2*3* *count(*) or *.* too*": "‹strong 2*3*4› ‹em 2*3› ‹em count(*) or *.* too›",
+    "__bold__ _my_file.txt_ **5**kg": "‹strong bold› ‹em my_file.txt› ‹strong 5›kg",
+    "**a**/**b** *c*/*d*": "‹strong a›/‹strong b› ‹em c›/‹em d›",
+    "**/help** **.env** **src/**": "‹strong /help› ‹strong .env› ‹strong src/›",
+    "*https://a.org/* 这是*斜体*字": "‹em ‹a https://a.org/›› 这是‹em 斜体›字",
+  })) assert.equal(outline(parseOfBot(text)), shown);
+});
+
+test("a tab in a bot's message advances to the next multiple of four columns", () => {
+  for (const [text, shown] of Object.entries({
+    " \tmake\tall": "‹code.block make\tall›",
+    "   \t\tmake": "‹code.block \tmake›",
+    ">\t\tmake": "‹blockquote ‹code.block   make››",
+    ">\tnote": "‹blockquote note›",
+    "1.\t\tmake": "‹ol ‹li ‹code.block  make›››",
+    "1.\ttea\n\n\t\tmake": "‹ol ‹li tea‹code.block make›››",
+    "- tea\n  \t- green": "‹ul ‹li tea‹ul ‹li green››››",
+    "- ```\n  \tmake\n  ```": "‹ul ‹li ‹code.block \tmake›››",
+    "- tea\n\t```\n\tmake\n\t```\n\tdone": "‹ul ‹li tea‹code.block make›done››",
+    "_\t_\t_\n#\tTea\t#": "‹hr ›‹h3 Tea›",
+  })) assert.equal(outline(parseOfBot(text)), shown, JSON.stringify(text));
+});
+
 test("time is linear and nesting is shallow", () => {
   const depth = (parts) =>
     parts.reduce((most, part) => Math.max(most, part.tag ? 1 + depth(part.parts) : 0), 0);
@@ -181,6 +220,7 @@ test("time is linear and nesting is shallow", () => {
     "\n", "@", "@a", "a@a.", "www.", "http://[", "http://a)", "(", ".", "\\", "\\*", "\\*a ",
     " \\`", " \\[", "\\>", " @a", "@anna ", "[a](http://a", "__a ", "_a-", "\t", "#", " #", "~",
     "*a _b ", "**a*", "1. ", "\n  - a", "<http://", "a\\_", "=", "a|b\n-|-|-\n",
+    "C:\\", "\\a ", "%a", "**/", "a\\*",
   ];
   for (const piece of pieces) {
     const start = process.cpuUsage();

@@ -16,16 +16,17 @@ import { NESTING_MAXIMUM } from "./markup-tokens.js";
  *     | {kind: "fenced", lines: string[], fence: string, indent: number, title: string}} OpenLeaf
  */
 
-/** The width of a tab, and the indentation that makes a line code. */
+/** The distance between tab stops, and the indentation that makes a line code. */
 const TAB_COLUMNS = 4;
-const QUOTE_MARKER = /^ {0,3}> ?/;
+/** `>_<` is a face. */
+const QUOTE_MARKER = /^ {0,3}>(?!_<)/;
 const ITEM_MARKER = /^ {0,3}(?:[-+*]|(\d{1,9})[.)])(?=[ \t]|$)/;
 const OPENING_FENCE = /^( {0,3})(`{3,}(?=[^`]*$)|~{3,})\s*(\S{0,40})/;
 const CLOSING_FENCE = /^ {0,3}(`+|~+)\s*$/;
 const HEADING_MARKER = /^ {0,3}(#{1,6})(?=[ \t]|$)/;
 /** CommonMark accepts a single hyphen too. In a streamed answer that is the start of a list. */
 const HEADING_UNDERLINE = /^ {0,3}(=+|--+)\s*$/;
-const RULE_LINE = /^ {0,3}([-*_])( *\1){2,200}\s*$/;
+const RULE_LINE = /^ {0,3}([-*_])([ \t]*\1){2,200}\s*$/;
 const TABLE_DIVIDER = /^(?=.*\|)(?=.*-)[\s|:-]+$/;
 const TABLE_COLUMNS_MAXIMUM = 32;
 
@@ -34,18 +35,61 @@ export function parseCommonMark(lines, names) {
   return new CommonMarkBlocks((text) => parseCommonMarkSpans(text, names)).parse(lines);
 }
 
-/** @param {string} line */
-function indentOf(line) {
-  return line.slice(0, line.search(/[^ \t]|$/)).replaceAll("\t", " ".repeat(TAB_COLUMNS)).length;
+/** The part of a line that is not read yet. It knows its column, since a tab's width varies. */
+class LineRest {
+  #column = 0;
+
+  /** @param {string} text */
+  constructor(text) {
+    this.text = text;
+  }
+
+  get isBlank() {
+    return !this.text.trim();
+  }
+
+  /** The columns before its first visible character. */
+  get indent() {
+    let column = this.#column;
+    for (const sign of this.text.slice(0, this.text.search(/[^ \t]|$/))) {
+      column += widthAt(column, sign);
+    }
+    return column - this.#column;
+  }
+
+  /** Its text, indented with spaces. */
+  get spaced() {
+    return this.text.replace(/^[ \t]+/, () => " ".repeat(this.indent));
+  }
+
+  /** @param {number} columns Of a tab that reaches beyond them, spaces are left. */
+  skip(columns) {
+    const end = this.#column + columns;
+    let [at, column] = [0, this.#column];
+    while (column < end) column += widthAt(column, this.text[at++]);
+    this.text = " ".repeat(column - end) + this.text.slice(at);
+    this.#column = end;
+    return this.text;
+  }
+
+  /** @param {number} columns Skips at most so many. Later tabs stay tabs. */
+  skipIndent(columns) {
+    return this.skip(Math.min(columns, this.indent));
+  }
+
+  /** Returns whether it began with the marker of a quote. */
+  skipQuoteMarker() {
+    const [marker] = QUOTE_MARKER.exec(this.spaced) ?? [];
+    if (!marker) return false;
+    this.skip(marker.length);
+    this.skipIndent(1);
+    return true;
+  }
 }
 
-/** @type {(line: string, columns: number) => string} The tabs behind these columns stay tabs. */
-function withoutIndent(line, columns) {
-  let [at, width] = [0, 0];
-  while (width < columns && /[ \t]/.test(line.charAt(at))) {
-    width += line[at++] === "\t" ? TAB_COLUMNS : 1;
-  }
-  return " ".repeat(Math.max(width - columns, 0)) + line.slice(at);
+/** @type {(column: number, sign: string) => number} */
+function widthAt(column, sign) {
+  return sign === "\t" ? TAB_COLUMNS - (column % TAB_COLUMNS) : 1;
 }
 
 /** @param {string} line */
@@ -72,10 +116,13 @@ class CommonMarkBlocks {
 
   /** @param {string[]} lines */
   parse(lines) {
-    for (const [index, line] of lines.entries()) {
+    for (const [index, text] of lines.entries()) {
       this.#isLastLine = index === lines.length - 1;
-      const rest = this.#continueContainers(line);
-      if (!this.#continueCode(rest)) this.#readLeaf(this.#beginContainers(rest));
+      const line = new LineRest(text);
+      this.#continueContainers(line);
+      if (this.#continueCode(line)) continue;
+      this.#beginContainers(line);
+      this.#readLeaf(line);
     }
     this.#endLeaf();
     return this.#open[0].parts;
@@ -90,51 +137,51 @@ class CommonMarkBlocks {
     return this.#continuedCount === this.#open.length ? this.#leaf : undefined;
   }
 
-  /** @param {string} line Returns it without the markers and the indentation of its containers. */
+  /** @param {LineRest} line Skips the markers and the indentation of its containers. */
   #continueContainers(line) {
     this.#continuedCount = 0;
     for (const { indent } of this.#open) {
       const isQuote = indent === undefined;
-      if (isQuote ? !QUOTE_MARKER.test(line) : line.trim() && indentOf(line) < indent) break;
-      line = isQuote ? line.replace(QUOTE_MARKER, "") : withoutIndent(line, indent);
+      if (isQuote ? !line.skipQuoteMarker() : !line.isBlank && line.indent < indent) break;
+      if (!isQuote) line.skipIndent(indent);
       this.#continuedCount += 1;
     }
-    return line;
   }
 
-  /** @param {string} line Returns whether it belongs to an open block of code. */
+  /** @param {LineRest} line Returns whether it belongs to an open block of code. */
   #continueCode(line) {
     const leaf = this.#continuedLeaf;
     if (leaf?.kind === "fenced") {
-      if (CLOSING_FENCE.exec(line)?.[1].startsWith(leaf.fence)) this.#endLeaf();
-      else leaf.lines.push(withoutIndent(line, leaf.indent));
+      if (CLOSING_FENCE.exec(line.spaced)?.[1].startsWith(leaf.fence)) this.#endLeaf();
+      else leaf.lines.push(line.skipIndent(leaf.indent));
       return true;
     }
-    if (leaf?.kind !== "indented" || (line.trim() && indentOf(line) < TAB_COLUMNS)) return false;
-    leaf.lines.push(withoutIndent(line, TAB_COLUMNS));
+    if (leaf?.kind !== "indented" || (!line.isBlank && line.indent < TAB_COLUMNS)) return false;
+    leaf.lines.push(line.skipIndent(TAB_COLUMNS));
     return true;
   }
 
-  /** @type {(line: string) => string} Returns what follows the markers of new quotes and items. */
+  /** @type {(line: LineRest) => void} Skips the markers of new quotes and items. */
   #beginContainers(line) {
-    if (this.#continuedCount > NESTING_MAXIMUM || RULE_LINE.test(line)) return line;
-    if (QUOTE_MARKER.test(line)) {
+    const { spaced } = line;
+    if (this.#continuedCount > NESTING_MAXIMUM || RULE_LINE.test(spaced)) return;
+    if (line.skipQuoteMarker()) {
       const quote = { tag: "blockquote", parts: [] };
       this.#endBlocks();
       this.#add(quote, "\n");
       this.#continuedCount = this.#open.push({ parts: quote.parts });
-      return this.#beginContainers(line.replace(QUOTE_MARKER, ""));
+      return this.#beginContainers(line);
     }
-    const [marker, number] = ITEM_MARKER.exec(line) ?? [];
-    if (!marker) return line;
-    const rest = line.slice(marker.length);
+    const [marker, number] = ITEM_MARKER.exec(spaced) ?? [];
+    if (!marker) return;
     // A sentence may wrap before a number with a full stop.
-    const mayInterrupt = rest.trim() && Number(number ?? 1) === 1;
-    if (this.#continuedLeaf?.kind === "paragraph" && !mayInterrupt) return line;
-    const padding = rest.trim() && indentOf(rest) <= TAB_COLUMNS ? indentOf(rest) : 1;
-    const tabStop = marker.length + TAB_COLUMNS - (marker.length % TAB_COLUMNS);
-    this.#beginItem(marker.slice(-1), rest[0] === "\t" ? tabStop : marker.length + padding, number);
-    return this.#beginContainers(withoutIndent(rest, padding));
+    const mayInterrupt = spaced.slice(marker.length).trim() && Number(number ?? 1) === 1;
+    if (this.#continuedLeaf?.kind === "paragraph" && !mayInterrupt) return;
+    line.skip(marker.length);
+    const padding = !line.isBlank && line.indent <= TAB_COLUMNS ? line.indent : 1;
+    line.skipIndent(padding);
+    this.#beginItem(marker.slice(-1), marker.length + padding, number);
+    this.#beginContainers(line);
   }
 
   /** @type {(sign: string, indent: number, number?: string) => void} */
@@ -151,9 +198,10 @@ class CommonMarkBlocks {
     this.#continuedCount = this.#open.push({ parts: item.parts, indent });
   }
 
-  /** @param {string} line */
-  #readLeaf(line) {
-    if (!line.trim()) return this.#endBlocks();
+  /** @param {LineRest} rest */
+  #readLeaf(rest) {
+    if (rest.isBlank) return this.#endBlocks();
+    const line = rest.spaced;
     if (this.#convertParagraph(line)) return;
     const [, spaces, fence, title] = OPENING_FENCE.exec(line) ?? [];
     const [heading, marks] = HEADING_MARKER.exec(line) ?? [];
@@ -163,11 +211,11 @@ class CommonMarkBlocks {
     if (fence) {
       this.#leaf = { kind: "fenced", lines: [], fence, indent: spaces.length, title };
     } else if (heading) {
-      this.#addHeading(line.slice(heading.length).trimEnd().replace(/ #+$/, ""), marks.length);
+      this.#addHeading(line.slice(heading.length).trimEnd().replace(/\s#+$/, ""), marks.length);
     } else if (isRule) {
       this.#add({ tag: "hr", parts: [] });
-    } else if (indentOf(line) >= TAB_COLUMNS) {
-      this.#leaf = { kind: "indented", lines: [withoutIndent(line, TAB_COLUMNS)] };
+    } else if (rest.indent >= TAB_COLUMNS) {
+      this.#leaf = { kind: "indented", lines: [rest.skipIndent(TAB_COLUMNS)] };
     } else {
       this.#leaf = { kind: "paragraph", lines: [line.trimStart()] };
     }

@@ -1,7 +1,8 @@
 // Parses the code, emphasis, links and mentions in one paragraph of a bot's message.
 // Source: CommonMark 0.31 §2.4 and §6, and the strikethrough of GitHub Flavored Markdown.
+import { backslashesOfPaths, mayEndEmphasis, mayStartEmphasis } from "./commonmark-literals.js";
 import { UNSPACED_SCRIPT, endOfLink, linkPart } from "./links.js";
-import { NESTING_MAXIMUM, mentionAt, tokenPattern } from "./markup-tokens.js";
+import { LOOKAROUND_LENGTH, NESTING_MAXIMUM, mentionAt, tokenPattern } from "./markup-tokens.js";
 
 /**
  * @typedef {import("./markup-tokens.js").TextPart} TextPart
@@ -13,6 +14,8 @@ import { NESTING_MAXIMUM, mentionAt, tokenPattern } from "./markup-tokens.js";
 const DELIMITER_RUN_MAXIMUM = 5;
 const ESCAPED_SIGN = /\\(?<escaped>[!-/:-@[-`{-~\n])/g;
 const NEXT_COMMONMARK_TOKEN = tokenPattern(
+  // A face, and the pattern for a folder at any depth.
+  /(?<literal>¯\\_\(ツ\)_|>_<|\*\*\/[^\s*]{1,64}\/\*\*)/u,
   ESCAPED_SIGN,
   // The keycap emoji begins with an asterisk.
   /(?<ticks>`+)|(?<run>\*+(?!\p{M})|_+|~+)/u,
@@ -61,6 +64,9 @@ class CommonMarkSpans {
   #openers = [];
   /** @type {Map<number, number[]>} Where the backtick runs of each length begin, the last first. */
   #tickStarts = new Map();
+  #pathBackslashes;
+  /** Where the last link has ended. */
+  #linkEnd = -1;
 
   /**
    * @param {string} text
@@ -69,6 +75,7 @@ class CommonMarkSpans {
   constructor(text, names) {
     this.#text = text;
     this.#names = names;
+    this.#pathBackslashes = backslashesOfPaths(text);
     for (const { 0: run, index } of [...text.matchAll(/`+/g)].reverse()) {
       if (!this.#tickStarts.has(run.length)) this.#tickStarts.set(run.length, []);
       this.#tickStarts.get(run.length)?.push(index);
@@ -89,7 +96,8 @@ class CommonMarkSpans {
   /** @type {(match: RegExpExecArray) => TextPart} */
   #read({ 0: token, index: start, groups = {} }) {
     const { escaped, ticks, run, bracketed, escapedMail, mail, label, target, web } = groups;
-    if (escaped) return escaped;
+    if (groups.literal) return token;
+    if (escaped) return this.#readEscape(escaped, start);
     if (ticks) return this.#readCode(ticks);
     if (run) return this.#readRun(run, start);
     if (bracketed) return linkPart(bracketed, bracketed.includes(":") ? "" : "mailto:");
@@ -99,6 +107,7 @@ class CommonMarkSpans {
     const openMarks = this.#openers.map(({ run }) => run).join("");
     if (web) {
       this.#at = Math.max(endOfLink(this.#text, start, `${openMarks}\\`), this.#at);
+      this.#linkEnd = this.#at;
       const address = withoutEscapes(this.#text.slice(start, this.#at));
       return linkPart(address, web.endsWith(".") ? "https://" : "");
     }
@@ -106,6 +115,13 @@ class CommonMarkSpans {
     const { part, end } = mentionAt(this.#text, start, this.#at, this.#names);
     this.#at = end;
     return part;
+  }
+
+  /** @type {(sign: string, start: number) => string} In a path, a backslash escapes nothing. */
+  #readEscape(sign, start) {
+    if (!this.#pathBackslashes.has(start)) return sign;
+    this.#at = start + 1;
+    return "\\";
   }
 
   /** @type {(ticks: string) => TextPart} */
@@ -134,11 +150,13 @@ class CommonMarkSpans {
   /** @type {(run: string, start: number) => string} Returns the marks that close nothing. */
   #readRun(run, start) {
     if (run[0] === "~" ? run.length !== 2 : run.length > DELIMITER_RUN_MAXIMUM) return run;
-    const before = [...this.#text.slice(Math.max(start - 2, 0), start)].at(-1) ?? " ";
-    const [after = " "] = this.#text.slice(this.#at, this.#at + 2);
-    const delimiter = delimiterRun(run, before, after);
-    const unused = delimiter.canClose ? this.#closeSpans(delimiter) : run;
-    if (unused && delimiter.canOpen) {
+    const before = this.#text.slice(Math.max(start - LOOKAROUND_LENGTH, 0), start);
+    const after = this.#text.slice(this.#at, this.#at + LOOKAROUND_LENGTH);
+    const [next = " "] = after;
+    const delimiter = delimiterRun(run, [...before.slice(-2)].at(-1) ?? " ", next);
+    const mayEnd = start === this.#linkEnd || mayEndEmphasis(run, before, after);
+    const unused = delimiter.canClose && mayEnd ? this.#closeSpans(delimiter) : run;
+    if (unused && delimiter.canOpen && mayStartEmphasis(run, before, after)) {
       this.#openers.push({ ...delimiter, index: this.#parts.length });
       if (this.#openers.length > NESTING_MAXIMUM) this.#openers.shift();
     }

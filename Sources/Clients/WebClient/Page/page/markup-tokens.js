@@ -10,6 +10,10 @@ import { UNSPACED_SCRIPT } from "./links.js";
  */
 
 export const NESTING_MAXIMUM = 6;
+/** How far a parser looks around a mark. It also limits the name in a mention. */
+export const LOOKAROUND_LENGTH = 64;
+/** A mark between equal signs, as in `^_^` and `"*"`. */
+export const ENCLOSING_SIGNS = /^([-^"'])\1/;
 const LINK_AND_MENTION_TOKENS = [
   /\[(?<label>[^[\]\n]{1,300})\](?=\((?<target>(https?:\/\/|mailto:)[^\s[\]]{1,300}))/,
   /(?<![a-z\d])(?<web>https?:\/\/|(?<![./@-])www\.)(?=[\p{L}\d[])/u,

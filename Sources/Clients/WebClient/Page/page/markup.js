@@ -2,7 +2,8 @@
 // limit, and no pattern looks ahead without one.
 import { parseCommonMark } from "./commonmark-blocks.js";
 import { endOfLink, linkPart } from "./links.js";
-import { NESTING_MAXIMUM, isInWord, mentionAt, tokenPattern } from "./markup-tokens.js";
+import { ENCLOSING_SIGNS, LOOKAROUND_LENGTH, NESTING_MAXIMUM } from "./markup-tokens.js";
+import { isInWord, mentionAt, tokenPattern } from "./markup-tokens.js";
 
 /**
  * @typedef {import("./markup-tokens.js").TextPart} TextPart
@@ -11,8 +12,6 @@ import { NESTING_MAXIMUM, isInWord, mentionAt, tokenPattern } from "./markup-tok
  * @typedef {import("./markup-tokens.js").NameIndex} NameIndex
  */
 
-/** How far the parser looks around a mark. It also limits the name in a mention. */
-export const LOOKAROUND_LENGTH = 64;
 const QUOTE_START = /^>( |$|(?=>+ ))/;
 const ITEM_START = /^ ?(?:[-*]|(0|[1-9]\d{0,2})[.)]) (?=\S)/;
 const FENCE_START = /^([^`]*)(`{3,20})([^`]*)$/;
@@ -29,8 +28,6 @@ const NEXT_TOKEN = tokenPattern(
 /** Ends the text before a backslash that may escape. In `dir\_old` it belongs to a path. */
 const BEFORE_ESCAPE = /(^|[\s("'*_~\p{Pi}\p{Ps}])$/u;
 const WINDOWS_PATH = /\\([^*_~`]|$)|\b[a-z]:$/i;
-/** A mark between equal signs, as in `^_^` and `"*"`. */
-const ENCLOSING_SIGNS = /^([-^"'])\1/;
 
 /**
  * Bots write CommonMark. People type many of its signs without meaning them, so the rest of this

@@ -1,6 +1,7 @@
 // Draws and reads the result of the parser.
 import { element } from "./elements.js";
-import { LOOKAROUND_LENGTH, parseText } from "./markup.js";
+import { LOOKAROUND_LENGTH } from "./markup-tokens.js";
+import { parseText } from "./markup.js";
 import { EVERYBODY, mentionTargets } from "./mentions.js";
 import { describeMissingText, fullName, handleOf } from "./names.js";
 import { fullAddress, linkTo, routeOf } from "./routes.js";

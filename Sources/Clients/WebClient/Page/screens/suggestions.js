@@ -1,6 +1,6 @@
 import { card, userCard } from "../page/avatars.js";
 import { element, fill, setAttributes } from "../page/elements.js";
-import { LOOKAROUND_LENGTH } from "../page/markup.js";
+import { LOOKAROUND_LENGTH } from "../page/markup-tokens.js";
 import { EVERYBODY, mentionTargets, mentionedUsers, namesOfProfile } from "../page/mentions.js";
 import { fitsTypedName } from "../page/mentions.js";
 import { t } from "../page/texts.js";
