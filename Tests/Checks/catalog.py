@@ -34,6 +34,7 @@ LONGEST_FILES = (
 UPGRADE_FILES = ["earlier_client", "upgrade", "upgrade_without"]
 # The tests of these modules start processes or threads, and wait for them with timeouts.
 TIMED_MODULES = ["ChatClient", "PushSender", "chaos", "chatnode", "clusterctl"]
+BINDINGS_TEST = "install_headers; scripts/test nodes bindings"
 FAULTS_PER_UNIT = 10
 REWRITTEN_UNITS_COUNT = 4
 
@@ -60,6 +61,7 @@ def ci_parts(rotation: int) -> list[Part]:
         ),
         required("npm", "the JavaScript package", "scripts/test npm --built", NODES, SHARED),
         required("manual", "the manual's examples", "test_manual", NODES, SHARED),
+        required("bindings", "the declarations of C libraries", BINDINGS_TEST, (), SHARED),
         Part("nodes", "each file of Tests/Nodes", node_units(rotation)),
         Part("swift", "each module's Swift tests", swift_units()),
         Part("chromium", "all checks of the web client", chromium_units(rotation)),

@@ -22,6 +22,20 @@ check_format() {
     swift format lint --strict --recursive --parallel Package.swift Sources Tests ChaosTests
 }
 
+# Unpacks the headers for Tests/Nodes/test_bindings.py. An installation would need root, and could
+# upgrade the libraries while other units use them.
+install_headers() (
+    local folder=.build/headers packages=(libssl-dev libcurl4-openssl-dev zlib1g-dev) as_root=()
+    [[ ! -d "$folder/usr" ]] && command -v apt-get >/dev/null || return 0
+    ((EUID == 0)) || as_root=(sudo --non-interactive)
+    mkdir --parents "$folder"
+    cd "$folder"
+    apt-get download "${packages[@]}" ||
+        { "${as_root[@]}" apt-get update && apt-get download "${packages[@]}"; } ||
+        { echo "cannot download ${packages[*]}" >&2 && return 0; }
+    for package in *.deb; do dpkg-deb --extract "$package" .; done
+)
+
 test_manual() { python3 -B -m unittest discover --verbose --start-directory Tests/Manual; }
 
 run_swift_tests() {
