@@ -192,6 +192,7 @@ test("a bot's emphasis and escapes work beside paths", () => {
     "**2*3*4** *2*3* *count(*) or *.* too*": "‹strong 2*3*4› ‹em 2*3› ‹em count(*) or *.* too›",
     "__bold__ _my_file.txt_ **5**kg": "‹strong bold› ‹em my_file.txt› ‹strong 5›kg",
     "**a**/**b** *c*/*d*": "‹strong a›/‹strong b› ‹em c›/‹em d›",
+    "C:\\temp has a\\_b, a~~b~~c": "C:\\temp has a_b, a‹s b›c",
     "**/help** **.env** **src/**": "‹strong /help› ‹strong .env› ‹strong src/›",
     "*https://a.org/* 这是*斜体*字": "‹em ‹a https://a.org/›› 这是‹em 斜体›字",
   })) assert.equal(outline(parseOfBot(text)), shown);

@@ -14,34 +14,35 @@ const PATH_SIGNS = [
   // `logs\*.txt` and `node_modules\@types`.
   /[\p{L}\d]\\(\*\.[\p{L}\d*]|@)/u,
 ];
-/** A folder's name may have so many spaces, as `Program Files (x86)` has. */
-const FOLDER_SPACES_MAXIMUM = 2;
+/** How the second and the third word of a folder's name begin, as in `Program Files (x86)`. */
+const LATER_FOLDER_WORDS = [/^[\p{L}\d(]/u, /^[\p{Lu}\d(]/u];
 /** Python's names that also occur alone. Any other `__word__` is bold. */
 const SPECIAL_NAME = /^__(init|main|name|file|dict|class|all|doc|str|repr|call|future|pycache)__/;
 
 /** @type {(text: string) => Set<number>} Returns their indices. */
 export function backslashesOfPaths(text) {
   const indices = new Set();
-  let spacesLeft = 0;
+  let nextWords = /** @type {RegExp[]} */ ([]);
   for (const { 0: word, index } of text.matchAll(/\S+/g)) {
-    const continuesPath = spacesLeft > 0 && text[index - 1] === " " && /^[\p{L}\d(]/u.test(word);
-    spacesLeft = continuesPath ? spacesLeft - 1 : 0;
+    const continuesPath = text[index - 1] === " " && nextWords[0]?.test(word);
+    nextWords = continuesPath ? nextWords.slice(1) : [];
     if (!word.includes("\\")) continue;
     if (!continuesPath && !PATH_SIGNS.some((sign) => sign.test(word))) continue;
     for (const backslash of word.matchAll(/\\/g)) indices.add(index + backslash.index);
     // A file's name or the end of a clause ends the path.
-    spacesLeft = /\\[\p{L}\d_-]+$/u.test(word) ? FOLDER_SPACES_MAXIMUM : 0;
+    nextWords = /\\[\p{L}\d_-]+$/u.test(word) ? LATER_FOLDER_WORDS : [];
   }
   return indices;
 }
 
 /** @type {(run: string, before: string, after: string) => boolean} */
 export function mayStartEmphasis(run, before, after) {
+  if (run === "~~") return true;
   // `2*3`, `C:\_old`, `count(*)` and `"*"`.
   if (isInWord(before.at(-1)) || /(?<!\\)\\$/.test(before) || /^[)\]},;]/.test(after)) return false;
   if (ENCLOSING_SIGNS.test(before.slice(-1) + after.slice(0, 1))) return false;
   // `(a+b)**2` and `src/**/`. Other double stars are nearly always meant, as in `**.env**`.
-  if (/^(\*\*|~~)/.test(run)) return !/^(\)[\d(]|\/\/)/.test(before.slice(-1) + after);
+  if (run.startsWith("**")) return !/^(\)[\d(]|\/\/)/.test(before.slice(-1) + after);
   // `(a)*b`, `src/*` and `a.*`, but not `*yes*/*no*`.
   const followsCode = /([)\]}]|(?<![*_])\/|(?<!\.)\.)$/.test(before);
   // `*.log`, `*.*` and `*/`.
@@ -53,10 +54,11 @@ export function mayStartEmphasis(run, before, after) {
 
 /** @type {(run: string, before: string, after: string) => boolean} */
 export function mayEndEmphasis(run, before, after) {
+  if (run === "~~") return true;
   const around = before.slice(-1) + after.slice(0, 1);
   if (ENCLOSING_SIGNS.test(around)) return false;
   // `2**8` and `src/**/`, but not `**5**kg`.
-  if (/^(\*\*|~~)/.test(run)) return !/^(\d\d|\/\/)/.test(around);
+  if (run.startsWith("**")) return !/^(\d\d|\/\/)/.test(around);
   // `2*3`, `C:\temp\*`, `src/*`, `count(*)` and `*.*`.
   const isInside = isInWord(before.at(-1)) && isInWord(after[0]);
   const followsCode = /((?<!\\)\\|[/([{]|[\s\\/]\*\.)$/.test(before);
