@@ -129,6 +129,7 @@ extension NodeInstance {
         guard coordination?.session.isChanging(.assignment(group)) == false,
             tables.version(of: RookeryPaths.group(group)) != nil
         else { return }
+        reconciler.call { $0.voters.writeBegan(for: group) }
         writeTables(operations, for: .assignment(group), at: moment)
     }
 

@@ -13,8 +13,9 @@ package struct VoterReconciler: Sendable {
     /// whose move is called off must not stay a learner, unlike those that an operator has added.
     private struct Newcomers {
         let term: Term
-        /// Whether a write of this leader has passed through its replica of the tree.
-        var hasWritten: Bool = false
+        /// Whether this leader has begun a write, and whether one has passed through its replica of
+        /// the tree.
+        var (hasBegunWrite, hasWritten): (Bool, Bool) = (false, false)
         var nodes: Set<NodeID> = []
         private var avoided: [NodeID] = []
 
@@ -84,8 +85,12 @@ package struct VoterReconciler: Sendable {
         return report + Self.shift(group.id, from: raft.configuration, to: assigned)
     }
 
-    /// The tree has taken a write of this node for the group.
-    mutating func writeSucceeded(for group: ReplicaGroupID) { newcomers[group]?.hasWritten = true }
+    mutating func writeBegan(for group: ReplicaGroupID) { newcomers[group]?.hasBegunWrite = true }
+
+    /// The tree has taken a write of this node for the group. It may be of an earlier term.
+    mutating func writeSucceeded(for group: ReplicaGroupID) {
+        if newcomers[group]?.hasBegunWrite == true { newcomers[group]?.hasWritten = true }
+    }
 
     /// Takes the nodes that do not vote out of the former voters. Until this leader has committed
     /// an entry of its own, a change that an earlier one began could still take effect.

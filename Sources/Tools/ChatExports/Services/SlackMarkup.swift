@@ -3,6 +3,7 @@ import Base
 /// Makes plain text of Slack's links, blocks and cards. Mattermost has the same cards.
 struct SlackMarkup {
     private static let entities = ["amp": "&", "lt": "<", "gt": ">", "quot": "\""]
+    private static let comparedWordsMaximum: Int = 1_000
 
     /// Of users and channels, by id.
     var names: [String: String] = [:]
@@ -39,7 +40,9 @@ struct SlackMarkup {
 
     /// Whether some consecutive words, joined, are these letters.
     private static func spell(_ words: [Substring], _ letters: String) -> Bool {
-        words.indices.contains { start in
+        // The search takes quadratic time. A block that is kept loses nothing.
+        guard words.count <= comparedWordsMaximum else { return false }
+        return words.indices.contains { start in
             var rest = letters[...]
             for word in words[start...] {
                 guard rest.hasPrefix(word) else { break }

@@ -276,7 +276,7 @@ struct RoleTests {
         let owner = try scene.person(.owner)
         let answer = try scene.cluster.perform(
             "DELETE /v1/chats/\(scene.group.digits)/messages?from=\(owner.user.digits)", by: owner)
-        #expect(answer["removed"]?.integer ?? 0 > 0)
+        #expect((answer["removed"]?.integer ?? 0) > 0)
         #expect(try scene.newAuditEntries().isEmpty)
     }
 
