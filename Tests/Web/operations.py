@@ -170,6 +170,7 @@ class Problems(OperatorCheck):
         cluster.kill(1, 2)
         self.sees("group_leaderless", "Missing: n2, n3")
         self.sees("node_fenced", "n1: fenced")
+        expect(self.page.get_by_role("cell", name="fenced", exact=True).first).to_be_visible()
         self.assertEqual(cluster.run("clusterctl", "problems").returncode, 1)
         cluster.start()
         expect(self.page.locator("#state")).to_have_text("no problems")

@@ -28,6 +28,9 @@ public struct NodeStatus: AdminShape {
     /// The URL for clients.
     public var url: String
     public var state: State
+    /// The node has served clients since its start, and is fenced. Its `state` is then `starting`,
+    /// because released programs know no other word. False from nodes of an earlier version.
+    public var isFencedAgain = false
     public var incarnation: Incarnation
     public var uptimeSeconds: Double
     /// Processor time of all threads since the start.
@@ -65,6 +68,9 @@ public struct NodeStatus: AdminShape {
         longestTurnMicroseconds = 0
     }
 
+    /// The state as tables show it to people.
+    public var shownState: String { isFencedAgain ? "fenced" : state.rawValue }
+
     /// The status of a node that does not answer.
     public static func down(_ node: NodeID, url: String) -> NodeStatus {
         NodeStatus(node: node, pid: 0, url: url, state: .down, incarnation: Incarnation(0))
@@ -76,6 +82,7 @@ public struct NodeStatus: AdminShape {
         json.member("pid", Int64(pid))
         json.member("url", url)
         json.member("state", state.rawValue)
+        if isFencedAgain { json.member("fenced_again", true) }
         json.member("incarnation", named: incarnation)
         json.key("uptime_seconds")
         json.value(uptimeSeconds)
@@ -101,6 +108,7 @@ public struct NodeStatus: AdminShape {
         pid = try fields.number("pid")
         url = try fields.text("url")
         state = try fields.choice("state")
+        isFencedAgain = try fields.flagIfAny("fenced_again")
         incarnation = try fields.named("incarnation")
         uptimeSeconds = try fields.double("uptime_seconds")
         cpuSeconds = try fields.double("cpu_seconds")

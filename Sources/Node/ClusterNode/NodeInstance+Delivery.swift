@@ -94,6 +94,7 @@ extension NodeInstance {
 
     mutating func fenceGateway(at moment: Moment) {
         let (isFenced, unread) = (!acceptsClients, revocations.unread)
+        if !isFenced { hasServed = true }
         gateway.call { $0.setFenced(isFenced, at: moment, into: &$1) }
         gateway.call { $0.awaitRevocations(of: unread, at: moment, into: &$1) }
     }

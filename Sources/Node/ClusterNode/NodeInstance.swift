@@ -77,6 +77,8 @@ public struct NodeInstance: Sendable {
     var stopping: Stopping?
     /// Whether this node rejects clients because it cannot confirm its registration.
     public internal(set) var isFenced = false
+    /// Whether it has accepted clients since its start. Every node begins fenced.
+    var hasServed = false
     /// What was noticed where no directives are at hand. `dispatch` passes it on.
     var observations: [Observation] = []
 

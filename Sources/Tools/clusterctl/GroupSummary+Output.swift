@@ -112,8 +112,14 @@ extension GroupSummary {
                 lines.append("\(group.group) is joint: old and new voters must both agree\n")
             }
         }
+        if summaries.contains(where: { $0.term.rawValue >= skippedTermsMinimum }) {
+            lines.append("Large terms are normal: an election after a restart skips many.\n")
+        }
         return lines.isEmpty ? "" : "\n" + lines.joined()
     }
+
+    /// Half of `RaftSettings.termsSkippedMaximum`, as nodes set it.
+    private static let skippedTermsMinimum: UInt64 = 50_000
 
     private var partitionsText: String {
         guard let partitions else { return Table.nothing }

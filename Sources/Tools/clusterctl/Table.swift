@@ -29,7 +29,7 @@ public struct Table: Hashable, Sendable {
         static let leader = Column("LEADER", means: "the node that leads the group")
         static let term = Column(
             "TERM", .right,
-            means: "Raft's term, which each election raises; after a restart it may jump")
+            means: "Raft's term; an election adds 1, or 50,000 to 100,000 after a restart")
         static let commit = Column(
             "COMMIT", .right, means: "the last log index that a majority of the voters has on disk")
         static let zone = Column("ZONE", means: "the node's rack or data centre")

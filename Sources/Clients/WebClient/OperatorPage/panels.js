@@ -10,6 +10,7 @@ export function nodesOf({ reports, silent, unreported }) {
   return [
     ...reports.map(({ node, health }) => ({
       ...node, ...health, id: node.node, tone: node.state === "ready" ? "" : "warning",
+      state: node.fenced_again ? "fenced" : node.state,
     })),
     ...silent.map((id) => ({ id, state: "no answer", tone: "critical", isSilent: true })),
     ...unreported.map((id) => ({ id, state: "older version", tone: "notice" })),

@@ -15,6 +15,13 @@ struct StaticPages: Sendable {
         for file in files { pages[file.path] = file }
     }
 
+    /// A fenced node serves the manual, because its operator needs it then. It refuses the web
+    /// client, which could not connect.
+    func isForManual(_ request: HTTPRequest) -> Bool {
+        (request.method == .get || request.method == .head) && request.path.hasPrefix("/docs")
+            && pages[request.path] != nil
+    }
+
     /// The error for a method and a path that no operation has. It names the pages that list them.
     func unknownCall(_ call: String) -> ErrorReport {
         let guides = ["/docs", "/openapi.json"].filter { pages[$0] != nil }

@@ -35,7 +35,9 @@ extension GatewayInstance {
         if let client = ClientAddress(request, behindProxies: settings.proxiesCount) {
             clients[connection] = client
         }
-        if availability.isFenced, availability.answer(toProbe: request) == nil {
+        if availability.isFenced, availability.answer(toProbe: request) == nil,
+            !pages.isForManual(request)
+        {
             guard admitOrigin(of: request, on: connection) else { return }
             let report = ErrorReport(GatewayFailure.noQuorum)
             return sendLast(

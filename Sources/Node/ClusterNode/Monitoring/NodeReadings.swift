@@ -17,6 +17,7 @@ struct NodeReadings: Sendable {
     let moment: Moment
     let state: NodeStatus.State
     let isFenced: Bool
+    let hasServed: Bool
     let rollbackPhase: RollbackGuard.Phase
     /// Why the node keeps a log that it does not use, and the groups that may need it.
     let heldLog: (verdict: RollbackVerdict, groups: [ReplicaGroupID])?
@@ -70,6 +71,7 @@ struct NodeReadings: Sendable {
     init(of node: borrowing NodeInstance, at moment: Moment) {
         self.moment = moment
         (state, isFenced, vitals) = (node.state, node.isFenced, node.vitals)
+        hasServed = node.hasServed
         (rollbackPhase, hasStoppedReplica) = (node.rollback.phase, node.replicas.hasStopped)
         notices = node.tables.problems(with: node.plan.settings) + node.hooks.problems
         hooks = node.hooks

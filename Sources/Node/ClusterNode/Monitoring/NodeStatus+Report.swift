@@ -14,6 +14,7 @@ extension NodeStatus {
             node: plan.node, pid: vitals.pid,
             url: plan.nodes.first { $0.id == plan.node }?.clientURL ?? "", state: readings.state,
             incarnation: readings.incarnation)
+        isFencedAgain = state == .starting && readings.isFenced && readings.hasServed
         uptimeSeconds = (readings.moment.monotonic - vitals.startedAt).seconds
         cpuSeconds = vitals.cpu.seconds
         rssBytes = vitals.residentBytes

@@ -10,7 +10,8 @@ struct NodesCommand: Command {
         columns: NodeTable.columns,
         details: """
             Exits with 3 if no node answers.
-            JSON: a list of {node, pid, url, state, ...}; pid is 0 for a node that is down.
+            JSON: a list of {node, pid, url, state, ...}; pid is 0 for a node that is down. A
+            node that the table shows as fenced has the state starting, and fenced_again: true.
             """)
 
     init(_ arguments: CommandArguments) {}
@@ -37,7 +38,7 @@ struct NodesCommand: Command {
 enum NodeTable {
     static let columns: [Table.Column] = [
         .node,
-        .init("STATE", means: "starting, ready, stopping, or down if it does not answer"),
+        .init("STATE", means: "starting, ready, fenced (cut off), stopping, or down (no answer)"),
         .init("PID", .right, means: "its process id"),
         .init("UPTIME", .right, means: "the time since its start"),
         .init("CPU", .right, means: "the processor time that it has used"),
@@ -61,7 +62,7 @@ enum NodeTable {
     }
 
     private static func row(of node: NodeStatus) -> [String] {
-        let head = ["\(node.node)", node.state.rawValue]
+        let head = ["\(node.node)", node.shownState]
         guard node.state != .down else {
             return head + Array(repeating: Table.nothing, count: 6) + [node.url]
         }

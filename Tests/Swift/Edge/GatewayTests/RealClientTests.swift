@@ -83,6 +83,17 @@ struct RealClientTests {
         #expect(fenced == ["200", "503", "503"])
     }
 
+    @Test mutating func `a fenced node serves the manual, but not the web client`() {
+        let manual = ["/docs", "/docs/recovery"]
+        rig.gateway.serve(manual.map { StaticPage(path: $0, contentType: "text/html", body: "a") })
+        rig.act { $0.setFenced(true, at: $1, into: &$2) }
+        var statuses: [Substring] = []
+        for call in ["GET /docs", "HEAD /docs/recovery", "DELETE /docs", "GET /docs/no", "GET /"] {
+            statuses.append(send(Array("\(call) HTTP/1.0\r\n\r\n".utf8)).dropFirst(9).prefix(3))
+        }
+        #expect(statuses == ["200", "200", "503", "503", "503"])
+    }
+
     @Test mutating func `a client that half-closes gets its answer, with a date`() throws {
         let client = rig.connect()
         try rig.request(.get, "/v1/chats", token: token, on: client)

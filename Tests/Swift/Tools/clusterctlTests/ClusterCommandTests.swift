@@ -197,6 +197,27 @@ struct ClusterCommandTests {
         #expect(output.contains("\nn3 is starting\n"))
     }
 
+    @Test("a node that has served and is fenced is starting only in JSON")
+    func showsFenced() throws {
+        var node = Scripts.node(1, state: .starting)
+        node.isFencedAgain = true
+        var script = Scripts.answering(1)
+        script["GET /admin/v1/nodes"] = [.init(body: NodeStatus.encodeList([node]))]
+        let cluster = try TestCluster([script])
+        let table = cluster.run("nodes").output
+        #expect(table.contains(" fenced ") && !table.contains("starting"))
+        #expect(cluster.run("nodes", "--json").output.contains(#""state":"starting""#))
+    }
+
+    @Test("groups explains a term that has jumped", arguments: [3, 55_003] as [UInt64])
+    func explainsTerms(_ term: UInt64) throws {
+        let replica = Scripts.replica(Scripts.membership, on: 1, leader: 1, term: term)
+        var script = Scripts.answering(1)
+        script["GET /admin/v1/groups"] = [.init(body: GroupStatus.encodeList([replica]))]
+        let output = try TestCluster([script]).run("groups").output
+        #expect(output.contains("Large terms are normal") == (term > 3))
+    }
+
     @Test(
         "--may-stop says whether all groups keep a majority in step",
         arguments: [("n2", [1, 2, 3], true), ("2", [1, 2], false), ("3", [1, 2], true)]

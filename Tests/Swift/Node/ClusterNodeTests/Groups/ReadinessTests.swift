@@ -73,6 +73,24 @@ struct ReadinessTests {
         try cluster.start(node)
     }
 
+    @Test("a fenced node shows as starting only until it has served")
+    func fencedAgain() throws {
+        func status(_ cluster: inout Cluster) throws -> NodeStatus {
+            try StatusReport.decode(try cluster.ask(AdminRoutes.status(), at: 0).body).node
+        }
+        var cluster = try Cluster(3, shards: 1)
+        #expect(try cluster.probe(0) == .ready)
+        #expect(try status(&cluster).shownState == "ready")
+        for node in 1...2 { cluster.kill(node) }
+        cluster.pass(.seconds(6))
+        #expect(try status(&cluster).shownState == "fenced")
+        #expect(try status(&cluster).state == .starting)
+        #expect(try cluster.probe(0, seconds: 1) == .starting)
+        try restart(&cluster, 0)
+        cluster.pass(.seconds(6))
+        #expect(try status(&cluster).shownState == "starting")
+    }
+
     @Test("an empty disk passes only with its last group, and then for good", .needsOptimizer)
     func emptyDisk() throws {
         var cluster = try Cluster(3, shards: 1)
