@@ -18,8 +18,8 @@ struct StaticPages: Sendable {
     /// A fenced node serves the manual, because its operator needs it then. It refuses the web
     /// client, which could not connect.
     func isForManual(_ request: HTTPRequest) -> Bool {
-        (request.method == .get || request.method == .head) && request.path.hasPrefix("/docs")
-            && pages[request.path] != nil
+        (request.method == .get || request.method == .head) && pages[request.path] != nil
+            && (request.path.hasPrefix("/docs") || request.path == "/icon.svg")
     }
 
     /// The error for a method and a path that no operation has. It names the pages that list them.
