@@ -561,6 +561,18 @@ check("a file outlasts a failover, also if an overload follows it", async () => 
   assert.deepEqual([texts(await ben.messages.list(chat)), left], [["File", "Later"], []]);
 });
 
+check("a file outlasts a failover and an overload before its upload begins", async () => {
+  const left = [...Array(3).fill("no_quorum"), "overloaded"];
+  rewriteFrames((frame) => {
+    if (!frame.body?.attachment || left.length === 0) return [frame];
+    return [{ op: "error", id: frame.id, code: left.shift(), retry: "same", after_ms: 1 }];
+  });
+  const { anna, ben, chat } = await pair();
+  await anna.sendFiles(chat, "File", [new File(["Pier 4"], "a.txt")]);
+  await anna.sendConfirmed(chat, "Later");
+  assert.deepEqual([texts(await ben.messages.list(chat)), left], [["File", "Later"], []]);
+});
+
 /** Resolves when the condition holds for a timeline or a thread. */
 const until = (view, holds) =>
   new Promise((resolve) => (holds() ? resolve() : view.onChange(() => holds() && resolve())));

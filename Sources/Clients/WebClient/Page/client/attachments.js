@@ -140,7 +140,7 @@ export class Attachments {
         const error = failure.retry ? failure : RookeryError.offline(failure.message);
         failures = position() > before || !link.isOnline ? [] : [...failures, error];
         if (!error.isTemporary || link.isStopped) throw error;
-        // The outbox gives a file up after `overloaded`, so all attempts must have got that.
+        // The outbox gives up on `overloaded`. So throw that code only if every attempt got it.
         if (failures.length === FAILURES_MAXIMUM) {
           throw failures.findLast(({ code }) => code !== "overloaded") ?? error;
         }

@@ -215,7 +215,9 @@ export class Outbox {
       await this.#files.uploadNext(message, signal, save);
     } catch (error) {
       // Low disks refuse files for days, to keep room for the messages that would wait here.
-      if (error.code === "overloaded") await this.#fail(message, error);
+      // They refuse only chunks, so the call that begins an upload is repeated.
+      const isBegun = message.uploads[error.file]?.id;
+      if (error.code === "overloaded" && isBegun) await this.#fail(message, error);
       else await this.#handleRefusal(message, error);
     } finally {
       for (const stop of subscriptions) stop();
