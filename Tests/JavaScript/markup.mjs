@@ -179,6 +179,8 @@ test("a bot's paths, file names and formulas stay as they are", () => {
     "C:\\Program Files (x86)\\_old\\.git", "logs\\*.txt", "C:\\temp\\\nD:\\", ".\\_a and ~\\.ssh",
     "__main__, __enter__() and __about__.py", "a*b*c", "2**8 + 3**2", "(a)*(b)*(c)", "a.*b.*",
     "(a+b)**2 + (c)**2", "**/lib/**", "**/*.js, src/**/*.ts", "*.log or *.*", "SELECT a.*, b.*",
+    "Use *args and 2*(3+4)", "Use *args and (a)*(b)", "$HOME\\.ssh", "src\\.env",
+    "node_modules\\.bin", "__version__", "__len__ of __tests__",
   ]) assert.equal(outline(parseOfBot(text)), text);
 });
 
@@ -190,7 +192,13 @@ test("a bot's emphasis and escapes work beside paths", () => {
     "C:\\\\temp\\\\\\*.log *a\\\\*": "C:\\temp\\*.log ‹em a\\›",
     "**__init__.py** _see __init__.py_": "‹strong __init__.py› ‹em see __init__.py›",
     "**2*3*4** *2*3* *count(*) or *.* too*": "‹strong 2*3*4› ‹em 2*3› ‹em count(*) or *.* too›",
-    "__bold__ _my_file.txt_ **5**kg": "‹strong bold› ‹em my_file.txt› ‹strong 5›kg",
+    "__so bold__ _my_file.txt_ **5**kg": "‹strong so bold› ‹em my_file.txt› ‹strong 5›kg",
+    "**Area: 2*(3+4)** ok": "‹strong Area: 2*(3+4)› ok",
+    "**Use x**2 here**": "‹strong Use x**2 here›",
+    "C:\\temp done\\!": "C:\\temp done!",
+    "In C:\\temp 1\\.5 GB": "In C:\\temp 1.5 GB",
+    "و**نص** ו**שלום**": "و‹strong نص› ו‹strong שלום›",
+    "\\`C:\\temp\\` or \\`b\\`": "`C:\\temp` or `b`",
     "**a**/**b** *c*/*d*": "‹strong a›/‹strong b› ‹em c›/‹em d›",
     "C:\\temp has a\\_b, a~~b~~c": "C:\\temp has a_b, a‹s b›c",
     "**/help** **.env** **src/**": "‹strong /help› ‹strong .env› ‹strong src/›",

@@ -117,9 +117,9 @@ class CommonMarkSpans {
     return part;
   }
 
-  /** @type {(sign: string, start: number) => string} In a path, a backslash escapes nothing. */
+  /** @type {(sign: string, start: number) => string} In a path, only a backtick is escaped. */
   #readEscape(sign, start) {
-    if (!this.#pathBackslashes.has(start)) return sign;
+    if (!this.#pathBackslashes.has(start) || sign === "`") return sign;
     this.#at = start + 1;
     return "\\";
   }

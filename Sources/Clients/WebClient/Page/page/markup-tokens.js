@@ -14,6 +14,8 @@ export const NESTING_MAXIMUM = 6;
 export const LOOKAROUND_LENGTH = 64;
 /** A mark between equal signs, as in `^_^` and `"*"`. */
 export const ENCLOSING_SIGNS = /^([-^"'])\1/;
+/** A name such as `__init__` or `__tests__`, which is not bold. */
+export const UNDERSCORED_NAME = /^__[a-z][a-z\d_]*__/;
 const LINK_AND_MENTION_TOKENS = [
   /\[(?<label>[^[\]\n]{1,300})\](?=\((?<target>(https?:\/\/|mailto:)[^\s[\]]{1,300}))/,
   /(?<![a-z\d])(?<web>https?:\/\/|(?<![./@-])www\.)(?=[\p{L}\d[])/u,

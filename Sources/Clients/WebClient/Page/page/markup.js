@@ -3,7 +3,7 @@
 import { parseCommonMark } from "./commonmark-blocks.js";
 import { endOfLink, linkPart } from "./links.js";
 import { ENCLOSING_SIGNS, LOOKAROUND_LENGTH, NESTING_MAXIMUM } from "./markup-tokens.js";
-import { isInWord, mentionAt, tokenPattern } from "./markup-tokens.js";
+import { UNDERSCORED_NAME, isInWord, mentionAt, tokenPattern } from "./markup-tokens.js";
 
 /**
  * @typedef {import("./markup-tokens.js").TextPart} TextPart
@@ -114,7 +114,7 @@ function canOpenMark(run, before, after) {
   const isCode = /([/\\)\]}]|(?<!\.)\.)$/.test(before) || /^[)\]},;]/.test(after);
   // Nor do `~/notes`, `*.log`, `*.*` and `*_*`.
   const isPattern = /^(.)(\/|[.\\][\p{L}\d]|[._-]\\?\1)/u.test(run + after);
-  const isIdentifier = /^__[a-z][a-z\d_]*__/.test(run + after);
+  const isIdentifier = UNDERSCORED_NAME.test(run + after);
   return /^\S/.test(after) && !isInWord(before.at(-1)) && !isCode && !isPattern && !isIdentifier;
 }
 
