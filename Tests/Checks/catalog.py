@@ -34,7 +34,6 @@ LONGEST_FILES = (
 UPGRADE_FILES = ["earlier_client", "upgrade", "upgrade_without"]
 # The tests of these modules start processes or threads, and wait for them with timeouts.
 TIMED_MODULES = ["ChatClient", "PushSender", "chaos", "chatnode", "clusterctl"]
-BINDINGS_TEST = "install_headers; scripts/test nodes bindings"
 FAULTS_PER_UNIT = 10
 REWRITTEN_UNITS_COUNT = 4
 
@@ -61,8 +60,8 @@ def ci_parts(rotation: int) -> list[Part]:
         ),
         required("npm", "the JavaScript package", "scripts/test npm --built", NODES, SHARED),
         required("manual", "the manual's examples", "test_manual", NODES, SHARED),
-        required("bindings", "the declarations of C libraries", BINDINGS_TEST, (), SHARED),
-        Part("nodes", "each file of Tests/Nodes", node_units(rotation)),
+        Part("bindings", "the declarations of C libraries", [bindings_unit()]),
+        Part("nodes", "the other files of Tests/Nodes", node_units(rotation)),
         Part("swift", "each module's Swift tests", swift_units()),
         Part("chromium", "all checks of the web client", chromium_units(rotation)),
         Part("seeds", "some seeds of each plan", seed_units()),
@@ -85,9 +84,14 @@ def readme_units() -> Iterator[Unit]:
     yield Unit("readme/core", "test_core_unoptimized", (QUICK,), EXCLUSIVE, FURTHER)
 
 
+def bindings_unit() -> Unit:
+    # It is skipped if its headers cannot be downloaded, and CI fails if a required unit is skipped.
+    return Unit("bindings", "install_headers; scripts/test nodes bindings", (), SHARED, FURTHER)
+
+
 def node_files() -> list[str]:
     names = {file.stem.removeprefix("test_") for file in Path("Tests/Nodes").glob("test_*.py")}
-    return LONGEST_FILES + sorted(names - {*LONGEST_FILES, *UPGRADE_FILES})
+    return LONGEST_FILES + sorted(names - {*LONGEST_FILES, *UPGRADE_FILES, "bindings"})
 
 
 def node_units(rotation: int) -> Iterator[Unit]:

@@ -127,6 +127,24 @@ class Outcomes(Checkout):
         self.assertEqual(result.returncode, 1)
         self.assertRegex(result.stdout, "(?s)== lint: FAILED.*build/release: stopped")
 
+    def test_ci_passes_without_the_headers_of_c_libraries(self):
+        (self.root / ".ci").mkdir()
+        for name in ["chaos", "../.ci/lint"]:
+            self.stand_in(name, "true")
+        (self.root / "Tests/Checks/steps.sh").write_text("command_not_found_handle() { true; }")
+        (self.root / "Tests/Nodes").mkdir()
+        (self.root / "Tests/Nodes/test_bindings.py").touch()
+        self.stand_in(
+            "test",
+            """case "$*" in
+            --ci) cd "${0%/*}/.." && exec python3 -B Tests/Checks/main.py ci ;;
+            "nodes bindings") echo "skipped: needs zlib.h" ;;
+            esac""",
+        )
+        result = self.run_script("--ci")
+        self.assertEqual(result.returncode, 0, result.stdout)
+        self.assertIn("\nskipped: bindings\n", result.stdout)
+
     def test_wrong_arguments_are_refused_before_any_unit_runs(self):
         for arguments, words in [
             (["safari"], 'no part or unit "safari"; parts are: .* webkit '),
