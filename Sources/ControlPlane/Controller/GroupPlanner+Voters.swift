@@ -84,8 +84,13 @@ extension GroupPlanner {
             assigned(group).count < wanted, let assignment = groups[group],
             let node = newcomer(to: group, replacing: nil, within: budget)
         else { return nil }
-        let next = assignment.next(
-            voters: assignment.voters + [node], leader: assignment.preferredLeader)
+        var voters: [NodeID] = assignment.voters + [node]
+        // Two voters both have to store, so beside a bad disk they could never take a third.
+        if voters.count == 2, wanted > 2, !hasSoundDisk(voters[0]) {
+            let others: [NodeID] = receivers(for: group).filter { $0 != node }
+            voters += [moves.newcomer(to: group, replacing: nil, among: others)].compactMap(\.self)
+        }
+        let next = assignment.next(voters: voters, leader: assignment.preferredLeader)
         return change((group, next), .voterAdded(group, node), given: node)
     }
 

@@ -53,7 +53,8 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             let rules = node.tables.wantedRules(node.plan, replicas: node.replicas)
         else { return refuse(503, "not_ready", "this node has not read all tables yet") }
         guard node.storage.level == .ample else {
-            return refuse(409, "disk_low", "the disk of \(node.plan.node) is low: make room there")
+            let advice: String = "make room there, or name another node with --on"
+            return refuse(409, "disk_low", "the disk of \(node.plan.node) is low: \(advice)")
         }
         var runs: [Run] = []
         for file in saved?.runs ?? [] {

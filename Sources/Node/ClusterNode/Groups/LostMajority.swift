@@ -95,7 +95,8 @@ enum LostMajority {
         guard !node.isFenced, let registrations else {
             return GroupRefusal(
                 "not_registered",
-                "\(node.id) is not registered: the coordination group needs its quorum first")
+                "\(node.id) is not registered: the coordination group needs its quorum first, or"
+                    + " this node's disk is low, full or hangs")
         }
         // Until its election timeout, a replica still names a leader whose node is gone.
         if let leader = group.leader, registrations[leader] != nil {

@@ -80,7 +80,7 @@ package struct VoterReconciler: Sendable {
             newcomers[group.id]?.nodes = nodes.subtracting(voters)
         }
         guard group.isCoordinationGroup, group.node.format >= .third else {
-            return report + Self.move(group.id, from: raft.configuration, to: assigned)
+            return report + Self.move(group, from: raft.configuration, to: assigned)
         }
         return report + Self.shift(group.id, from: raft.configuration, to: assigned)
     }
@@ -138,20 +138,21 @@ package struct VoterReconciler: Sendable {
     }
 
     private static func move(
-        _ group: ReplicaGroupID, from configuration: RaftConfiguration, to assigned: [NodeID]
+        _ group: GroupFacts, from configuration: RaftConfiguration, to assigned: [NodeID]
     ) -> [GroupDirective] {
         let members = configuration.members.map(\.node)
         let missing = assigned.filter { !members.contains($0) }
         let requests = missing.map {
-            GroupDirective.send(GroupMessage(.createReplica, of: group, to: $0))
+            GroupDirective.send(GroupMessage(.createReplica, of: group.id, to: $0))
         }
         // Replacing voters waits for all new ones. Only a group that lacks voters takes each at
-        // once.
+        // once, unless it has one voter without space: two voters would both have to store.
         let present = assigned.filter(members.contains)
         let voters = configuration.voters.map(\.node)
-        guard missing.isEmpty || present.count > voters.count && voters.allSatisfy(present.contains)
-        else { return requests }
-        return requests + [.setVoters(group, present)]
+        let grows: Bool = present.count > voters.count && voters.allSatisfy(present.contains)
+        let needsFullDisk: Bool = present.count == 2 && group.node.space != .ample
+        guard missing.isEmpty || grows && !needsFullDisk else { return requests }
+        return requests + [.setVoters(group.id, present)]
     }
 
     /// A node has a replica that the group does not contain, and no operator waits for it. It

@@ -35,9 +35,7 @@ struct MetricsPage {
         }
         switch metric {
         case .problems: return counts(of: overview.problems)
-        case .criticalProblems:
-            let critical: String = ProblemCode.Severity.critical.rawValue
-            return counts(of: overview.problems.filter { $0.severity == critical })
+        case .criticalProblems: return counts(of: criticalProblems)
         case .nodesTooSlow:
             return .count(Set(overview.problems.filter(\.isTooSlowToElect).map(\.node)).count)
         case .messages: return messages
@@ -105,6 +103,10 @@ struct MetricsPage {
 
     private func inBucket(_ value: (BucketStatus.Group) -> UInt64) -> MetricsText.Reading {
         .counts(readings.bucket.groups.map { ($0.group.digits, value($0)) })
+    }
+
+    private var criticalProblems: [Problem] {
+        overview.problems.filter { $0.severity == ProblemCode.Severity.critical.rawValue }
     }
 
     private func counts(of problems: [Problem]) -> MetricsText.Reading {

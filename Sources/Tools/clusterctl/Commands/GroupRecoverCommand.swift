@@ -80,6 +80,12 @@ struct GroupRecoverCommand: Command {
         var recoveries = try plan(endpoints, responses)
         let format = try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format
         for index in recoveries.indices { recoveries[index].format = format }
+        let answering: [NodeID] = responses.answered.map(\.node.id)
+        for node in Set(recoveries.flatMap(\.gone)).subtracting(answering).sorted() {
+            console.writeError(
+                "\(node) does not answer, and a recovery removes its replicas: if it can come back"
+                    + " with its disk, wait for it")
+        }
         if acceptsLoss {
             for index in recoveries.indices { try carryOut(&recoveries[index], endpoints) }
         }
@@ -106,7 +112,7 @@ struct GroupRecoverCommand: Command {
             if let leader = summary.leader {
                 throw .bad("\(leader) leads \(summary.group): nothing to recover")
             }
-            recoveries.append(try recovery(of: summary, responses))
+            recoveries.append(try recovery(of: summary, responses, roster: endpoints.roster))
         }
         if let group, recoveries.isEmpty { throw .bad("there is no group \(group)") }
         return recoveries
@@ -117,17 +123,18 @@ struct GroupRecoverCommand: Command {
     }
 
     private func recovery(
-        of summary: GroupSummary, _ responses: NodeResponses<[GroupStatus]>
+        of summary: GroupSummary, _ responses: NodeResponses<[GroupStatus]>, roster: RosterStatus?
     ) throws(ControlFailure) -> PlannedRecovery {
         let replicas = summary.replicas.filter { replica in
             !replica.members.isEmpty && (source.map { $0 == replica.node } ?? true)
         }
-        // The last term decides which log is newer, then the length (Raft §5.4.1).
-        guard
-            let replica = replicas.max(by: {
-                ($0.lastTerm ?? $0.term, $0.last) < ($1.lastTerm ?? $1.term, $1.last)
-            })
-        else {
+        // The last term decides which log is newer, then the length (Raft §5.4.1). Among equal
+        // logs a registered node wins: one with a bad disk may never register, and would refuse.
+        func rank(_ replica: GroupStatus) -> (Term, LogIndex, Int) {
+            let isRegistered: Bool = roster?[replica.node]?.isAlive == true
+            return (replica.lastTerm ?? replica.term, replica.last, isRegistered ? 1 : 0)
+        }
+        guard let replica = replicas.max(by: { rank($0) < rank($1) }) else {
             let start = "no replica of \(summary.group) with data on"
             if let source { throw .bad("\(start) \(source)") }
             let advice =
@@ -208,8 +215,11 @@ private struct PlannedRecovery {
     var format: ClusterFormat?
 
     private var unprotected: [String] {
-        newer.map { "\($0) has a newer log, which is removed: leave out --from to use the newest" }
-            + remainingWork
+        let unfinished: [String] =
+            outcome == .begun ? ["\(group) has no leader yet: see \"clusterctl problems\""] : []
+        return newer.map {
+            "\($0) has a newer log, which is removed: leave out --from to use the newest"
+        } + unfinished + remainingWork
     }
 
     /// What the recovery leaves to the operator.

@@ -37,6 +37,21 @@ struct VoterCountTests {
         for id: UInt32 in [1, 100, 101] { #expect(world.voters(id) == [3 - node, 3]) }
     }
 
+    @Test("an only voter with a full disk gets two others at once")
+    func additionBesideFullDisk() throws {
+        var world = World.running(1...3, shards: 2)
+        try setReplicas(1, in: &world)
+        world.follow(seconds: 20)
+        cause(.full, on: try #require(world.voters(100).first), in: &world)
+        try setReplicas(3, in: &world)
+        var counts: Set<Int> = []
+        for _ in 0..<9 {
+            world.follow(seconds: 1)
+            counts.insert(world.voters(100).count)
+        }
+        #expect(counts.contains(3) && !counts.contains(2))
+    }
+
     @Test("a full disk is given up before a low one")
     func fullBeforeLow() throws {
         var world = World.running(1...3, shards: 2)

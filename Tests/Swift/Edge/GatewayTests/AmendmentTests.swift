@@ -74,7 +74,8 @@ struct AmendmentTests {
         #expect(posts(in: rig).map(\.extras?.key) == [mayWrite ? "guard" : nil])
         rig.answer(Self.posted)
         rig.answer(.failed(.timeout))
-        #expect(rig.audited.map(\.key) == (mayWrite ? ["guard"] : []))
+        // Nothing tells whose message it was, and a key may have acted on behalf of a moderator.
+        #expect(rig.audited.map(\.key) == ["guard"])
     }
 
     @Test(arguments: [false, true])
