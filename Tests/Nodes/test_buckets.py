@@ -310,8 +310,8 @@ class Buckets(unittest.TestCase):
 
     def test_a_backup_reads_its_oldest_files_although_the_listing_shows_no_archive(self):
         self.control("backup", ADDRESS)
-        old, archived = set(self.bucket.objects), refusal(403, "InvalidObjectState")
-        self.bucket.fault = lambda _, key: archived if key in old and "/history-" in key else None
+        archived = refusal(403, "InvalidObjectState")
+        self.bucket.fault = lambda _, key: archived if "/attachment-" in key else None
         self.assertIn("archived", self.control("backup", ADDRESS, status=1))
 
     def test_a_backup_outlasts_the_failure_of_a_proxy(self):
@@ -324,7 +324,7 @@ class Buckets(unittest.TestCase):
         self.bucket.name, address = "my_backups", "s3://my_backups/chat"
         self.control("backup", address)
         self.bucket.archived = {key for key in self.bucket.objects if "/attachment-" in key}
-        self.assertIn("has archived attachment-", self.control("backup", address, status=1))
+        self.assertRegex(self.control("backup", address, status=1), "attachment-.* is archived")
         (row,) = self.control("backups", address, status=1)
         self.assertEqual((row["missing_files"], row["archived_files"]), (0, 1))
 

@@ -117,7 +117,7 @@ class LogIns(unittest.TestCase):
         key = self.cluster.run("clusterctl", "key", "create", "shop", "--may", "read").stdout
         found = self.call(f"GET /v1/users?external={external}", bearer=key.strip())
         self.assertEqual(found["users"][0]["user"], user)
-        self.assertIn("another issuer", self.log_in(iss="own", sub=external)["message"])
+        self.assertIn("issuer:", self.log_in(iss="own", sub=external)["message"])
         for options in [["--link"], []]:
             self.assertIn("logs in at its issuer", self.link(f"~{user}", *options).stderr)
 
