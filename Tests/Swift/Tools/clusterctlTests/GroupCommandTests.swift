@@ -135,7 +135,8 @@ struct GroupCommandTests {
             output
                 == "g100 would go on from n3, whose log ends at index 12; known to be committed"
                 + " up to index 9; lost is what only n1, n2 had after that\n")
-        #expect(errors == "nothing was changed: repeat it with --accept-loss to go on\n")
+        #expect(errors.hasPrefix("n2 does not answer, and a recovery removes its replicas"))
+        #expect(errors.hasSuffix("\nnothing was changed: repeat it with --accept-loss to go on\n"))
         // One request for the groups, and one for the format.
         #expect(cluster.responders[2]?.requests.count == 2)
     }
