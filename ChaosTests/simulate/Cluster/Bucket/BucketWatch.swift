@@ -149,9 +149,17 @@ extension SimulatedCluster {
             if needed.contains(part) { violations.append(Violation("SnapshotKeepsParts", text)) }
             guard let parts = groups.first(where: { $0.has(part) }) else { continue }
             tally.count("LastCopyStays")
-            guard !bucket[parts.bucket?.address ?? ""].hasIntact(part), holders(of: part) == [node]
+            guard !bucket[parts.bucket?.address ?? ""].hasIntact(part), holders(of: part) == [node],
+                isSealWritten(of: part)
             else { continue }
             violations.append(Violation("LastCopyStays", text + ", which the bucket lacks"))
+        }
+    }
+
+    /// Until a replica has written the run of the part's seal, the logs have the part's bytes.
+    private func isSealWritten(of part: AttachmentPart) -> Bool {
+        nodes.indices.flatMap { history(on: $0) }.compactMap(RunName.init).contains {
+            $0.group == part.group && $0.seals.contains(part.seal)
         }
     }
 
