@@ -203,7 +203,7 @@ public struct SealChanges: Sendable {
     public var isLeavingBucket = false
     /// The newest one, also if it was ordered earlier.
     public var purge: (any HistoryPurge)?
-    /// Of this seal and the earlier ones.
+    /// The stamps of this seal and of the earlier ones.
     public var stamps = SealStamps()
 
     public init() {}

@@ -11,7 +11,8 @@ struct ExpiryRules {
     /// For this long, rules that were read stand in for a look-up that fails.
     private static let ageMaximum: Duration = .seconds(600)
 
-    /// Of the rules that delete current objects. Nil if the server has not shown its rules lately.
+    /// The prefixes of the rules that delete current objects. Nil if the server has not shown its
+    /// rules lately.
     private let expiringPrefixes: [String]?
     private let readAt: Instant
     let endsAt: Instant

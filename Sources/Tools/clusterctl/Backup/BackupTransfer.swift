@@ -21,7 +21,7 @@ struct BackupTransfer {
     private var setback = ""
     /// Whether a group of the last capture keeps attachments in a bucket.
     private var usesBucket = false
-    /// Of the last capture whose states were all copied.
+    /// The attachments of the last capture whose states were all copied.
     private var attachments = AttachmentCut()
     /// Whether that capture has each attachment that it uses, unless its owner had deleted it.
     private var hasAttachments = false

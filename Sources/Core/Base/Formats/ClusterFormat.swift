@@ -29,7 +29,10 @@ public struct ClusterFormat: Identifier {
     public static let seventh = ClusterFormat(7)
 
     public static let newest = seventh
-    /// All that this program reads.
+    /// The format of the previous release. A node serves clients and talks to peers only from this
+    /// format on. A cluster with older data first upgrades to it by itself.
+    public static let oldestServed = sixth
+    /// All that this program reads from disk.
     public static let supported = first...newest
 }
 

@@ -55,16 +55,8 @@ public struct MachineRules: Hashable, Sendable {
     }
 
     /// The oldest format that can express these rules.
-    public var format: ClusterFormat {
-        switch version {
-        case ..<Self.secondVersion: .rules
-        case Self.secondVersion: .third
-        case Self.thirdVersion: .fourth
-        case Self.fourthVersion: .fifth
-        case Self.fifthVersion: .sixth
-        default: .seventh
-        }
-    }
+    @inlinable
+    public var format: ClusterFormat { ClusterFormat(UInt8(clamping: Int64(version) + 1)) }
 
     /// Whether these rules may follow `present` in a log. A leader that has not heard of the latest
     /// change must not undo it.
