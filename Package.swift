@@ -471,9 +471,8 @@ func codeLayout(of module: Module) -> [Target] {
         "-Xlinker", "--symbol-ordering-file=\(Context.packageDirectory)/\(path)/\(list)",
         "-Xlinker", "--no-warn-symbol-ordering",
     ]
-    let data: [String] = [list, "profile.txt"]
     let settings: [LinkerSetting] = [.unsafeFlags(flags, .when(configuration: .release))]
-    return [.target(name: "CodeLayout", path: path, exclude: data, linkerSettings: settings)]
+    return [.target(name: "CodeLayout", path: path, exclude: [list], linkerSettings: settings)]
 }
 
 let programs: [Product] = built.filter(\.isProgram).map {

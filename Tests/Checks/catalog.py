@@ -19,7 +19,6 @@ PLANTED_TESTS = Preparation("build/planted-tests", "scripts/test planted --build
 PLAIN = Preparation("build/plain", "swift build && swift build --build-tests")
 PORTABLE = Preparation("build/portable", "scripts/build --portable")
 DEBIAN = Preparation("build/debian-package", "need dpkg-shlibdeps; debian_package")
-REWRITTEN = Preparation("build/rewritten", "build_rewritten_node", (RELEASE,))
 FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6 = (
     Preparation(f"build/{commit}", f"build_earlier_release {commit}")
     for commit in ["f2280241", "94d21d99", "3137a75d", "b5b12212", "4b6ee93e"]
@@ -35,7 +34,6 @@ UPGRADE_FILES = ["earlier_client", "upgrade", "upgrade_without"]
 # The tests of these modules start processes or threads, and wait for them with timeouts.
 TIMED_MODULES = ["ChatClient", "PushSender", "chaos", "chatnode", "clusterctl"]
 FAULTS_PER_UNIT = 10
-REWRITTEN_UNITS_COUNT = 4
 
 
 @dataclass(frozen=True)
@@ -239,8 +237,7 @@ def client_parts() -> Iterator[Part]:
 def platform_parts() -> Iterator[Part]:
     yield long("swift-test", 'plain "swift build" and "swift test"', "swift test", (PLAIN,))
     layout = "need nm; scripts/bench layout --built --check"
-    yield long("layout", "the profile and the hot functions are in use", layout, (RELEASE,))
-    yield Part("rewritten", "real nodes of the program that BOLT rewrites", rewritten_units())
+    yield long("layout", "the list of hot functions is fresh and in use", layout, (RELEASE,))
     yield long("arm64", "the checksum in an emulator", "scripts/test arm64", ())
     yield long("installation", "the package on bare systems", "test_installation", (DEBIAN,))
     installed = 'package="$(debian_package)"; Tests/Nodes/import_installed.sh "$package"'
@@ -260,16 +257,6 @@ def platform_parts() -> Iterator[Part]:
     yield long("proxies", "nginx, HAProxy and Caddy before the nodes", real_nodes("proxies.py"))
     yield long("load-balancer", "the demo of a load balancer", "scripts/load-balancer-demo --built")
     yield long("outgoing-proxy", "all requests through tinyproxy", real_nodes("outgoing_proxy.py"))
-
-
-def rewritten_units() -> Iterator[Unit]:
-    programs, needs = "ROOKERY_PROGRAMS=.build/rewritten/release", (REWRITTEN, PACKAGES)
-    yield Unit("rewritten/kills", f"{programs} scripts/chaos --built kills", needs)
-    # These files start their nodes with scripts/cluster, which takes the usual release.
-    names = [name for name in node_files() if name not in ("demo", "growth")]
-    for index in range(REWRITTEN_UNITS_COUNT):
-        files = " ".join(names[index::REWRITTEN_UNITS_COUNT])
-        yield Unit(f"rewritten/{index + 1}", f"{programs} scripts/test nodes {files}", needs)
 
 
 def bucket_units() -> Iterator[Unit]:

@@ -61,19 +61,6 @@ test_core_unoptimized() {
 
 debian_package() { scripts/package | grep '\.deb$'; }
 
-# Copies the release, with a node that BOLT has rewritten as for the package. The copy lies as deep
-# as the release, so that chaos finds its plans.
-build_rewritten_node() {
-    local copy=.build/rewritten/release rewrite=(python3 -B Tests/Loads/rewrite.py) missing
-    missing="$("${rewrite[@]}" --missing)"
-    [[ -z "$missing" ]] || skip "needs $missing"
-    rm --recursive --force "$copy"
-    mkdir --parents "$copy"
-    find .build/release/ -maxdepth 1 -xtype f -executable ! -name '*.xctest' \
-        -exec cp --no-dereference --target-directory "$copy" {} +
-    "${rewrite[@]}" --output "$copy/chatnode"
-}
-
 test_installation() {
     local bare=.build/bare-debian package
     need_root

@@ -106,20 +106,12 @@ def check_list() -> None:
         sys.exit("they are scattered; build the release with scripts/build")
 
 
-def check_profile() -> None:
-    """The compiler puts the functions that its profile calls hot into sections with this prefix."""
-    objects = (PROGRAMS / "Gateway.build").glob("*.o")
-    if not any(b".text.hot." in file.read_bytes() for file in objects):
-        sys.exit("the build has not used the profile; that needs scripts/build and llvm-profdata")
-
-
 def main() -> None:
     exit_on_signals()
     parser = argparse.ArgumentParser("scripts/bench layout", description=__doc__)
     parser.add_argument("--check", action="store_true", help="only check the list and the build")
     if parser.parse_args().check:
         check_list()
-        check_profile()
     else:
         write_list()
 

@@ -1,7 +1,6 @@
 """scripts/build with a stand-in for SwiftPM: its flags, what it tries again, and its cache."""
 
 import os
-import re
 import shutil
 import subprocess
 import tempfile
@@ -21,8 +20,6 @@ SWIFTC = """#!/bin/sh
 echo '"triple": "a-linux-gnu",'
 echo "\\"runtimeResourcePath\\": \\"$(dirname "$0")/lib/swift\\""
 """
-CONVERTER = '#!/bin/sh\ncp "$2" "$4"'
-PROFILE = "Sources/Node/CodeLayout/profile.txt"
 CRASH = "kill -SEGV $$"
 STORE = 'echo code >"$ROOKERY_CACHE/compiler/object"'
 
@@ -34,14 +31,10 @@ class Checkout(unittest.TestCase):
         self.root, self.cache = self.folder / "my checkout", ""
         (self.root / "scripts/parts").mkdir(parents=True)
         (self.root / "Package.swift").write_text('Module(name: "Raft", subject: .consensus)')
-        for name in ["build", "parts/build-cache.sh", "parts/build-profile.sh"]:
+        for name in ["build", "parts/build-cache.sh"]:
             shutil.copy(ROOT / "scripts" / name, self.root / "scripts" / name)
         self.stand_in("swift", SWIFT)
         self.stand_in("swiftc", SWIFTC)
-        for folder in self.folder / "lib/swift", self.folder / "bin", (self.root / PROFILE).parent:
-            folder.mkdir(parents=True)
-        self.stand_in("bin/llvm-profdata", CONVERTER)
-        (self.root / PROFILE).write_text("main\t7\n")
 
     def stand_in(self, name, text):
         (self.folder / name).write_text(text)
@@ -104,31 +97,6 @@ class Build(Checkout):
         self.assertRegex(self.call(), "^in=[^ ]*/my checkout (?!.*-cas-path)")
 
 
-class Profile(Checkout):
-    def test_reaches_the_compiler_with_a_line_for_each_field(self):
-        path = re.search("-ir-profile-use=(.*?) -Xswiftc", self.call())[1]
-        self.assertEqual(Path(path).read_text(), "main\n7\n")
-
-    def test_is_only_for_releases(self):
-        self.assertIn("-ir-profile-use", self.call("--uncached"))
-        for flag in ["--quick", "--edit", "--planted-faults", "--instrumented"]:
-            self.assertNotIn("-ir-profile-use", self.call(flag))
-
-    def test_a_new_one_removes_the_outputs(self):
-        self.call(ending="mkdir .build/a-linux-gnu")
-        self.call(ending="test -d .build/a-linux-gnu")
-        (self.root / PROFILE).write_text("main\t8\n")
-        self.call(ending="test ! -e .build/a-linux-gnu")
-
-    def test_is_left_out_if_the_toolchain_cannot_convert_it(self):
-        self.stand_in("bin/llvm-profdata", "#!/bin/sh\nexit 1")
-        self.assertNotIn("-ir-profile-use", self.call())
-        self.assertIn("somewhat slower", self.said)
-        (self.folder / "bin/llvm-profdata").unlink()
-        self.assertNotIn("-ir-profile-use", self.call())
-        self.assertIn("somewhat slower", self.said)
-
-
 class Cache(Checkout):
     def setUp(self):
         super().setUp()
@@ -142,7 +110,7 @@ class Cache(Checkout):
             self.skipTest("needs a mount namespace")
         git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.com"]
         commit = "commit --no-gpg-sign -m A"
-        for words in ["init", "add scripts Sources", commit, "worktree add ../other"]:
+        for words in ["init", "add scripts", commit, "worktree add ../other"]:
             subprocess.run(git + words.split(), cwd=self.root, check=True, capture_output=True)
         self.root = self.folder / "other"
 
@@ -157,9 +125,6 @@ class Cache(Checkout):
         self.call("--edit", ending="mkdir .build-edit/a-linux-gnu")
         self.enter_new_worktree()
         self.call("--edit", ending="test -d .build-edit/a-linux-gnu")
-
-    def test_the_scan_of_dependencies_learns_of_the_profile(self):
-        self.assertRegex(self.first_call, r"-ir-profile-use=(.*) -Xswiftc.* -fprofile-instr-use=\1")
 
     def test_the_quick_and_the_uncached_build_ignore_it(self):
         for flag in ["--quick", "--uncached"]:

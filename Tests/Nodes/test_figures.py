@@ -131,15 +131,6 @@ class Command(unittest.TestCase):
         self.script(".build/release/chatnode", "echo 'chatnode 9.9 (commit unknown)'")
         self.assertIn("names no commit", self.bench("--figures kill --built", 1))
 
-    def test_a_row_says_whether_bolt_has_rewritten_the_program(self):
-        self.script("scripts/chaos", self.GAP)
-        version = "echo 'chatnode 9.9 (commit 0123456789ab)'"
-        self.script(".build/release/chatnode", f"{version} # .note.bolt_info")
-        self.bench("--figures kill --built", 0)
-        _, readme, measurements = self.texts()
-        self.assertIn("| 9.9, rewritten by BOLT; ", readme)
-        self.assertIn("| `kill`, 9.9, rewritten by BOLT |", measurements)
-
     def test_a_trial_records_nothing(self):
         self.script("scripts/chaos", self.GAP)
         self.assertIn("[777.0]", self.bench("--built --figures kill --trial", 0))

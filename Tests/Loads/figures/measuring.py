@@ -21,8 +21,6 @@ from .rows import Row
 
 IDLE_SHARE_MINIMUM = 0.85
 IDLE_WAIT_SECONDS = 5
-# BOLT adds a section with this name to each program that it writes.
-BOLT_SECTION = b".note.bolt_info"
 
 
 def peer_version(peer: str) -> str:
@@ -104,8 +102,5 @@ def measure(name: str, row: Row) -> Result:
             raise Failure(f"{program} is not built: leave out --built")
     conditions = ", ".join(filter(None, [row.conditions, *map(peer_version, row.peers)]))
     (version, commit), where = version_and_commit(), machine()
-    # The program costs has the node's logic inside, and starts no chatnode.
-    if row.program != "costs" and BOLT_SECTION in (PROGRAMS / "chatnode").read_bytes():
-        version += ", rewritten by BOLT"
     figures = summarize(name, row.read(output_of(row.command)))
     return Result(row.command, version, commit, where, conditions, figures)
