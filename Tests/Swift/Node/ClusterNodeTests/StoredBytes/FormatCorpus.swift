@@ -34,11 +34,14 @@ struct FormatCorpus {
     static func files(
         in name: String, of format: ClusterFormat
     ) throws -> SortedMap<FileName, Bytes> {
+        try files(in: folder(of: format).appending(path: name))
+    }
+
+    static func files(in directory: URL) throws -> SortedMap<FileName, Bytes> {
         var files = SortedMap<FileName, Bytes>()
-        let log = folder(of: format).appending(path: name)
-        for name in try FileManager.default.contentsOfDirectory(atPath: log.path) {
+        for name in try FileManager.default.contentsOfDirectory(atPath: directory.path) {
             guard let file = FileName(name) else { continue }
-            files[file] = Bytes([UInt8](try Data(contentsOf: log.appending(path: name))))
+            files[file] = Bytes([UInt8](try Data(contentsOf: directory.appending(path: name))))
         }
         return files
     }
