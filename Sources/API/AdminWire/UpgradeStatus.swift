@@ -66,20 +66,24 @@ public struct UpgradeStatus: AdminShape {
         nodes.compactMap { $0.formats?.upperBound }.reduce(format) { max($0, $1) }
     }
 
-    /// Why the cluster cannot write `newest`, as a sentence; nil if it can.
+    /// The format to which an upgrade leads. Old data first reaches `oldestServed`, so that the
+    /// previous release can still open it.
+    public var next: ClusterFormat { format < .oldestServed ? .oldestServed : newest }
+
+    /// Why the cluster cannot write `next`, as a sentence; nil if it can.
     ///
     /// - Parameter lost: nodes that are dead for good, as the operator says.
     public func obstacle(without lost: [NodeID] = []) -> String? {
         let unknown = lost.filter { !nodes.map(\.node).contains($0) }
         let alive = nodes.filter { $0.formats != nil && lost.contains($0.node) }.map(\.node)
         let missing = nodes.filter { $0.formats == nil && !lost.contains($0.node) }.map(\.node)
-        let older = nodes.filter { $0.formats.map { !$0.contains(newest) } ?? false }.map(\.node)
+        let older = nodes.filter { $0.formats.map { !$0.contains(next) } ?? false }.map(\.node)
         var reasons: [String] = []
         if !unknown.isEmpty { reasons.append("\(Self.list(unknown)) not in the cluster") }
         if !alive.isEmpty { reasons.append("\(Self.list(alive)) not dead, but registered") }
         if !missing.isEmpty { reasons.append("\(Self.list(missing)) not registered") }
         if !older.isEmpty {
-            reasons.append("\(Self.list(older)) not able to read format \(newest.digits)")
+            reasons.append("\(Self.list(older)) not able to read format \(next.digits)")
         }
         guard !reasons.isEmpty else { return nil }
         let numbers = (missing + lost).sorted().map(\.digits).joined(separator: ",")

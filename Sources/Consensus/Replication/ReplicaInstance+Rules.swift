@@ -25,6 +25,15 @@ extension ReplicaInstance {
         return isLeader && proposedRules?.term != term
     }
 
+    /// Whether commands and queries wait for the rules of a format that this program serves.
+    ///
+    /// Nodes build commands for `oldestServed` or a later format. After an upgrade from older data,
+    /// the log still has old rules, which would ignore the newer fields of such a command.
+    var awaitsServedRules: Bool {
+        !hasWantedRules && isLeader && loggedRules?.format ?? .first < .oldestServed
+            && wantedRules?.format ?? .first >= .oldestServed && loggedRules?.end == nil
+    }
+
     /// The cluster follows these rules from now on.
     mutating func wantRules(
         _ wanted: MachineRules, at now: Instant, into directives: inout [ReplicaDirective]
@@ -42,6 +51,12 @@ extension ReplicaInstance {
             (next.timelines, next.descent) = (loggedRules.timelines, loggedRules.descent)
             if loggedRules.shardsCount > 0 { next.shardsCount = loggedRules.shardsCount }
             next.limits.retentionSeconds = next.retentionSeconds(after: loggedRules)
+            // Outdated settings must not keep a group under rules that this program does not serve.
+            if loggedRules.format < .oldestServed, next.format >= .oldestServed,
+                next.revision < loggedRules.revision
+            {
+                (next.revision, next.limits) = (loggedRules.revision, loggedRules.limits)
+            }
         }
         return next.supersede(loggedRules) ? next : nil
     }

@@ -51,7 +51,8 @@ extension ReplicaInstance {
     /// Seals belong to format 2, so they wait for the first rules.
     mutating func proposeSealIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
         guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsSeal,
-            isLeader, applied >= seals.barrier, loggedRules != nil, end == nil, !awaitsTimeline
+            isLeader, applied >= seals.barrier, loggedRules != nil, end == nil, !awaitsTimeline,
+            !awaitsServedRules
         else { return }
         let time = stamped
         let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]

@@ -170,6 +170,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             proposeTimeline(clock: clock, at: now, into: &directives)
             return rejectExcess(into: &directives)
         }
+        if awaitsServedRules { return rejectExcess(into: &directives) }
         if awaitsFirstRules || awaitsSeal {
             rejectExcess(into: &directives)
         } else if !queuedCommands.isEmpty || held.hasNews {

@@ -166,7 +166,6 @@ public struct ControllerInstance: Sendable {
     /// What follows from the tree alone, and so waits for no time.
     private func tableChange(_ picture: DecodedTables) -> ControllerChange? {
         if let change = planner.bootstrap(picture, epochSeen: epochSeen) { return change }
-        if let change = planner.firstFormat(picture) { return change }
         if let change = planner.identification(picture) { return change }
         return planner.publication(picture) ?? planner.retirement(picture)
             ?? planner.removal(picture)

@@ -18,12 +18,9 @@ extension ControllerPlanner {
             found(RookeryPaths.ring, ring.encoded(), picture, into: &operations)
         }
         var format = picture.format ?? .first
-        if picture.version(of: RookeryPaths.ring) == nil, picture.isVacant(RookeryPaths.format),
-            let common = commonFormat(of: picture.members.keys, picture)
-        {
-            // Nothing was written in an older format yet, unless by a node that is registered.
-            found(RookeryPaths.format, table(of: common, picture), picture, into: &operations)
-            format = common
+        if picture.isVacant(RookeryPaths.format), let missing = missingFormat(picture) {
+            found(RookeryPaths.format, table(of: missing, picture), picture, into: &operations)
+            format = missing
         }
         foundSettings(picture, in: format, into: &operations)
         found(RookeryPaths.deltas, nil, picture, into: &operations)
@@ -38,18 +35,6 @@ extension ControllerPlanner {
         guard !operations.isEmpty else { return nil }
         return ControllerChange(
             reason: .bootstrap(znodesCount: operations.count), operations: operations)
-    }
-
-    /// The cluster comes from commit 66b1e09, which knows no such table. It begins to write a newer
-    /// format when all configured nodes are registered and read it. Later on operators decide.
-    func firstFormat(_ picture: DecodedTables) -> ControllerChange? {
-        guard picture.isVacant(RookeryPaths.format),
-            let format = commonFormat(of: foundation.nodes.keys, picture)
-        else { return nil }
-        var operations = foundation.nodes.keys.map(RookeryPaths.node).compactMap(picture.checking)
-        found(RookeryPaths.format, table(of: format, picture), picture, into: &operations)
-        foundSettings(picture, in: format, into: &operations)
-        return ControllerChange(reason: .format(format), operations: operations)
     }
 
     /// Writes the cluster's id after an upgrade from a format without one. A tree that was
@@ -173,16 +158,17 @@ extension ControllerPlanner {
         return Self.map(after: first, picture)
     }
 
-    /// The newest format that all `nodes` read; nil if that is the first, or one is not registered.
-    private func commonFormat(of nodes: [NodeID], _ picture: DecodedTables) -> ClusterFormat? {
-        var common = foundation.formats
-        for node in nodes {
-            guard let formats = picture.members[node]?.registration?.formats,
-                formats.overlaps(common)
-            else { return nil }
-            common = common.clamped(to: formats)
+    /// The format for a tree without that table; nil for the first format, which has none.
+    ///
+    /// A new cluster begins with the newest format that its registered nodes read. Any other
+    /// cluster has lost the table, and goes on in the format that it uses.
+    private func missingFormat(_ picture: DecodedTables) -> ClusterFormat? {
+        var format: ClusterFormat = picture.facts.formatInUse
+        if picture.version(of: RookeryPaths.ring) == nil {
+            format = picture.members.values.compactMap { $0.registration?.formats.upperBound }
+                .reduce(foundation.formats.upperBound, min)
         }
-        return common.upperBound > .first ? common.upperBound : nil
+        return format > .first ? format : nil
     }
 
     private func found(

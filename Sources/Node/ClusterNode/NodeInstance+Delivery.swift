@@ -86,10 +86,10 @@ extension NodeInstance {
 
     // MARK: Revocations
 
-    /// Whether the node is registered, and has read the format and a list of revoked tokens. Others
-    /// reject clients.
+    /// Whether the node is registered, serves the cluster's format, and has read a list of revoked
+    /// tokens. Others reject clients.
     public var acceptsClients: Bool {
-        !isFenced && knowsFormat && revocations.mayServe
+        !isFenced && servesFormat && revocations.mayServe
     }
 
     mutating func fenceGateway(at moment: Moment) {

@@ -83,7 +83,7 @@ extension NodeInstance {
 
     /// Returns whether a batch was due. Heartbeats bring a node here often enough for repeats.
     private mutating func proposeAudit(at moment: Moment) -> Bool {
-        guard audit.read({ $0.hasWork }), tables.format >= .rules, plan.membershipGroup != nil,
+        guard audit.read({ $0.hasWork }), servesFormat, plan.membershipGroup != nil,
             let batch = audit.call({ $0.takeBatch(at: moment.monotonic) })
         else { return false }
         submit(.record(.app(.audit(batch))), for: .audit, at: moment)
@@ -92,7 +92,7 @@ extension NodeInstance {
 
     /// Call it about once a second.
     mutating func removeLeftovers(at moment: Moment) {
-        guard isReady, !isFenced, stopping == nil, tables.format >= .rules else { return }
+        guard isReady, !isFenced, stopping == nil, servesFormat else { return }
         let (now, reached) = (agreed(moment), peers.reachedTime(at: moment))
         let wanted = sweeps.call { [settings = plan.settings.history] in
             $0.timeDidAdvance(to: now, reached: reached, replicas, tables.partitions, settings)

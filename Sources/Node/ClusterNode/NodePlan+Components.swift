@@ -64,7 +64,7 @@ extension NodePlan {
             cluster: LogIdentity.hash(ofClusterName: cluster), node: node,
             incarnation: log.incarnation, secret: secrets.cluster,
             // The log's format is in force, so all peers must read it.
-            formats: max(formats.lowerBound, log.format)...formats.upperBound)
+            formats: max(.oldestServed, log.format)...formats.upperBound)
         identity.clusterID = id
         var peering = PeeringInstance(
             identity: identity, peers: nodes, settings: settings.peering, random: random, at: now)

@@ -84,6 +84,8 @@ public enum Observation: Hashable, Sendable {
     case formatFollowed(ClusterFormat)
     /// The cluster writes a format that this program does not read, so the node rejects clients.
     case formatUnknown(ClusterFormat, supported: ClosedRange<ClusterFormat>)
+    /// The cluster writes a format that this program does not serve, and cannot upgrade yet.
+    case upgradeAwaited(ClusterFormat, advice: String)
     /// The configuration file has another value for a limit than the cluster, and does not count.
     case limitIgnored(String, file: Int64, Int64)
     /// The group's log time was so far ahead of its voters' clocks, and has been set back.
@@ -216,6 +218,8 @@ extension Observation: Loggable {
             .info(
                 "node.adopted_format", "the cluster writes format \(format.digits) now",
                 .format(format))
+        case .upgradeAwaited(let format, let advice):
+            .warning("node.awaited_upgrade", advice, .format(format))
         case .formatUnknown(let format, let supported):
             .error(
                 "node.rejected_format",

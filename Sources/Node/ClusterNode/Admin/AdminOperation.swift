@@ -122,6 +122,19 @@ package enum AdminOperations {
     private static let all: [any AdminOperation.Type] =
         monitoring + cluster + growth + storage + users + apps + rebuilds + bucket
 
+    /// What an operator needs to understand and to finish an upgrade from an old format.
+    private static let forAnyFormat: [any AdminOperation.Type] =
+        monitoring + [
+            ShowStatus.self, ListNodes.self, ListGroups.self, ListShards.self, ShowRing.self,
+            ShowPlacement.self, ShowUpgrade.self, FinishUpgrade.self, ShowSettings.self,
+            ShowZnode.self, ListSessions.self, ShowRoster.self, ShowStorage.self,
+        ]
+
+    /// Steps that are no operation serve a page, or continue an operation that has begun.
+    static func worksInAnyFormat(_ steps: any AdminSteps) -> Bool {
+        !(steps is any AdminOperation) || forAnyFormat.contains { $0 == type(of: steps) }
+    }
+
     package static var paths: [AdminPath] { all.map { $0.path } }
 
     /// Who may make a request without a body.

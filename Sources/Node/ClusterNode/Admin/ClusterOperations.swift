@@ -117,9 +117,7 @@ struct ShowUpgrade: AdminOperation {
     let input: NoInput
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let status = UpgradeStatus(
-            node.plan, tables: node.tables, replicas: node.replicas, isFenced: node.isFenced)
-        return [respond(status)]
+        [respond(node.upgradeStatus)]
     }
 }
 

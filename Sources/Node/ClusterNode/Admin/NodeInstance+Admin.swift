@@ -20,7 +20,12 @@ extension NodeInstance {
         }
         let (pages, now) = (monitor.read { $0.pages }, agreed(moment))
         let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &directives) }
-        if let (connection, steps) = next { start(steps, for: connection, at: moment) }
+        guard let (connection, steps) = next else { return }
+        guard servesFormat || AdminOperations.worksInAnyFormat(steps) else {
+            let message: String = upgradeAdvice ?? "this node has not read all tables yet"
+            return respond(.refusal(503, "not_ready", message), toOperator: connection)
+        }
+        start(steps, for: connection, at: moment)
     }
 
     mutating func respond(_ answer: AdminAnswer, toOperator connection: ConnectionID) {
@@ -102,10 +107,8 @@ extension NodeInstance {
                 changeGroup(group, change, for: connection, at: moment)
             case .changeSetting(let setting): changeSetting(setting, for: connection, at: moment)
             case .finishUpgrade(let order):
-                let status = UpgradeStatus(
-                    plan, tables: tables, replicas: replicas, isFenced: isFenced)
                 let finish = TableOrder.finishUpgrade(
-                    order, status, plan, tables, tree: replicas.tree, for: connection)
+                    order, upgradeStatus, plan, tables, tree: replicas.tree, for: connection)
                 carryOutOrder(finish, at: moment)
             case .backup(let request): serve(request, for: connection, at: moment)
             case .readFile(let part): backup.serve(part, from: history, for: connection)

@@ -19,6 +19,8 @@ package enum TableChange: Hashable, Sendable {
     case recovery(ReplicaGroupID, for: ConnectionID)
     /// The format in force, for an operator who waits on this connection.
     case format(ClusterFormat, for: ConnectionID)
+    /// The oldest format that this program serves. The next check repeats it, so nobody waits.
+    case automaticUpgrade
     /// A limit of all groups, for an operator who waits on this connection.
     case setting(SettingsStatus.Setting, for: ConnectionID)
     /// The record of a node that has called. It calls again, so nobody waits.

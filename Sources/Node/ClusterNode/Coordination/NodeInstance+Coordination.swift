@@ -15,7 +15,7 @@ extension NodeInstance {
     mutating func coordinationConnected(
         _ connection: ConnectionID, from address: Bytes, at moment: Moment
     ) {
-        if replicas.hasTree, stopping == nil, isReady {
+        if replicas.hasTree, stopping == nil, isReady, diskFormat >= .oldestServed {
             coordination?.accept(connection, from: address, at: moment)
         } else {
             coordination?.reject(connection)

@@ -26,6 +26,9 @@ struct GroupFacts: Sendable {
         let isReady: Bool
         let isStopping: Bool
         let isFenced: Bool
+        /// Whether it may lead groups other than `g0`. It must be registered (see `LostMajority`),
+        /// and serve the cluster's format.
+        let mayLead: Bool
         let space: SpaceLevel
         /// Whether any work hangs on its disk.
         let isStalled: Bool
@@ -49,6 +52,7 @@ struct GroupFacts: Sendable {
             self.isReady = isReady
             self.isStopping = isStopping
             self.isFenced = isFenced
+            mayLead = !isFenced && tables.format >= .oldestServed
             space = storage.level
             isStalled = storage.watch.hasStall
             readVerdict = storage.watch.slowReads?.verdict

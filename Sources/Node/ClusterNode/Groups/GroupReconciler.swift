@@ -20,6 +20,8 @@ package struct GroupReconciler: Sendable {
     var laggingNodes: [NodeID] = []
     /// Until then an ordered recovery of the coordination group waits to hear of a leader.
     var coordinationRecoveryAt: Instant?
+    /// The last reason that the node has logged for waiting in an old format.
+    var loggedUpgradeAdvice: String?
     package private(set) var nextCheck: Instant
 
     package init(at now: Instant) { nextCheck = now + Self.checkInterval }

@@ -78,12 +78,12 @@ package struct LeaderBalancer: Sendable {
 
     // MARK: Taking a group
 
-    /// Tells the replica whether it may lead: only a registered node does, see `LostMajority`. The
-    /// coordination group always may, because it registers the nodes.
+    /// Tells the replica whether it may lead. The coordination group always may, because it
+    /// registers the nodes.
     static func allowLeadership(of group: GroupFacts) -> [GroupDirective] {
         guard !group.isCoordinationGroup else { return [] }
-        let allowance = GroupDirective.drive(group.id, .leadershipAllowed(!group.node.isFenced))
-        guard !group.node.isFenced, group.leader == nil else { return [allowance] }
+        let allowance = GroupDirective.drive(group.id, .leadershipAllowed(group.node.mayLead))
+        guard group.node.mayLead, group.leader == nil else { return [allowance] }
         // The preferred leader wins the first election, so that the group needs no transfer.
         let isPreferred = group.preferredLeader == group.node.id
         return [.setPriority(group.id, isPreferred ? .max : 0), allowance]
@@ -103,7 +103,7 @@ package struct LeaderBalancer: Sendable {
         let usualWait = (delays?.quorumDelay(of: group.voterNodes).sync ?? .zero) * 2
         let isDiskSlow = group.node.diskIsSlowAfter.map { now > $0 + usualWait } ?? false
         // A fenced node would not campaign, and the leader takes no commands while it waits.
-        let mayLead: Bool = group.isCoordinationGroup || !group.node.isFenced
+        let mayLead: Bool = group.isCoordinationGroup || group.node.mayLead
         guard group.node.isRunning, group.node.space == .ample, !isDiskSlow, !group.node.isDrained,
             mayLead, !isClockOff, !isSlow(group.node.id, in: group), !group.node.isStalled,
             let raft = group.raft, raft.role == .follower, raft.leader != nil,

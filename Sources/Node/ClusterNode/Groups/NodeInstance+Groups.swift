@@ -17,6 +17,7 @@ extension NodeInstance {
         guard isReady, stopping == nil, reconciler.call({ $0.isCheckDue(at: now) }) else { return }
         repairRecoveredTree(at: moment)
         recoverCoordinationIfDue(at: moment)
+        upgradeIfDue(at: moment)
         followClocks(at: moment)
         showStalledNodesToController(at: moment)
         let groups = tables.groups.map(\.id)

@@ -74,7 +74,9 @@ struct NodeReadings: Sendable {
         (state, isFenced, vitals) = (node.state, node.isFenced, node.vitals)
         hasServed = node.hasServed
         (rollbackPhase, hasStoppedReplica) = (node.rollback.phase, node.replicas.hasStopped)
-        notices = node.tables.problems(with: node.plan.settings) + node.hooks.problems
+        notices =
+            [node.upgradeAdvice].compactMap(\.self) + node.tables.problems(with: node.plan.settings)
+            + node.hooks.problems
         hooks = node.hooks
         noticeFailures = node.gateway.read { $0.noticeFailures }
         pushServices = node.hooks.services(at: moment.monotonic)

@@ -18,9 +18,6 @@ extension NodeInstance {
     public var format: ClusterFormat { tables.format }
     /// The format of new files. After a start, the log knows it before the tables are read.
     public var diskFormat: ClusterFormat { max(storage.format, tables.format) }
-    /// A node of a new cluster can register before the controller has written the tables. Until
-    /// then `format` is the first one, whichever the cluster begins with.
-    var knowsFormat: Bool { tables.areComplete || format > .first || coordination == nil }
     public var limits: MachineLimits { tables.limits(or: plan.settings) }
 
     /// The rules in a group's log; nil if it has none yet, or if no replica is here.
@@ -39,7 +36,7 @@ extension NodeInstance {
     /// Something at or below `/rookery` has changed in the replica of the tree, or that is new.
     mutating func tablesDidChange(in scope: TableScope = .all, at moment: Moment) {
         guard let machine = replicas.tree else { return }
-        let knewFormat: Bool = knowsFormat
+        let servedFormat: Bool = servesFormat
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
         // A node with tables is no longer empty, also if they have no id.
         if tables.areComplete { peers.adopt(tables.clusterID ?? .beforeFourthFormat, at: moment) }
@@ -48,7 +45,10 @@ extension NodeInstance {
         delivery.leaveRetiredGroups(
             at: moment.monotonic, successorsOfRetired: tables.successors(ofRetired:))
         gateway.call { [format] gateway, _ in gateway.format = format }
-        if knowsFormat != knewFormat { fenceGateway(at: moment) }
+        if servesFormat != servedFormat {
+            fenceGateway(at: moment)
+            reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)
+        }
         delivery.follow(tables.recoveries, isServing: !isFenced, at: moment.monotonic)
         reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
         reconcile(scope.select(tables.unfoundedGroups), by: GroupBootstrap.check, at: moment)
@@ -152,11 +152,10 @@ extension NodeInstance {
             answerOperators(
                 reconciler.call { $0.changes.recoveryWriteFinished(of: group, error, for: caller) })
         case .format(let format, let caller):
-            let status = UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
-            answerOperators([TableOrder.reply(to: format, error, status, for: caller)])
+            answerOperators([TableOrder.reply(to: format, error, upgradeStatus, for: caller)])
         case .assignment(let group):
             if error == nil { reconciler.call { $0.voters.writeSucceeded(for: group) } }
-        case .record, .keptRetention: break
+        case .record, .keptRetention, .automaticUpgrade: break
         case .order(let caller): _ = admin.call { $0.resume(caller, with: .written(error)) }
         case .backup(let caller):
             answerOperators([TableOrder.replyToBackup(error, plan, for: caller)])

@@ -15,37 +15,45 @@ enum TableOrder: Sendable {
 
     // MARK: The format
 
-    /// Writes the newest format that all nodes read into `/rookery/format`. The cluster's id stays
-    /// in it, because a node with an empty disk takes a table without one for that of an older
-    /// cluster. If there is none yet, the controller adds it.
-    ///
-    /// This node's replica of the tree may lag, so the write checks the registrations. That of a
-    /// restarted node has the same version as the last one, but its record follows its formats.
+    /// Raises the format, unless a node is missing or cannot read the next one.
     static func finishUpgrade(
         _ order: UpgradeOrder, _ status: UpgradeStatus, _ plan: NodePlan, _ tables: ClusterTables,
         tree: CoordinationMachine?, for connection: ConnectionID
     ) -> TableOrder {
         let supported = plan.formats.upperBound
-        let caller = Caller(connection, .upgrade(max(status.newest, supported)))
+        let wanted = status.format < .oldestServed ? status.next : max(status.next, supported)
+        let caller = Caller(connection, .upgrade(wanted))
         // Right after its start, a node knows only the registrations of the earlier program.
         guard status.newest >= supported else {
             let message = "this node has not registered since its start: ask again"
             return .answer(caller.refusal(503, "not_ready", message))
         }
-        guard status.newest > status.format else {
+        guard status.next > status.format else {
             return .answer(ChangeReply(200, status.encoded(), to: connection, audit: nil))
         }
         if let obstacle = status.obstacle(without: order.lost) {
             return .answer(caller.refusal(409, "not_supported", obstacle))
         }
-        let table = FormatTable(status.newest, clusterID: tables.clusterID)
+        return .write(
+            raising(status, tables, tree: tree), for: .format(status.next, for: connection),
+            withoutSession: caller.notRegistered)
+    }
+
+    /// Writes the next format into `/rookery/format`. The cluster's id stays in it, because a node
+    /// with an empty disk takes a table without one for that of an older cluster. If there is none
+    /// yet, the controller adds it.
+    ///
+    /// This node's replica of the tree may lag, so the write checks the registrations. That of a
+    /// restarted node has the same version as the last one, but its record follows its formats.
+    static func raising(
+        _ status: UpgradeStatus, _ tables: ClusterTables, tree: CoordinationMachine?
+    ) -> [MultiOperation] {
+        let table = FormatTable(status.next, clusterID: tables.clusterID)
         let relied = status.nodes.flatMap {
             [RookeryPaths.node($0.node), RookeryPaths.record(of: $0.node)]
         }
-        return .write(
-            relied.compactMap { tree?.checking($0) }
-                + [tables.writing(table.encoded(), to: RookeryPaths.format)],
-            for: .format(status.newest, for: connection), withoutSession: caller.notRegistered)
+        return relied.compactMap { tree?.checking($0) }
+            + [tables.writing(table.encoded(), to: RookeryPaths.format)]
     }
 
     /// The reply once the format is written or not. The tables may not have it yet.

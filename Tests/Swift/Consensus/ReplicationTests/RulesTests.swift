@@ -66,6 +66,38 @@ struct RulesTests {
         }
     }
 
+    @Test(
+        "a leader takes no command or query under the rules of a format that is not served",
+        arguments: [UInt64(1), 2])
+    func awaitsServedRules(loggedRevision: UInt64) throws {
+        var cluster = try ReplicaCluster(3)
+        cluster.elect(0)
+        var old = rules(loggedRevision, scalars: 50)
+        old.version = MachineRules.newestVersion(in: .fifth)
+        want(old, &cluster)
+        cluster.carryOut(["starts the timeline"], at: 0)
+        cluster.carryOut([], at: 0)
+        cluster.pass(.milliseconds(100))
+        _ = cluster.takeReplies(0)
+
+        var served = rules(1, scalars: 60)
+        served.version = MachineRules.newestVersion(in: .oldestServed)
+        cluster.tell(0, .rulesWanted(served))
+        let last = cluster.members[0].replica.raft.lastIndex
+        _ = cluster.propose("new", at: 0)
+        _ = cluster.ask(0)
+        cluster.endTurn(0)
+        #expect(cluster.members[0].replica.raft.lastIndex == last)
+        cluster.settle()
+        #expect(cluster.takeReplies(0).isEmpty)
+        #expect(cluster.members[0].replica.loggedRules?.format == .oldestServed)
+
+        cluster.endTurn(0)
+        cluster.settle()
+        #expect(cluster.takeReplies(0).count == 2)
+        #expect(limits(cluster, 0).last == (loggedRevision == 1 ? 60 : 50))
+    }
+
     @Test("a leader that has not heard of the latest change does not undo it")
     func keepsTheLatest() throws {
         var cluster = try ReplicaCluster(3, limits: .different)

@@ -27,32 +27,26 @@ struct FormatTests {
         #expect(try Self.format(world) == .newest)
     }
 
-    @Test("a cluster of older programs keeps the first until all nodes are there and read the next")
-    func olderCluster() throws {
-        let old = ClusterFormat.first...ClusterFormat.first
+    @Test("a new cluster begins with the newest one that all its nodes read")
+    func newMixedCluster() throws {
         var world = World()
-        // As commit 66b1e09 leaves it: with all tables but this one.
-        for id in 1...3 as ClosedRange<UInt16> { Self.register(id, old, in: &world) }
+        Self.register(1, ClusterFormat.supported, in: &world)
+        Self.register(2, .first ... .oldestServed, in: &world)
+        world.tell()
+        world.run(for: .seconds(10))
+        #expect(try Self.format(world) == .oldestServed)
+    }
+
+    @Test(
+        "a tree that has lost the table gets the format in use, and no newer one",
+        arguments: [ClusterFormat.first, .fifth, .oldestServed])
+    func lostTable(inUse: ClusterFormat) throws {
+        var world = World.running(1...3, shards: 1)
+        world.tree.offer(ClusterID(origin: 0, life: 7), isInUse: inUse > .first, format: inUse)
         #expect(world.tree.apply([.delete(DeleteRequest(path: RookeryPaths.format))]) == nil)
         world.tell()
         world.run(for: .seconds(10))
-        #expect(world.tree.ring != nil)
-        #expect(try Self.format(world) == nil)
-        for id in 1...2 as ClosedRange<UInt16> { world.start(id) }
-        world.run(for: .seconds(60))
-        #expect(try Self.format(world) == nil)
-        world.stop(3)
-        world.run(for: .seconds(60))
-        #expect(try Self.format(world) == nil)
-        // Another node stops while the format is on its way into the tree.
-        world.disturbances = [.stop(2)]
-        world.start(3)
-        world.run(for: .seconds(10))
-        #expect(try Self.format(world) == nil)
-        world.start(2)
-        world.run(for: .seconds(10))
-        #expect(try Self.format(world) == .newest)
-        #expect(world.reasons.contains(.format(.newest)))
+        #expect(try Self.format(world) == (inUse == .first ? nil : inUse))
     }
 
     @Test(

@@ -108,6 +108,7 @@ struct LogEventTests {
             .answerUndecodable(ReplicaGroupID(100), failure),
             .tableUndecodable("/rookery/ring", failure), .formatFollowed(.newest),
             .formatUnknown(ClusterFormat(9), supported: ClusterFormat.supported),
+            .upgradeAwaited(.fifth, advice: "the cluster writes format 5"),
             .rulesUnknown(group, at: LogIndex(7), failure),
             .limitIgnored("chats.membersMaximum", file: 50, 500),
             .logTimeCorrected(group, milliseconds: 90_000),
@@ -368,6 +369,7 @@ struct LogEventTests {
         node.adopted_cluster_id info
         node.adopted_format info format
         node.adopted_ring info epoch count
+        node.awaited_upgrade warn format
         node.detected_clock_offset error ms
         node.detected_hang error ms
         node.doubted_secret warn reason

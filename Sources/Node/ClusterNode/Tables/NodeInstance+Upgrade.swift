@@ -1,0 +1,52 @@
+import AdminWire
+import Base
+
+/// Upgrades a cluster whose data is older than `ClusterFormat.oldestServed`.
+///
+/// This program cannot serve clients in such a format. It cannot raise the format at once either,
+/// because the operator must be able to go back while nodes of an older release remain. So the node
+/// waits: it takes part in the coordination group and keeps writing the old format, but serves no
+/// clients and leads no other group. When all nodes are registered and support `oldestServed`, any
+/// waiting node writes that format into the tables, as `clusterctl upgrade finish` would.
+///
+/// For example, n1, n2 and n3 start on the disks of release 0.7, which wrote format 5. As soon as
+/// the last one has registered, the cluster writes format 6 and serves. Format 7 remains the
+/// operator's decision, so release 0.8 can still open the data.
+extension NodeInstance {
+    /// False while the cluster waits for its upgrade, and until this node has read the format.
+    var servesFormat: Bool { tables.format >= .oldestServed }
+
+    /// Why the node waits, and what the operator can do. Nil if it does not wait for an upgrade.
+    var upgradeAdvice: String? {
+        // An empty disk also has the first format, until the node has read the tables.
+        guard diskFormat < .oldestServed, diskFormat > .first || tables.areComplete else {
+            return nil
+        }
+        let served: String = ClusterFormat.oldestServed.digits
+        let problem: String =
+            "the cluster writes format \(diskFormat.digits), and this program serves only from"
+            + " format \(served) on. The cluster upgrades when all its nodes run this program"
+        guard !isFenced else {
+            return "\(problem). Stop all nodes and start this program on each, or go back to the"
+                + " earlier program here and upgrade one release at a time"
+        }
+        return upgradeStatus.obstacle().map { "\(problem), but \($0)" } ?? problem
+    }
+
+    var upgradeStatus: UpgradeStatus {
+        UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
+    }
+
+    /// Call it once a second. The tree refuses the write if another node was quicker.
+    mutating func upgradeIfDue(at moment: Moment) {
+        guard !servesFormat else { return }
+        if !isFenced, tables.areComplete, upgradeStatus.obstacle() == nil {
+            let operations = TableOrder.raising(upgradeStatus, tables, tree: replicas.tree)
+            writeTables(operations, for: .automaticUpgrade, at: moment)
+        } else if let advice = upgradeAdvice, advice != reconciler.read({ $0.loggedUpgradeAdvice })
+        {
+            reconciler.call { $0.loggedUpgradeAdvice = advice }
+            observations.append(.upgradeAwaited(diskFormat, advice: advice))
+        }
+    }
+}
