@@ -8,7 +8,6 @@ import MessageWire
 ///
 /// Like `GrowthOperator` it waits for no answer, so it can work beside any scripted users.
 struct FeatureOperator: Sendable {
-    static let previousFormat: ClusterFormat = .fifth
     static let bucketAddress: String = "s3://simulated/added"
     private static let orderInterval: Int64 = Nanoseconds.second
 

@@ -92,7 +92,7 @@ extension Phones {
         var named = random.chance(first == nil ? 0.5 : 0.15) ? random.choice(of: members) : nil
         let isHeard = named.map { !users[$0].blocks[user] } == true
         // A node whose question about blocks gets no answer lets the mention count.
-        if !isHeard, world.phase == .faults || !isInFifthFormat { named = nil }
+        if !isHeard, world.phase == .faults { named = nil }
         var body: JSONObject = ["text": "text"]
         if let first { body.set("thread", to: .number(of: first.seq)) }
         if let named { body.set("mentions", to: [.text(users[named].id)]) }
@@ -102,7 +102,7 @@ extension Phones {
             seq: seq, author: user, thread: first?.seq, named: named, times: began...world.now,
             isMention: isHeard)
         for member in members { message.duties[member] = .atOnce }
-        chats[chat].append(message, namedFollow: isInFifthFormat)
+        chats[chat].append(message, namedFollow: true)
     }
 
     private mutating func deleteMessage(in chat: Int, unreadFor user: Int) throws(Violation) {
@@ -179,7 +179,7 @@ extension Phones {
     private mutating func changeSettings(of chat: Int, for user: Int) throws(Violation) {
         guard var member = chats[chat].members[user] else { return }
         let body: JSONValue
-        switch random.below(isInFifthFormat ? 8 : 6) {
+        switch random.below(8) {
         case 0, 1:
             member.isMuted.toggle()
             body = [

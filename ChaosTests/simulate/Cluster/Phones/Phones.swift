@@ -32,7 +32,8 @@ struct Phones: Caller {
     var random: SeededRandom
     var users: [User] = []
     var chats: [PhoneChat] = []
-    var isInFifthFormat: Bool
+    /// The format in force.
+    private var format: ClusterFormat
     /// When the cluster was last seen with a fault or a new leader.
     var disturbedAt = WorldTime.start
     private var calmAt: WorldTime?
@@ -44,7 +45,7 @@ struct Phones: Caller {
 
     init(_ world: consuming Simulation) {
         random = Chance(seed: world.seed).stream(.nemesis, member: 22)
-        isInFifthFormat = world.cluster.plans[0].formats.upperBound >= .fifth
+        format = world.cluster.plans[0].formats.upperBound
         self.world = world
     }
 
@@ -98,11 +99,11 @@ struct Phones: Caller {
     }
 
     private mutating func upgrade() throws(Violation) {
-        guard !isInFifthFormat else { return }
+        guard format < .newest else { return }
         try replacePrograms { phones throws(Violation) in try phones.act(times: 5) }
         try finishUpgrade()
-        (isInFifthFormat, disturbedAt) = (true, world.now)
-        cluster.count(.upgradesFromFourthFormat)
+        (format, disturbedAt) = (.newest, world.now)
+        cluster.count(.rollingUpgrades)
     }
 
     // MARK: Time
@@ -147,11 +148,9 @@ struct Phones: Caller {
 
     // MARK: Calls
 
-    /// After the upgrade, a node that has not heard of it would ignore `until_message`.
     mutating func chooseNode() -> Int {
-        guard isInFifthFormat else { return chooseServingNode() }
-        while nodes(servingIn: .fifth).isEmpty, step() {}
-        let upgraded = nodes(servingIn: .fifth)
+        while nodes(servingIn: format).isEmpty, step() {}
+        let upgraded = nodes(servingIn: format)
         return upgraded.isEmpty ? chooseServingNode() : random.choice(of: upgraded)
     }
 

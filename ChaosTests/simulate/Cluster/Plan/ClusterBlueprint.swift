@@ -82,9 +82,9 @@ struct ClusterBlueprint: Sendable {
     private static func firstFormat(in plan: FaultPlan, _ random: inout SeededRandom)
         -> ClusterFormat
     {
-        if plan.hasRollingUpgrade { return FeatureOperator.previousFormat }
-        if plan.hasPhones { return random.choice(of: [.fourth, .newest, .newest]) }
-        return plan.hasReaders ? random.choice(of: [.third, .fourth, .newest]) : .newest
+        if plan.hasRollingUpgrade { return .oldestServed }
+        guard plan.hasPhones || plan.hasReaders else { return .newest }
+        return random.choice(of: [.oldestServed, .newest, .newest])
     }
 
     /// The file of a node that names only itself. All other nodes are its seeds, also those that do

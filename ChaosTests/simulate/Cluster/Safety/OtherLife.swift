@@ -107,16 +107,11 @@ struct OtherLife: Caller {
         cluster.count(.strangersEnded)
     }
 
-    /// A cluster is upgraded while one node is dead. From format 3 it gets its id then: the dead
-    /// node's disk has none, and must not count as that of another cluster. From format 4 it keeps
-    /// its id.
+    /// A cluster is upgraded while one node is dead. It keeps its id, and takes that node back.
     private mutating func upgrade(_ members: [Int], without dead: Int) throws(Violation) {
         cluster.transcript.note(cluster.now, "a new cluster is upgraded without n\(dead + 1)")
         stop(cluster.members)
-        // With a check before publishing, a cluster of format 3 refuses all messages.
-        let oldest: ClusterFormat = cluster.plan.hasCheck ? .fourth : .third
-        let old = random.choice(of: [oldest, .fourth])
-        for node in cluster.members { cluster.plans[node].formats = .first...old }
+        for node in cluster.members { cluster.plans[node].formats = .first ... .oldestServed }
         replaceDisks(of: cluster.members)
         try settle()
         let keepsake = try writeKeepsake()

@@ -12,7 +12,7 @@ extension Readers {
         if isInThirdFormat { return try upgradeFromThirdFormat() }
         try beginNewestFormat()
         for reader in people.indices { try checkList(of: reader) }
-        cluster.count(.upgradesFromFourthFormat)
+        cluster.count(.rollingUpgrades)
     }
 
     private mutating func beginNewestFormat() throws(Violation) {
