@@ -207,9 +207,6 @@ package struct PeerLinks: Sendable {
     }
 
     mutating func send(_ request: RoutedRequest, to node: NodeID) {
-        var request = request
-        // Programs of earlier formats cannot read the flag.
-        if request.isDeferrable, !speaks(.fourth, with: node) { request.isDeferrable = false }
         sendBulk(
             .request, arena.make(request.encode), of: request.group, to: node,
             isDeferrable: request.isDeferrable)
