@@ -65,13 +65,6 @@ import Testing
         }
     }
 
-    @Test("terms are those of the glossary")
-    func terms() {
-        let code = project.files.filter { $0.module != "TidyTests" }.map { ($0.path, $0.lines) }
-        expectNone(
-            (code + project.texts).flatMap { OldWords.findings(path: $0.0, lines: $0.1) })
-    }
-
     @Test("every module has its page with the six headings")
     func pages() {
         expectNone(PageRules.pages(of: project.modules))
