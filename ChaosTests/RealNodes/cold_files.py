@@ -2,7 +2,7 @@
 
 cycle: files leave the disks while leaders are killed, and a new node fetches none of them. A
 restored copy erases all users without harm to the original. After `bucket off`, MinIO is stopped.
-If ROOKERY_LAST_RELEASE names the programs of commit 3137a75d, these store the files first.
+If ROOKERY_LAST_RELEASE names the programs of commit 4b6ee93e, these store the files first.
 speed: downloads with 100 ms for each request to the bucket. It needs a quiet machine.
 memory: what a cold file takes of a node's memory.
 
@@ -62,13 +62,10 @@ class Cycle:
 
     def fill(self, count: int) -> None:
         cluster, release = self.cluster, os.environ.get("ROOKERY_LAST_RELEASE")
-        settings = dict(cluster.settings)
         if release:
             cluster.programs = dict.fromkeys(range(3), Path(release).resolve())
-            del cluster.settings["bucket"]
-            cluster.save()
         else:
-            print("skipped: the start from format 4 needs ROOKERY_LAST_RELEASE")
+            print("skipped: the start from the previous release needs ROOKERY_LAST_RELEASE")
         cluster.start()
         users = [cluster.register(name) for name in self.names]
         chat = cluster.create(*users)
@@ -77,22 +74,12 @@ class Cycle:
             self.attachments.append(cluster.send_file(user, chat, content(number)))
         if release:
             self.upgrade()
-            # The old programs do not know the section `bucket`, so it is added last.
-            cluster.settings = settings
-            cluster.save()
-            self.restart_each_node()
-
-    def restart_each_node(self) -> None:
-        for node in range(3):
-            self.cluster.stop(node)
-            self.cluster.start()
 
     def upgrade(self) -> None:
         self.cluster.programs = {}
-        self.restart_each_node()
-        early = self.cluster.run("clusterctl", "bucket", "on", ADDRESS)
-        assert early.returncode != 0 and "upgrade" in early.stderr, early
-        assert not self.minio.objects()
+        for node in range(3):
+            self.cluster.stop(node)
+            self.cluster.start()
         assert self.cluster.order("upgrade", "finish")["format"] == NEWEST_FORMAT
 
     def expect_files(self, cluster: ColdCluster) -> None:

@@ -1,6 +1,6 @@
-"""Upgrades a cluster of format 2 under load, goes back, upgrades again, grows it and splits it.
+"""Upgrades the previous release under load, goes back, upgrades again, grows and splits.
 
-ROOKERY_PREVIOUS_DIR names a checkout of commit f2280241 in which `scripts/build` has run.
+ROOKERY_LAST_RELEASE names a folder with the programs of commit 4b6ee93e.
 """
 
 import argparse
@@ -117,10 +117,9 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--clients", type=int, default=200, help="five sends a second each")
     options = parser.parse_args()
-    previous = pathlib.Path(os.environ.get("ROOKERY_PREVIOUS_DIR", "/")).resolve()
-    previous /= ".build/release"
+    previous = pathlib.Path(os.environ.get("ROOKERY_LAST_RELEASE", "/")).resolve()
     if not (previous / "chatnode").exists():
-        parser.error(f"there is no {previous}/chatnode: set ROOKERY_PREVIOUS_DIR")
+        parser.error(f"there is no {previous}/chatnode: set ROOKERY_LAST_RELEASE")
     if options.clients < 2:
         parser.error("--clients must be at least 2")
     hook = Hook()

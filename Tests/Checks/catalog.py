@@ -19,9 +19,10 @@ PLANTED_TESTS = Preparation("build/planted-tests", "scripts/test planted --build
 PLAIN = Preparation("build/plain", "swift build && swift build --build-tests")
 PORTABLE = Preparation("build/portable", "scripts/build --portable")
 DEBIAN = Preparation("build/debian-package", "need dpkg-shlibdeps; debian_package")
-FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6 = (
+# The previous release, the one before it, and the oldest whose clients are tested.
+LAST_RELEASE, OLDER_RELEASE, EARLIER_CLIENT = (
     Preparation(f"build/{commit}", f"build_earlier_release {commit}")
-    for commit in ["f2280241", "94d21d99", "3137a75d", "b5b12212", "4b6ee93e"]
+    for commit in ["4b6ee93e", "b5b12212", "f2280241"]
 )
 NODES = (RELEASE, PACKAGES)
 
@@ -30,7 +31,7 @@ LONGEST_FILES = (
     "chaos backup_faults push hangs domains erasures sockets lost_groups launch rollbacks".split()
 )
 # All tests of these files need the programs of an earlier release.
-UPGRADE_FILES = ["earlier_client", "upgrade", "upgrade_without"]
+UPGRADE_FILES = ["earlier_client", "upgrade", "upgrade_from_older", "upgrade_without"]
 # The tests of these modules start processes or threads, and wait for them with timeouts.
 TIMED_MODULES = ["ChatClient", "PushSender", "chaos", "chatnode", "clusterctl"]
 FAULTS_PER_UNIT = 10
@@ -267,23 +268,27 @@ def bucket_units() -> Iterator[Unit]:
         yield Unit(f"buckets/{store}", real_nodes(f"bucket_stores.py {store}"), NODES)
     cold_files = "use_built_releases; " + real_nodes("cold_files.py")
     for step in ["cycle", "speed", "memory"]:
-        yield Unit(f"buckets/cold-{step}", f"{cold_files} --only {step}", (*NODES, FORMAT_4))
+        yield Unit(f"buckets/cold-{step}", f"{cold_files} --only {step}", (*NODES, LAST_RELEASE))
 
 
 def upgrade_units() -> Iterator[Unit]:
-    commands = {
-        "growth": 'ROOKERY_PREVIOUS_DIR="$releases/f2280241" ' + real_nodes("upgrade_and_grow.py"),
-        "operator-page": "scripts/test web --built --operator an_upgrade_is_left_unfinished",
+    page = "scripts/test web --built --operator an_upgrade_is_left_unfinished"
+    checks = {
+        "growth": (real_nodes("upgrade_and_grow.py"), [LAST_RELEASE]),
+        "operator-page": (page, [LAST_RELEASE]),
     }
-    for name in ["accounts", "expiry", "import_again", *UPGRADE_FILES]:
-        commands[name] = f"scripts/test nodes {name}"
-    needs = (*NODES, FORMAT_2, FORMAT_3, FORMAT_4)
-    for name, command in commands.items():
+    releases_by_file = {
+        "upgrade": [LAST_RELEASE],
+        "upgrade_without": [LAST_RELEASE],
+        "upgrade_from_older": [OLDER_RELEASE, LAST_RELEASE],
+        "earlier_client": [EARLIER_CLIENT],
+        "expiry": [EARLIER_CLIENT],
+    }
+    for name, releases in releases_by_file.items():
+        checks[name] = (f"scripts/test nodes {name}", releases)
+    for name, (command, releases) in checks.items():
+        needs = (*NODES, *releases)
         yield Unit(f"earlier-releases/{name}", f"use_built_releases; {command}", needs)
-    for version, build in {"0.7": FORMAT_5, "0.8": FORMAT_6}.items():
-        programs = f"$releases/{build.name.removeprefix('build/')}/.build/release"
-        command = f'ROOKERY_LAST_RELEASE="{programs}" scripts/test nodes upgrade'
-        yield Unit(f"earlier-releases/upgrade-from-{version}", command, (*NODES, build))
 
 
 def load_parts() -> Iterator[Part]:

@@ -92,9 +92,8 @@ build_earlier_release() {
 # Tells the tests where build_earlier_release has left the programs.
 use_built_releases() {
     export ROOKERY_OLD_CHATNODE="$releases/f2280241/.build/release/chatnode"
-    export ROOKERY_PREVIOUS_DIR="$releases/94d21d99"
-    export ROOKERY_RELEASE="$releases/94d21d99/.build/release"
-    export ROOKERY_LAST_RELEASE="$releases/3137a75d/.build/release"
+    export ROOKERY_OLDER_RELEASE="$releases/b5b12212/.build/release"
+    export ROOKERY_LAST_RELEASE="$releases/4b6ee93e/.build/release"
 }
 
 test_costs() {

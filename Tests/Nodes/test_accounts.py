@@ -1,15 +1,9 @@
-"""Log-ins, proof, addresses, the second factor and outside identities, as users meet them.
-
-For the upgrade, ROOKERY_PREVIOUS_DIR names a checkout of commit 94d21d99 in which `scripts/build`
-has run.
-"""
+"""Log-ins, proof, addresses, the second factor and outside identities, as users meet them."""
 
 import contextlib
 import http.server
 import itertools
 import json
-import os
-import pathlib
 import queue
 import secrets
 import sys
@@ -21,7 +15,7 @@ from typing import Any, ClassVar
 
 from harness.apps import Hook
 from harness.mail import MailCluster
-from harness.nodes import NEWEST_FORMAT, PASSWORD, ROOT, Cluster, attempts
+from harness.nodes import PASSWORD, ROOT, Cluster, attempts
 from harness.people import Caller, Device, server_key
 
 sys.path.insert(0, str(ROOT / ".build/python"))
@@ -34,7 +28,6 @@ except ModuleNotFoundError as failure:
     raise unittest.SkipTest(f"needs {failure.name}: run scripts/test packages") from failure
 
 JSON = dict[str, Any]
-PREVIOUS = os.environ.get("ROOKERY_PREVIOUS_DIR", "")
 ME, NEW_PASSWORD = "/v1/users/me", "battery staple"
 KEY = ed25519.Ed25519PrivateKey.generate()
 NUMBERS = itertools.count(1)
@@ -566,54 +559,6 @@ class NewCluster(Case):
             if anna.outcome("POST /v1/sessions/refresh", refresh=anna.refresh) == ENDED:
                 break
         self.assertEqual(len(self.log_in(anna.name).log_ins()), 1)
-
-
-@unittest.skipUnless(PREVIOUS, "needs $ROOKERY_PREVIOUS_DIR, a built checkout of 94d21d99")
-class Upgrade(Case):
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.app = cls.enterClassContext(App())
-        hooks = cls.app.hooks("password_reset", "notify")
-        cls.cluster = cls.enterClassContext(Cluster(shards=1, hooks=hooks))
-        old = cls.cluster.programs[0] = pathlib.Path(PREVIOUS).resolve() / ".build/release"
-        cls.cluster.launch()
-        cls.cluster.order("status", "--wait", 90, programs=old)
-
-    def test_what_users_hold_goes_on_working_and_both_takeovers_end(self) -> None:
-        address = new_address()
-        anna, ben, cleo, dora = [self.register(email=address) for _ in range(4)]
-        thieves = [self.log_in(user.name, device=user.device) for user in [anna, ben]]
-        cleo.do(f"PUT /v1/devices/{cleo.device}/push", provider="own", token="cleo's")
-        chat = anna.do("POST /v1/chats", kind="direct", user=cleo.id)["chat"]
-        code = self.reset_event(dora)["code"]
-
-        self.cluster.stop(0)
-        self.cluster.programs.clear()
-        self.cluster.start()
-        self.assertEqual(anna.outcome("GET /v1/sessions"), "unknown_op")
-        self.assertEqual(thieves[0].outcome(f"PATCH {ME}", email=new_address()), NO_PROOF)
-        self.assertEqual(self.cluster.order("upgrade", "finish")["format"], NEWEST_FORMAT)
-        for _ in attempts("the new calls"):
-            if anna.outcome("GET /v1/sessions") == DONE:
-                break
-
-        self.assertEqual(["began" in row for row in anna.log_ins()], [False])
-        cleo.renew().renew()
-        anna.post(chat, "Ring")
-        self.assertEqual(self.reset(dora.name, code), DONE)
-        self.log_in(dora.name, NEW_PASSWORD)
-
-        thieves[0].do(f"PATCH {ME}", email=new_address())
-        self.assertEqual(self.reset_event(anna)["email"], address)
-        sockets = [Device(thief) for thief in thieves]
-        for user in [anna.renew(), ben]:
-            user.do(f"PUT {ME}/password", old=PASSWORD, new=NEW_PASSWORD)
-        # Without a refresh, Ben's log-in cannot be told from the thief's.
-        self.assert_ended(*thieves, ben)
-        for socket in sockets:
-            self.assert_closed(socket)
-        self.assertEqual(len(anna.renew().log_ins()), 1)
-        self.app.take(kind="notify", user=cleo.id, token="cleo's")
 
 
 if __name__ == "__main__":

@@ -286,30 +286,14 @@ class Retention(Scene):
         wait_until("the expiry", lambda: anna.download(file)[0] == 404)
         self.assertEqual(load("first", "second"), [2, "attachments"])
 
-    def assert_new_fields_are_refused(self) -> None:
-        chat = f"/v1/chats/{self.chats[0]}"
-        for method, path, body, field in [
-            ("PATCH", chat, {"expire_s": 60}, "expire_s"),
-            ("POST", f"{chat}/messages", nodes.message("a") | {"thread": 2}, "thread"),
-            ("POST", f"{chat}/messages", nodes.message("") | {"sealed": "AAAA"}, "sealed"),
-            ("GET", f"{chat}/messages?thread=2", None, "thread"),
-            ("POST", "/v1/chats", {"kind": "group", "members": [], "sealed": True}, "sealed"),
-        ]:
-            answer = self.anna.attempt(method, path, body)[1]
-            self.assertEqual((answer.get("code"), answer.get("field")), ("invalid_field", field))
-        self.assertEqual(self.anna.error("GET", f"{chat}/welcomes"), "unknown_op")
-        refusal = self.cluster.run("clusterctl", "set", "chats.retentionSeconds", "1")
-        self.assertIn("needs format 3", refusal.stderr)
-
     @unittest.skipUnless(OLD_CHATNODE, "needs $ROOKERY_OLD_CHATNODE, of an earlier release")
     def test_it_ends_what_an_earlier_release_wrote(self) -> None:
         cluster = self.enterContext(Cluster())
         cluster.start_node(0, program=OLD_CHATNODE)
-        cluster.start()
+        cluster.order("status", "--wait", 60, programs=pathlib.Path(OLD_CHATNODE).resolve().parent)
         self.meet(cluster)
         self.write_all()
         cluster.restart()
-        self.assert_new_fields_are_refused()
         cluster.output("upgrade", "finish")
         cluster.retain(1)
         # The groups first look up how old the messages with these files are.

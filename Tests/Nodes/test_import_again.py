@@ -1,7 +1,6 @@
 """A team tries the import first, and brings a newer export on the day of its move.
 
-ROOKERY_LONG=1 takes more seeds. ROOKERY_RELEASE names a folder with the programs of release
-94d21d99, and adds tests with them.
+ROOKERY_LONG=1 takes more seeds.
 """
 
 import collections
@@ -14,7 +13,6 @@ from harness import exports, nodes
 from harness.imports import Cluster, notes
 
 SEEDS = range(1, 21 if os.environ.get("ROOKERY_LONG") else 3)
-RELEASE = os.environ.get("ROOKERY_RELEASE")
 # What `clusterctl import --lines` of release 94d21d99 prints for the five exports of `old_team`.
 RELEASED_LINES = pathlib.Path(__file__).with_name("imported_by_94d21d99.jsonl")
 
@@ -195,31 +193,13 @@ class SecondImport(unittest.TestCase):
         present = "".join(self.tried.lines(export(old_team())) for export in exports.SERVICES)
         self.assertEqual(ids(released) - ids(present), set())
         self.tried.bring({"history.jsonl": released})
-        self.continue_old_team(self.tried)
 
-    @unittest.skipUnless(RELEASE, "needs the earlier programs: set ROOKERY_RELEASE")
-    def test_an_import_of_the_release_goes_on_at_each_step_of_the_upgrade(self):
-        for step in ["old node", "new node", "finished"]:
-            with self.subTest(step), Cluster() as cluster:
-                release = cluster.programs[0] = pathlib.Path(RELEASE)
-                cluster.start()
-                for export in exports.SERVICES:
-                    cluster.order(*cluster.import_words(export(old_team())), programs=release)
-                if step != "old node":
-                    cluster.stop(0)
-                    cluster.programs = {}
-                    cluster.start()
-                if step == "finished":
-                    cluster.order("upgrade", "finish")
-                self.continue_old_team(cluster)
-
-    def continue_old_team(self, cluster):
         team = old_team()
         end = team.time
         count = sum(one.time > end for one in team.go_on(1).messages)
         for export in exports.SERVICES:
             with self.subTest(service=export.__name__):
-                report = self.bring_as_planned(cluster, export(team))
+                report = self.bring_as_planned(self.tried, export(team))
                 counts = {item: row["stored"] for item, row in report["counts"].items()}
                 # The release has left out the title of Telegram's topic.
                 wanted = count + (export is exports.telegram)

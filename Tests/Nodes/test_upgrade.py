@@ -1,6 +1,6 @@
-"""A cluster of release 0.6, 0.7 or 0.8 is upgraded node by node.
+"""A cluster of the previous release is upgraded node by node.
 
-ROOKERY_LAST_RELEASE names a folder with the programs of commit 3137a75d, b5b12212 or 4b6ee93e.
+ROOKERY_LAST_RELEASE names a folder with the programs of commit 4b6ee93e.
 """
 
 import os
@@ -15,7 +15,7 @@ LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE", "")
 OLD, NEW = pathlib.Path(LAST_RELEASE).resolve(), nodes.PROGRAMS
 
 
-@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.6 or later")
+@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.8")
 class Upgrade(unittest.TestCase):
     def setUp(self) -> None:
         cluster = self.cluster = self.enterContext(places.Cluster([{}] * 3, shards=1))

@@ -1,6 +1,6 @@
-"""A cluster of format 2 has lost a node for good, and is upgraded without it.
+"""A cluster of the previous release has lost a node for good, and is upgraded without it.
 
-ROOKERY_OLD_CHATNODE names the `chatnode` of commit f2280241, and `clusterctl` must lie beside it.
+ROOKERY_LAST_RELEASE names a folder with the programs of commit 4b6ee93e.
 """
 
 import os
@@ -10,22 +10,22 @@ import unittest
 from harness import nodes, places
 from harness.nodes import attempts
 
-OLD_CHATNODE = os.environ.get("ROOKERY_OLD_CHATNODE", "")
+LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE", "")
 LOST = 3
 
 
-@unittest.skipUnless(OLD_CHATNODE, "needs $ROOKERY_OLD_CHATNODE, of an earlier release")
+@unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.8")
 class UpgradeWithout(unittest.TestCase):
     def setUp(self) -> None:
         cluster = self.cluster = self.enterContext(places.Cluster([{}] * 4, shards=2))
-        old = pathlib.Path(OLD_CHATNODE).resolve().parent
+        old = pathlib.Path(LAST_RELEASE).resolve()
         cluster.programs = dict.fromkeys(range(4), old)
         cluster.launch()
         cluster.order("status", "--wait", 90, programs=old)
         self.anna = cluster.register("anna")
         self.chats = [cluster.create(self.anna) for _ in range(8)]
         self.texts: list[str] = []
-        self.assert_chats_work("in format 2")
+        self.assert_chats_work("with the previous release")
         cluster.kill(LOST)
 
     def assert_chats_work(self, text: str) -> None:
@@ -65,8 +65,6 @@ class UpgradeWithout(unittest.TestCase):
             cluster.start_node(node)
             cluster.await_ready(node)
         self.assert_chats_work("with the new programs")
-        self.assert_refused("node", "remove", "4", advice='"clusterctl upgrade finish" first')
-        self.assertIn("clusterctl upgrade finish", cluster.refusal(cluster.add({})))
         for _ in attempts("that only n4 holds up the upgrade"):
             if "finish --without 4" in cluster.run("clusterctl", "upgrade", "finish").stderr:
                 break

@@ -37,7 +37,7 @@ SMALL_LOG = {"segmentBytes": 1 << 18, "batchBytesMaximum": 1 << 17}
 BROWSER_KEY = (
     "BGsX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKWT-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU"
 )
-OLD_CHATNODE = os.environ.get("ROOKERY_OLD_CHATNODE")
+LAST_RELEASE = os.environ.get("ROOKERY_LAST_RELEASE")
 
 
 @functools.cache
@@ -549,11 +549,11 @@ class Problems(OperatorCheck):
             if self.cluster.control("status")["redundant"]:
                 return self.sees_end(code)
 
-    @unittest.skipUnless(OLD_CHATNODE, "needs $ROOKERY_OLD_CHATNODE, of an earlier release")
+    @unittest.skipUnless(LAST_RELEASE, "needs $ROOKERY_LAST_RELEASE, the programs of 0.8")
     def test_an_upgrade_is_left_unfinished(self):
         cluster = self.create(3)
         for node in range(3):
-            cluster.start_node(node, program=OLD_CHATNODE)
+            cluster.start_node(node, program=os.path.abspath(f"{LAST_RELEASE}/chatnode"))
         cluster.start()
         cluster.kill(0)
         cluster.start()
