@@ -3,6 +3,8 @@ import LogStorage
 
 /// Disks that hang, or take no more files.
 extension Cluster {
+    typealias QueuedStorage = (lane: StorageLane, step: StorageDirective)
+
     mutating func hang(_ kind: DiskWork, on node: Int) { nodes[node].hanging[kind] = [] }
 
     mutating func resume(_ kind: DiskWork, on node: Int) {

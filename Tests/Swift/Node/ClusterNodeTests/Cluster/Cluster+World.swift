@@ -37,6 +37,8 @@ extension Cluster {
         case .work(let work, .history(let step)):
             let result = WorkResult.history(nodes[node].perform(step))
             finish(DiskWork(step.urgency), with: .workCompleted(work, result), on: node)
+        case .storage(let lane, let steps) where nodes[node].queuedStorage != nil:
+            nodes[node].queuedStorage? += steps.map { (lane: lane, step: $0) }
         case .storage(_, let storage): for step in storage { perform(step, of: node) }
         case .work(let work, .post(let post)) where hook.held != nil:
             guard let answer = hook.receive(post) else { return }

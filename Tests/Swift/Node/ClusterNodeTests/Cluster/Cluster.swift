@@ -31,6 +31,8 @@ struct Cluster {
         var unfinished: [StorageToken]?
         /// The results that its disk holds back, by the kinds of work that hang.
         var hanging: [DiskWork: [NodeEvent]] = [:]
+        /// Directives that wait until a test carries them out; nil while the disk is quick.
+        var queuedStorage: [QueuedStorage]?
         /// The bulk lane can create no file.
         var lacksInodes = false
         var observations: [Observation] = []

@@ -52,6 +52,11 @@ extension Cluster {
         }
     }
 
+    /// The format of the rules that each running replica of the group has applied.
+    func rulesFormats(of group: ReplicaGroupID) -> [ClusterFormat] {
+        nodes.compactMap { node in node.instance.map { $0.rules(of: group)?.format ?? .first } }
+    }
+
     /// Expects that no node has halted or has found damage on its disk.
     func expectNoDamage() {
         for node in nodes {

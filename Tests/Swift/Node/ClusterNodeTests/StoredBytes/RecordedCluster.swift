@@ -7,7 +7,7 @@ import Settings
 import TestSupport
 import Testing
 
-/// The data directories of three nodes in an old format. `Formats/clusters/README.md` describes them.
+/// The data directories of three nodes in an old format, see `Formats/clusters/README.md`.
 struct RecordedCluster: CustomTestStringConvertible {
     /// What clients have stored.
     struct Contents: Codable {
@@ -22,6 +22,8 @@ struct RecordedCluster: CustomTestStringConvertible {
         var chats: [String: [String]] = [:]
         /// The data, by path.
         var znodes: [String: String] = [:]
+
+        var chatIDs: [ChatID] { chats.keys.compactMap { UInt64($0) }.sorted().map { ChatID($0) } }
 
         func adding(_ later: Contents) -> Contents {
             Contents(
@@ -42,6 +44,11 @@ struct RecordedCluster: CustomTestStringConvertible {
         var uncommitted: Contents = Contents()
 
         var acknowledged: Contents { onAllNodes.adding(missedByN3) }
+
+        /// The list after all other disks are lost.
+        func kept(by node: Int) -> List {
+            node == 2 ? List(stoppedAt: stoppedAt, onAllNodes: onAllNodes) : self
+        }
     }
 
     let name: String

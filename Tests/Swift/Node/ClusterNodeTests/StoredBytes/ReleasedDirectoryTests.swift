@@ -38,15 +38,15 @@ struct ReleasedDirectoryTests {
     ]
 
     @Test(
-        "the earlier program opens the files until the upgrade is finished, and then refuses them",
+        "the previous release opens the files until the upgrade is finished, and then refuses them",
         arguments: directories)
     func wayBack(directory: Directory) throws {
-        let old = ClusterFormat.first...directory.format
+        let old = ClusterFormat.first...ClusterFormat.oldestServed
         var cluster = try open(directory)
         for formats in [old, ClusterFormat.supported] {
             try expectStoredChat(of: directory, in: &cluster)
             try cluster.install(formats, at: 0)
-            cluster.waitForFormat(directory.format)
+            cluster.waitForFormat(.oldestServed)
         }
         try finish(&cluster)
         try cluster.install(ClusterFormat.supported, at: 0)
@@ -69,12 +69,13 @@ struct ReleasedDirectoryTests {
         #expect(!cluster.nodes[0].observations.contains(.controllerChanges(.clusterID(id))))
     }
 
+    /// Data of an older format first upgrades by itself.
     private func open(_ directory: Directory) throws -> Cluster {
         var plans = Cluster.plans(1, shards: 1)
         plans[0].cluster = "formats"
         let files = try FormatCorpus.files(in: "node", of: directory.format)
         var cluster = try Cluster(plans: plans, files: files)
-        cluster.waitForFormat(directory.format)
+        cluster.waitForFormat(.oldestServed)
         return cluster
     }
 

@@ -44,46 +44,32 @@ extension Cluster {
 
 @Suite("Upgrades")
 struct UpgradeTests {
-    private static let old = ClusterFormat.first...ClusterFormat.first
+    /// The formats that the previous release reads.
+    private static let old = ClusterFormat.first...ClusterFormat.oldestServed
     private static let shard = GroupNumbers.messages(of: ShardID(0))
 
-    /// Three nodes of commit 66b1e09, whose files permit texts of 20, 30 and 40 characters.
-    private static func olderCluster() throws -> Cluster {
-        var plans = Cluster.plans(3, shards: 1)
-        for node in plans.indices {
-            plans[node].formats = old
-            plans[node].settings.limits.textScalarsMaximum = 20 + 10 * node
-        }
-        var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.first)
+    private static func olderCluster(_ count: Int = 3) throws -> Cluster {
+        var plans: [NodePlan] = Cluster.plans(count, shards: 1)
+        for node in plans.indices { plans[node].formats = old }
+        var cluster: Cluster = try Cluster(plans: plans)
+        cluster.waitForFormat(.oldestServed)
         return cluster
     }
 
-    @Test("groups cannot be edited while format 1 is in force")
-    func groupsInFirstFormat() throws {
-        var cluster = try Self.olderCluster()
-        let anna = try cluster.register("anna")
-        let chat = try cluster.createGroup(anna, [anna], at: 0)
-        let route = APIRoute("PATCH", Bytes("/v1/chats/\(chat.digits)"))
-        #expect(try cluster.call(route, #"{"title":"Rooks"}"#, by: anna, at: 0).status == 503)
-    }
-
     @Test(
-        "old and new programs serve one cluster; once all are new, all replicas switch together",
+        "nodes of format 1 whose files have different limits switch to the same ones",
         .needsOptimizer)
-    func oneAfterTheOther() throws {
-        var cluster = try Self.olderCluster()
-        let anna = try cluster.register("anna")
-        let chat = try cluster.createGroup(anna, [anna], at: 0)
+    func limitsOfFirstFormat() throws {
+        let recording: RecordedCluster = RecordedCluster.all[0]
+        let contents: RecordedCluster.Contents = try recording.list().acknowledged
+        let anna: Person = try contents.person("anna")
+        let chat: ChatID = try #require(contents.chatIDs.first)
+        var cluster: Cluster = try recording.stopped()
         for node in 0..<3 {
-            #expect(cluster.formats == [.first, .first, .first])
-            try cluster.install(ClusterFormat.supported, at: node)
-            let hasLeaders = cluster.waitForLeaders()
-            #expect(hasLeaders)
-            _ = try cluster.post(UInt64(node) + 1, "short", to: chat, by: anna, at: node)
-            cluster.pass(.seconds(3))
+            cluster.nodes[node].plan.settings.limits.textScalarsMaximum = 20 + 10 * node
+            try cluster.start(node)
         }
-        cluster.waitForFormat(.newest)
+        cluster.waitForFormat(.oldestServed)
         let hasRules = cluster.run { cluster in
             cluster.nodes.allSatisfy { $0.instance?.rules(of: Self.shard) != nil }
         }
@@ -102,7 +88,7 @@ struct UpgradeTests {
         #expect(cluster.agrees(on: Self.shard))
     }
 
-    @Test("the data directory of commit 66b1e09 opens, and the node goes on in the newest format")
+    @Test("the data directory of commit 66b1e09 opens, and the node upgrades by itself")
     func opensFirstFormat() throws {
         var plans = Cluster.plans(1, shards: 1)
         plans[0].cluster = "formats"
@@ -113,7 +99,7 @@ struct UpgradeTests {
             if case .damaged = $0 { true } else { false }
         }
         #expect(!isDamaged)
-        cluster.waitForFormat(.newest)
+        cluster.waitForFormat(.oldestServed)
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
         let chat = try ChatStatus.decode(try cluster.ask(AdminRoutes.chat(ChatID(1)), at: 0).body)
@@ -140,7 +126,7 @@ struct UpgradeTests {
             try cluster.install(Self.old, at: 0)
             Issue.record("started")
         } catch {
-            guard case .log(.otherFormat(_, 3...6, Self.old)) = error else {
+            guard case .log(.otherFormat(_, 7, Self.old)) = error else {
                 Issue.record("\(error)")
                 return
             }
@@ -161,7 +147,7 @@ struct UpgradeTests {
         cluster.pass(.seconds(20))
         #expect(!cluster.serves(0))
         let isRejected = cluster.nodes[1].observations.contains {
-            "\($0)".contains("n1 reads format 1, this node needs format 7")
+            "\($0)".contains("n1 reads format 6, this node needs format 7")
         }
         #expect(isRejected)
     }
@@ -174,19 +160,13 @@ struct UpgradeTests {
         "the first tokens of a cluster that was upgraded while empty outlast a restart",
         .needsOptimizer)
     func emptyUpgrade() throws {
-        var plans = try Cluster(3, shards: 1).nodes.map(\.plan)
-        for node in plans.indices { plans[node].formats = .first ... .rules }
-        var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.rules)
-        for node in 0..<3 { try cluster.install(ClusterFormat.supported, at: node) }
-        cluster.pass(.seconds(15))
-        #expect(try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0).status == 200)
-        cluster.waitForFormat(.newest)
+        var cluster: Cluster = try RecordedCluster.empty.started()
+        cluster.waitForFormat(.oldestServed)
         cluster.pass(.seconds(2))
         _ = try cluster.register("first")
         let anna = try cluster.register("anna")
         try cluster.install(ClusterFormat.supported, at: 1)
-        cluster.waitForFormat(.newest)
+        cluster.waitForFormat(.oldestServed)
         #expect(try cluster.call(APIRoute("GET", "/v1/users/me"), by: anna, at: 1).status == 200)
     }
 
@@ -223,14 +203,11 @@ struct UpgradeTests {
 
     @Test("a recovery of the coordination group does not undo an upgrade", .needsOptimizer)
     func lostUpgrade() throws {
-        var plans = Cluster.plans(3, shards: 1)
-        for node in plans.indices { plans[node].formats = .first ... .fifth }
-        var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.fifth)
+        var cluster: Cluster = try Self.olderCluster()
         cluster.pass(.seconds(2))
         let term = cluster.nodes[2].instance?.consensus(of: GroupNumbers.coordination)?.term
         cluster.kill(2)
-        for node in 0..<2 { try cluster.install(.first ... .sixth, at: node) }
+        for node in 0..<2 { try cluster.install(ClusterFormat.supported, at: node) }
         cluster.pass(.seconds(15))
         let order = UpgradeOrder(without: [NodeID(3)])
         #expect(try cluster.ask(AdminRoutes.finishUpgrade(order), at: 0).status == 200)
@@ -238,19 +215,16 @@ struct UpgradeTests {
         for node in 0..<2 { cluster.kill(node) }
 
         cluster.nodes[2].plan.lostCoordinationTerm = term
-        try cluster.install(.first ... .sixth, at: 2)
+        try cluster.install(ClusterFormat.supported, at: 2)
         let isRegistered = cluster.run { $0.nodes[2].instance?.isFenced == false }
-        #expect(isRegistered && cluster.formats[2] == .fifth)
+        #expect(isRegistered && cluster.formats[2] == .oldestServed)
         for node in 0..<2 { try cluster.start(node) }
-        cluster.waitForFormat(.sixth)
+        cluster.waitForFormat(.newest)
     }
 
     @Test("a node that has just started never answers that there is nothing to finish")
     func justStarted() throws {
-        var plans = Cluster.plans(1, shards: 1)
-        plans[0].formats = .first ... .third
-        var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.third)
+        var cluster: Cluster = try Self.olderCluster(1)
         try cluster.install(ClusterFormat.supported, at: 0)
         let finish = AdminRoutes.finishUpgrade(UpgradeOrder())
         var response = try cluster.ask(finish, at: 0)
@@ -263,23 +237,16 @@ struct UpgradeTests {
     }
 
     @Test(
-        "nodes can go back to format 3 until the upgrade is finished, also without a dead one",
-        .needsOptimizer, arguments: [ClusterFormat.fourth, .newest])
-    func fromThirdFormat(to next: ClusterFormat) throws {
-        var plans = Cluster.plans(3, shards: 1)
-        for node in plans.indices { plans[node].formats = .first ... .third }
-        var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.third)
-        for newest in [next, .third, next] {
-            for node in 0..<3 { try cluster.install(.first...newest, at: node) }
-            cluster.waitForFormat(.third)
+        "nodes can go back to format 6 until the upgrade is finished, also without a dead one",
+        .needsOptimizer)
+    func fromPreviousFormat() throws {
+        var cluster: Cluster = try Self.olderCluster()
+        for formats in [ClusterFormat.supported, Self.old, ClusterFormat.supported] {
+            for node in 0..<3 { try cluster.install(formats, at: node) }
+            cluster.waitForFormat(.oldestServed)
             cluster.pass(.seconds(12))
-            #expect(try cluster.clusterID(at: 0) == .beforeFourthFormat)
         }
-        #expect(
-            !cluster.nodes[0].observations.contains {
-                if case .damaged = $0 { true } else { false }
-            })
+        cluster.expectNoDamage()
         cluster.kill(2)
         cluster.pass(.seconds(15))
         let refusals: [([UInt16], String)] = [
@@ -294,9 +261,6 @@ struct UpgradeTests {
         let order = UpgradeOrder(without: [NodeID(3)])
         #expect(try cluster.ask(AdminRoutes.finishUpgrade(order), at: 0).status == 200)
         try cluster.start(2)
-        cluster.waitForFormat(next)
-        cluster.pass(.seconds(2))
-        let ids = try (0..<3).map { try cluster.clusterID(at: $0) }
-        #expect(Set(ids).count == 1 && ids[0].life != nil)
+        cluster.waitForFormat(.newest)
     }
 }
