@@ -24,9 +24,6 @@ extension FaultPlan {
             refuse(
                 "rollingUpgrade", beside: hasReaders ? "readers" : hasPhones ? "phones" : nil,
                 "these users upgrade the cluster themselves")
-            refuse(
-                "rollingUpgrade", beside: hasCursors ? "cursors" : nil,
-                "sync is exact only from format 6 on")
         }
         if lateNodes > 0, nodes - lateNodes < 3 {
             let key: String? =

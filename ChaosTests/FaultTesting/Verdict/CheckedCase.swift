@@ -118,7 +118,7 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// Exact rows with messages beyond the recent list, with unread replies before `read`, with
     /// messages that will expire, and of a user who has blocked somebody.
     case exactRowsWithOlder, exactRowsWithReplies, exactRowsWithTimers, exactRowsWithBlocks
-    case totals, keptAndColdRows, rowsAcrossUpgrade, chatsReadToTheEnd
+    case totals, keptAndColdRows, chatsReadToTheEnd
     case threadStates, receipts, positionsAfterImports, rings
     /// The phones' badges for which the model has one number or only bounds, and notifications
     /// that came over a minute after their message.

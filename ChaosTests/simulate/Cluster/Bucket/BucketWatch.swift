@@ -198,7 +198,7 @@ extension SimulatedCluster {
 extension SnapshotFile {
     fileprivate func neededParts() throws(DecodeFailure) -> [AttachmentPart] {
         // A group's first snapshot may be older than its rules.
-        guard format >= .fifth else { return [] }
+        guard format >= .oldestServed else { return [] }
         // A captured state is a snapshot's body with a checksum.
         var writer = ByteWriter()
         writer.writeRaw(body[0])

@@ -4,27 +4,20 @@ import ClusterNode
 import FaultTesting
 import HTTPWire
 
-/// The upgrade of a cluster that `ClusterBlueprint` has begun in an earlier format. Faults and the
-/// workload go on meanwhile. An earlier program is this one with fewer `NodePlan.formats`.
+/// The upgrade of a cluster that `ClusterBlueprint` has begun in the previous format. Faults and the
+/// workload go on meanwhile. The previous program is this one with fewer `NodePlan.formats`.
 extension Caller where World == Simulation {
     /// Five a second, for longer than the faults last.
-    static var upgradeAttemptsMaximum: Int { 300 }
+    private static var attemptsMaximum: Int { 300 }
 
-    /// The serving nodes that follow `format` or a later one. Others would ignore its fields.
-    mutating func nodes(servingIn format: ClusterFormat) -> [Int] {
-        cluster.nodes.indices.filter { node in
-            world.serves(node)
-                && cluster.nodes[node].process.readFirst { $0.format >= format } == true
-        }
-    }
+    /// Whether the nodes still have the previous program.
+    var needsUpgrade: Bool { cluster.plans[0].formats != ClusterFormat.supported }
 
-    /// Restarts one node after the other with the newest program. At times a node first goes back
-    /// to the earlier one, which must still open its files.
+    /// Restarts one node after the other with the newest program, and finishes the upgrade. At
+    /// times a node first goes back to the previous program, which must still open its files.
     ///
     /// - Parameter act: what the caller does after each restart.
-    mutating func replacePrograms(
-        between act: (inout Self) throws(Violation) -> Void
-    ) throws(Violation) {
+    mutating func upgrade(between act: (inout Self) throws(Violation) -> Void) throws(Violation) {
         for node in cluster.nodes.indices {
             let (old, new) = (cluster.plans[node].formats, ClusterFormat.supported)
             for formats in random.chance(0.2) ? [new, old, new] : [new] {
@@ -33,14 +26,15 @@ extension Caller where World == Simulation {
                 try act(&self)
             }
         }
+        try finishUpgrade()
+        cluster.count(.rollingUpgrades)
     }
 
-    /// Returns when every group has committed the newest rules. So the caller's earlier commands
-    /// have followed the old rules, and all its later ones follow the new rules.
-    mutating func finishUpgrade() throws(Violation) {
+    /// Returns when every group has committed the newest rules.
+    private mutating func finishUpgrade() throws(Violation) {
         // The order is refused until every node has registered again.
         try insist(on: Request(AdminRoutes.finishUpgrade(UpgradeOrder())))
-        for _ in 0..<Self.upgradeAttemptsMaximum {
+        for _ in 0..<Self.attemptsMaximum {
             if cluster.haveAllGroupsNewestRules() { return }
             pass(nanoseconds: 200 * Nanoseconds.millisecond)
         }
@@ -50,7 +44,7 @@ extension Caller where World == Simulation {
     /// Repeats an operator's order while the cluster is not ready for it.
     mutating func insist(on request: Request) throws(Violation) {
         var response = try call(request)
-        for _ in 0..<Self.upgradeAttemptsMaximum where response.status == 409 {
+        for _ in 0..<Self.attemptsMaximum where response.status == 409 {
             pass(nanoseconds: 200 * Nanoseconds.millisecond)
             response = try call(request)
         }

@@ -76,19 +76,17 @@ struct PhoneChat {
 
     func hasReplies(_ first: SequenceNumber) -> Bool { messages.contains { $0.thread == first } }
 
-    /// - Parameter namedFollow: whether a first reply makes the user follow whom the first message
-    ///   names.
-    mutating func append(_ message: Message, namedFollow: Bool) {
+    mutating func append(_ message: Message) {
         var message = message
         for user in users {
-            let concern = follow(message, as: user, namedFollow: namedFollow)
+            let concern = follow(message, as: user)
             if user != message.author { message.concerns[user] = concern }
         }
         messages.append(message)
         (head, activeAt) = (message.seq, message.times.upperBound)
     }
 
-    private mutating func follow(_ reply: Message, as user: Int, namedFollow: Bool) -> Concern {
+    private mutating func follow(_ reply: Message, as user: Int) -> Concern {
         guard let first = messages.first(where: { $0.seq == reply.thread }) else { return .always }
         var thread = members[user]?.threads[first.seq] ?? Thread()
         defer { members[user]?.threads[first.seq] = thread }
@@ -97,7 +95,7 @@ struct PhoneChat {
         }
         let hasWritten = messages.contains { $0.author == user && $0.thread ?? $0.seq == first.seq }
         if thread.isFollowing ?? (isDirect || hasWritten) { return .always }
-        if namedFollow, first.named == user, !hasReplies(first.seq) { thread.isNamedFirst = true }
+        if first.named == user, !hasReplies(first.seq) { thread.isNamedFirst = true }
         return thread.isNamedFirst && thread.isFollowing == nil
             ? .unlessBlocking(first.author) : .never
     }

@@ -102,7 +102,7 @@ extension Phones {
             seq: seq, author: user, thread: first?.seq, named: named, times: began...world.now,
             isMention: isHeard)
         for member in members { message.duties[member] = .atOnce }
-        chats[chat].append(message, namedFollow: true)
+        chats[chat].append(message)
     }
 
     private mutating func deleteMessage(in chat: Int, unreadFor user: Int) throws(Violation) {

@@ -32,8 +32,6 @@ struct Phones: Caller {
     var random: SeededRandom
     var users: [User] = []
     var chats: [PhoneChat] = []
-    /// The format in force.
-    private var format: ClusterFormat
     /// When the cluster was last seen with a fault or a new leader.
     var disturbedAt = WorldTime.start
     private var calmAt: WorldTime?
@@ -45,7 +43,6 @@ struct Phones: Caller {
 
     init(_ world: consuming Simulation) {
         random = Chance(seed: world.seed).stream(.nemesis, member: 22)
-        format = world.cluster.plans[0].formats.upperBound
         self.world = world
     }
 
@@ -56,14 +53,14 @@ struct Phones: Caller {
         try openChats()
         try wait(for: "the hook's positions") { $0.cluster.hook.record.since != nil }
         try act(times: 20)
-        if random.chance(0.5) { try upgrade() }
+        if random.chance(0.5) { try upgradeIfNeeded() }
         while world.phase == .faults, step() {
             try act(times: random.within(1...6))
             idle(milliseconds: random.within(0...1_000))
         }
         for round in 0..<Self.roundsCount {
             world.renewTimeLimit()
-            if round == 4 { try upgrade() }
+            if round == 4 { try upgradeIfNeeded() }
             try awaitCalm()
             // Any push corrects a badge, so a missing one shows best if little else happens.
             if round % 2 == 0 { try act(times: 16) } else { try tidyUp() }
@@ -98,12 +95,10 @@ struct Phones: Caller {
         }
     }
 
-    private mutating func upgrade() throws(Violation) {
-        guard format < .newest else { return }
-        try replacePrograms { phones throws(Violation) in try phones.act(times: 5) }
-        try finishUpgrade()
-        (format, disturbedAt) = (.newest, world.now)
-        cluster.count(.rollingUpgrades)
+    private mutating func upgradeIfNeeded() throws(Violation) {
+        guard needsUpgrade else { return }
+        try upgrade { phones throws(Violation) in try phones.act(times: 5) }
+        disturbedAt = world.now
     }
 
     // MARK: Time
@@ -148,11 +143,7 @@ struct Phones: Caller {
 
     // MARK: Calls
 
-    mutating func chooseNode() -> Int {
-        while nodes(servingIn: format).isEmpty, step() {}
-        let upgraded = nodes(servingIn: format)
-        return upgraded.isEmpty ? chooseServingNode() : random.choice(of: upgraded)
-    }
+    mutating func chooseNode() -> Int { chooseServingNode() }
 
     mutating func perform(
         _ request: Request, by user: Int

@@ -123,8 +123,7 @@ struct OtherLife: Caller {
         // The registrations of the old processes name the old format until their sessions end.
         try wait(seconds: 30) { life in
             let response = life.attempt([(order, members[0])])[0]
-            let id = life.cluster.survey().reports.first?.node.clusterID
-            return response?.status == 200 && id != nil
+            return response?.status == 200
                 ? nil : Violation("WorkCompletes", "upgrade finish: \(response?.body.text ?? "")")
         }
         pass(seconds: random.choice(of: [0, 3]))
@@ -133,7 +132,7 @@ struct OtherLife: Caller {
         try expect(keepsake)
         let ids = cluster.survey().reports.map(\.node.clusterID)
         cluster.tally.count("NodesJoinOrEnd")
-        guard ids[0]?.life != nil, ids.allSatisfy({ $0 == oldID ?? ids[0] }) else {
+        guard ids[0]?.life != nil, ids.allSatisfy({ $0 == oldID }) else {
             throw Violation("NodesJoinOrEnd", "the nodes have the ids \(ids)")
         }
         cluster.count(.upgradesWithoutNode)

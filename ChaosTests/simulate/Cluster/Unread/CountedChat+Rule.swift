@@ -124,10 +124,8 @@ extension CountedChat {
             column == nil
             ? left.count { $0.seq > passed }
             : Int(max(newestOlder, passed).rawValue - passed.rawValue)
-        if column == nil, left.first?.isOfThirdFormat == true { return following }
         func isNoted(_ message: Message) -> Bool {
-            message.isOfThirdFormat && column == nil
-                || message.column == column && message.concerns[view.reader] != .no
+            message.column == column && message.concerns[view.reader] != .no
         }
         if position.isRough { return min(following, messages.count(where: isNoted)) }
         let noted = left.filter(isNoted)
@@ -159,7 +157,7 @@ extension CountedChat {
         guard let first = message.draft.thread else { return .yes }
         let reader = view.reader
         let thread = members[reader]?.threads[first]
-        guard !message.isOfThirdFormat, thread?.mayBeDropped != true, thread?.wasUnfollowed != true,
+        guard thread?.mayBeDropped != true, thread?.wasUnfollowed != true,
             !isCrowded(reader, message)
         else { return .maybe }
         let then = message.draft.author == reader ? .yes : message.concerns[reader]
@@ -169,11 +167,9 @@ extension CountedChat {
         return then.blurred(with: max(follows(first, reader), byMention, isNamed ? .maybe : .no))
     }
 
-    /// The times that may place the chat in her list; nil if format 3 has a part in them.
+    /// The times that may place the chat in her list; nil if she is no member.
     func activity(in view: View) -> ClosedRange<WallTime>? {
-        guard let member = members[view.reader], let older = latest.last,
-            !latest.contains(where: \.isOfThirdFormat)
-        else { return nil }
+        guard let member = members[view.reader], let older = latest.last else { return nil }
         let blocked = latest[0].author.map { view.blocks[$0] } ?? .no
         let lowest = blocked == .no ? latest[0].time : older.time
         let reply = messages.last { message in

@@ -30,8 +30,6 @@ struct CountedChat {
         let draft: Draft
         let time: WallTime
         let end: WallTime?
-        /// Whether it came before an upgrade from format 3.
-        let isOfThirdFormat: Bool
         var isDeleted = false
         /// For each reader: whether it concerned her when it came, blocks of its author aside.
         var concerns = [Certainty](repeating: .no, count: Readers.count)
@@ -40,7 +38,7 @@ struct CountedChat {
         var mentions = [Certainty](repeating: .no, count: Readers.count)
 
         /// The thread whose position reads it; nil for the main position.
-        var column: SequenceNumber? { isOfThirdFormat ? nil : draft.thread }
+        var column: SequenceNumber? { draft.thread }
         var canBeUnread: Bool { !draft.isCommit && !draft.isImport }
     }
 
@@ -76,8 +74,6 @@ struct CountedChat {
     let id: ChatID
     let kind: Kind
     let users: [UserID]
-    /// The format whose rules the next entry follows.
-    var format: ClusterFormat
     /// How far a leader with a wrong clock may move the group's time ahead.
     var leadMilliseconds: Int64 = 0
     /// The drafts that are not in the log yet, by their ids. Only for lookups.
@@ -91,15 +87,13 @@ struct CountedChat {
     private(set) var lastTime = WallTime(milliseconds: 0)
     /// The newest join or main message of each of the last two authors, the newer one first. The
     /// creation has no author.
-    private(set) var latest: [(author: Int?, time: WallTime, isOfThirdFormat: Bool)] = []
+    private(set) var latest: [(author: Int?, time: WallTime)] = []
     private var expireSeconds: Int64 = 0
 
-    init(_ id: ChatID, _ kind: Kind, users: [UserID], format: ClusterFormat) {
+    init(_ id: ChatID, _ kind: Kind, users: [UserID]) {
         (self.id, self.kind, self.users) = (id, kind, users)
-        self.format = format
     }
 
-    var isInThirdFormat: Bool { format == .third }
     var path: String { "/v1/chats/\(id.rawValue)" }
     var readers: [Int] { members.indices.filter { members[$0] != nil } }
 
@@ -144,8 +138,7 @@ struct CountedChat {
         let expires = expireSeconds > 0 && !draft.isCommit
         var message = Message(
             seq: head, draft: draft, time: lastTime,
-            end: expires ? lastTime.adding(milliseconds: expireSeconds * 1_000) : nil,
-            isOfThirdFormat: isInThirdFormat)
+            end: expires ? lastTime.adding(milliseconds: expireSeconds * 1_000) : nil)
         for reader in readers where message.canBeUnread { address(&message, to: reader) }
         messages.append(message)
         if draft.thread == nil, !draft.isCommit { noteActivity(of: draft.author) }
@@ -162,9 +155,7 @@ struct CountedChat {
         let isHeard = draft.blockers[reader].opposite
         let isNamed = min(Certainty(draft.named.contains(reader)), isHeard)
         if let first = draft.thread {
-            // A mention before the upgrade has left no trace in the thread.
-            let begins =
-                reader == draft.author ? .yes : min(isNamed, isInThirdFormat ? .maybe : .yes)
+            let begins: Certainty = reader == draft.author ? .yes : isNamed
             if begins != .no {
                 let following = max(begins, follows(first, reader))
                 members[reader]?.threads[first, default: Thread()].following = following
@@ -173,7 +164,7 @@ struct CountedChat {
         guard reader != draft.author else { return }
         message.mentions[reader] = draft.mentionsAll ? isHeard : isNamed
         guard let first = message.column else { return message.concerns[reader] = .yes }
-        if format >= .fifth { noteFirstMention(of: reader, in: first) }
+        noteFirstMention(of: reader, in: first)
         let otherwise = max(follows(first, reader), message.mentions[reader])
         message.concernsWithoutFirstMention[reader] = otherwise
         message.concerns[reader] = max(otherwise, followsByFirstMention(first, reader))
@@ -189,8 +180,7 @@ struct CountedChat {
     }
 
     private mutating func noteActivity(of author: Int?) {
-        latest =
-            [(author, lastTime, isInThirdFormat)] + latest.filter { $0.author != author }.prefix(1)
+        latest = [(author, lastTime)] + latest.filter { $0.author != author }.prefix(1)
     }
 
     // MARK: Positions
@@ -224,9 +214,7 @@ struct CountedChat {
     var newestOlder: SequenceNumber {
         var recentCount = 0
         for message in messages.reversed() {
-            if message.isOfThirdFormat || recentCount == Readers.recentMessagesCount {
-                return message.seq
-            }
+            if recentCount == Readers.recentMessagesCount { return message.seq }
             if message.canBeUnread { recentCount += 1 }
         }
         return .zero

@@ -7,7 +7,7 @@ import HTTPWire
 /// Compares rows, totals, threads and receipts with the model.
 extension Readers {
     mutating func check(_ chat: Int, for reader: Int) throws(Violation) {
-        switch random.below(isInThirdFormat ? 7 : 10) {
+        switch random.below(10) {
         case 0..<5: try checkList(of: reader)
         case 5: try compareKeptWithCold(chat, for: reader)
         case 6: try checkReceipts(of: chat, for: reader)
@@ -89,11 +89,6 @@ extension Readers {
             return try require(false, "she has left")
         }
         try require(row.read == member.main.read, "she has read \(member.main.read)")
-        guard !isInThirdFormat else {
-            let later = known.messages[known.index(of: max(row.read, member.cleared).next)...]
-            let count = later.count { $0.draft.author != view.reader }
-            return try require(row.unread == count, "others have written \(count)")
-        }
         let hasBlocks = view.blocks.contains { $0 != .no }
         let mayLackThread =
             member.threads.values.contains { $0.mayBeDropped }
@@ -229,7 +224,7 @@ extension Readers {
     }
 
     private mutating func checkReceipts(of chat: Int, for reader: Int) throws(Violation) {
-        let thread = isInThirdFormat || random.chance(0.3) ? nil : someThread(in: chat, for: reader)
+        let thread = random.chance(0.3) ? nil : someThread(in: chat, for: reader)
         let target =
             chats[chat].path + "/receipts" + (thread.map { "?thread=\($0.rawValue)" } ?? "")
         let answer: ReceiptsAnswer = try read(try ask(Request("GET", target), by: reader))

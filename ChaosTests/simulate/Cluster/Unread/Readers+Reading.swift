@@ -14,13 +14,10 @@ extension Readers {
 
     mutating func mark(_ chat: Int, by reader: Int) throws(Violation) {
         let thread = someThread(in: chat, for: reader).map { ThreadFilter.replies(to: $0) }
-        let choices: [ThreadFilter] =
-            isInThirdFormat
-            ? [.everything]
-            : [
-                .everything, .withoutReplies, .withoutReplies, thread ?? .everything,
-                thread ?? .everything,
-            ]
+        let choices: [ThreadFilter] = [
+            .everything, .withoutReplies, .withoutReplies, thread ?? .everything,
+            thread ?? .everything,
+        ]
         try mark(somePosition(in: chat), in: random.choice(of: choices), of: chat, by: reader)
     }
 
@@ -36,7 +33,7 @@ extension Readers {
 
     /// As a client without threads does, also if only replies are left.
     mutating func readAtOnce(_ chat: Int, by reader: Int) throws(Violation) {
-        if !isInThirdFormat, random.chance(0.5) {
+        if random.chance(0.5) {
             try mark(chats[chat].head, in: .withoutReplies, of: chat, by: reader)
         }
         try mark(chats[chat].head, in: .everything, of: chat, by: reader)
@@ -45,7 +42,6 @@ extension Readers {
 
     /// As a client with threads does: it marks each column that the lists name.
     mutating func readColumns(of chat: Int, by reader: Int) throws(Violation) {
-        guard !isInThirdFormat else { return }
         for row in try threads(of: reader, filter: "&unread=true&chat=\(chats[chat].id.digits)")
             .rows
         {
@@ -66,7 +62,7 @@ extension Readers {
     }
 
     mutating func changeFollowing(in chat: Int, by reader: Int) throws(Violation) {
-        guard !isInThirdFormat, let first = someThread(in: chat, for: reader) else { return }
+        guard let first = someThread(in: chat, for: reader) else { return }
         let isFollowing = random.chance(0.5)
         let request = Request(
             "PUT", chats[chat].path + "/threads/\(first.rawValue)",

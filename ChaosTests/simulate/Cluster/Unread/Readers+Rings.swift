@@ -32,8 +32,7 @@ extension Readers {
             else { continue }
             let notice = RingLedger.Notice(
                 chat: event.chat, seq: event.seq, user: people[reader].user)
-            let message = chats[chat].messages.first { $0.seq == event.seq }
-            guard rings.allowed.contains(notice) || message?.isOfThirdFormat == true else {
+            guard rings.allowed.contains(notice) else {
                 throw wrong("\(event.seq) rings, but was never unread", in: chat, for: reader)
             }
             cluster.count(.rings)
@@ -85,7 +84,7 @@ extension Readers {
             for reader in chat.readers {
                 let (user, view) = (people[reader].user, view(of: reader, during: now...now))
                 let due = chat.messages.last {
-                    !$0.isOfThirdFormat && chat.isUnread($0, in: view) == .yes
+                    chat.isUnread($0, in: view) == .yes
                         && !rings.optional.contains(
                             RingLedger.Notice(chat: chat.id, seq: $0.seq, user: user))
                 }

@@ -44,7 +44,7 @@ extension Readers {
         draft.mentionsAll = reader == Self.owner && random.chance(0.15)
         guard random.chance(0.2) else { return draft }
         let own: ThreadFilter = thread.map { .replies(to: $0) } ?? .withoutReplies
-        let isPlain = isInThirdFormat || random.chance(0.3)
+        let isPlain = random.chance(0.3)
         draft.seen = (somePosition(in: chat), isPlain ? .everything : own)
         return draft
     }
@@ -62,7 +62,7 @@ extension Readers {
         let joined = chats[chat].members[reader]?.joined ?? .zero
         let threads = chats[chat].messages.suffix(20).compactMap { reply in
             reply.draft.thread.flatMap { first in
-                let isOpen = reply.seq > joined && reply.end == nil && !isInThirdFormat
+                let isOpen = reply.seq > joined && reply.end == nil
                 return !reply.isDeleted && (first > joined || isOpen) ? first : nil
             }
         }
@@ -164,7 +164,6 @@ extension Readers {
 
     /// An import may move the position of a member, but never past something unread.
     mutating func importMessage(into chat: Int, by reader: Int) throws(Violation) {
-        guard !isInThirdFormat else { return }
         let entry: JSONValue = [
             "source": .text("\(chats[chat].head)"), "kind": "message", "text": "text",
             "time": .integer(chats[chat].lastTime.milliseconds),

@@ -40,8 +40,6 @@ struct Readers: Caller {
     var frozen: Set<Setting> = []
     var rings = RingLedger()
     var importKey = Bytes()
-    /// The format in force.
-    var format: ClusterFormat
     private var attemptBegan: WallTime
 
     /// Shorter than that of other clients: all readers wait for one call.
@@ -49,21 +47,19 @@ struct Readers: Caller {
 
     init(_ world: consuming Simulation) {
         random = Chance(seed: world.seed).stream(.nemesis, member: 21)
-        format = world.cluster.plans[0].formats.upperBound
         attemptBegan = world.wall
         self.world = world
     }
-
-    var isInThirdFormat: Bool { format == .third }
 
     mutating func run() throws(Violation) {
         world.isHeld = true
         defer { world.isHeld = false }
         world.awaitUsers()
         try openChats()
-        if format < .newest {
+        if needsUpgrade {
             try act(times: random.within(10...60))
-            try upgrade()
+            try upgrade { readers throws(Violation) in try readers.act(times: 5) }
+            for reader in people.indices { try checkList(of: reader) }
         }
         while world.phase == .faults, step() { try act(times: 1) }
         // So each run checks something, however little the faults have let through.
@@ -101,7 +97,7 @@ struct Readers: Caller {
         for (kind, body) in kinds {
             let created: ConversationAnswer = try read(
                 try ask(Request("POST", "/v1/chats", body), by: Self.owner))
-            chats.append(CountedChat(created.chat, kind, users: people.map(\.user), format: format))
+            chats.append(CountedChat(created.chat, kind, users: people.map(\.user)))
             if cluster.plan.wrongClockMinutes > 0 {
                 chats[chats.count - 1].leadMilliseconds = 1_000
             }
@@ -153,12 +149,10 @@ struct Readers: Caller {
 
     // MARK: Calls
 
-    /// After the upgrade, a node that has not heard of it would ignore the new fields.
     mutating func chooseNode() -> Int {
-        while !isInThirdFormat, nodes(servingIn: format).isEmpty, step() {}
+        let node: Int = chooseServingNode()
         attemptBegan = world.wall
-        let informed = nodes(servingIn: format)
-        return informed.isEmpty ? chooseServingNode() : random.choice(of: informed)
+        return node
     }
 
     mutating func ask(_ request: Request, by reader: Int) throws(Violation) -> Answer {

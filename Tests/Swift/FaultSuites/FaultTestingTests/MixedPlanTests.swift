@@ -30,7 +30,7 @@ struct MixedPlanTests {
             ("nodes: 5, goesBack: true, nemeses: ['wipeGroup']", "only one of them"),
             ("bucket: true, splits: 1, nemeses: ['otherLife']", "its own endings"),
             ("addsBucket: true, nodes: 5, goesBack: true", "lost data"),
-            ("rollingUpgrade: true, cursors: true, nemeses: []", "format 6"),
+            ("rollingUpgrade: true, live: true, phones: true, nemeses: []", "themselves"),
             ("lateNodes: 1, brokenLink: true", "three nodes"),
         ])
     func refused(keys: String, reason: String) throws {
