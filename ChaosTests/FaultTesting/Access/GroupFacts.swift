@@ -52,9 +52,7 @@ struct GroupFacts {
 
     /// Ends the invites of creators who were banned, removed or demoted. They stay when he leaves.
     /// Call it after `follow` has seen all calls.
-    ///
-    /// - Parameter isCertain: false if earlier nodes may have kept them.
-    mutating func endInvitesWithStanding(isCertain: Bool) {
+    mutating func endInvitesWithStanding() {
         for (number, invite) in invites {
             guard let creation = invite.creation, let creator = creation.actor,
                 let created = creation.call.completed
@@ -67,7 +65,7 @@ struct GroupFacts {
             }
             let mayHaveLeft = calls.contains { $0.actor == creator }
             for call in calls where call.actor != creator {
-                if isCertain, !mayHaveLeft, call.call.invoked >= created {
+                if !mayHaveLeft, call.call.invoked >= created {
                     invites[number]?.isRevoked.set(true, by: call)
                 } else {
                     invites[number]?.isRevoked.maySet(true, by: call)

@@ -21,9 +21,7 @@ struct RevokedStaysOut {
         var checker = RevokedStaysOut(history)
         guard !checker.calls.isEmpty else { return nil }
         for call in checker.calls { checker.follow(call) }
-        for chat in checker.groups.keys {
-            checker.groups[chat]?.endInvitesWithStanding(isCertain: !history.hasEarlierNodes)
-        }
+        for chat in checker.groups.keys { checker.groups[chat]?.endInvitesWithStanding() }
         for call in checker.calls { checker.check(call) }
         checker.checkInvites()
         checker.checkSends()

@@ -78,7 +78,7 @@ enum CountsAreExact {
     {
         let history = judge.history
         // The chat remembers its recent messages one by one, and of the older ones only a number.
-        let recentCount = history.hasEarlierNodes ? 0 : history.recentMessagesCount
+        let recentCount = history.recentMessagesCount
         var (recent, older, mentions) = (Bounds(), Bounds(), Bounds())
         var (messagesCount, namingCount) = (0, UInt64(0))
         for entry in log.entries.values[Int(min(told.read.rawValue, head))..<Int(head)].reversed()
@@ -104,7 +104,7 @@ enum CountsAreExact {
             namingCount += 1
             mentions.add(
                 must: must && isNamed && effects == [true] && namingCount <= mentionsMaximum,
-                may: may || history.hasEarlierNodes)
+                may: may)
         }
         if told.hasMore {
             // Older messages count as one while a blocked user has written.
@@ -136,7 +136,7 @@ enum CountsAreExact {
             of: user, toward: entry.from, from: send?.invoked ?? .start, to: end)
         // All mentions count if the question about blocks has run into its time limit.
         let due = (send?.invoked ?? .start).advanced(by: lookUpNanoseconds)
-        let mayBeUnasked = judge.history.hasEarlierNodes || end.map { $0 >= due } ?? true
+        let mayBeUnasked = end.map { $0 >= due } ?? true
         return Set(states.map(!)).union(mayBeUnasked ? [true] : [])
     }
 }

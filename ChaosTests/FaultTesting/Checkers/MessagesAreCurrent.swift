@@ -103,11 +103,7 @@ enum MessagesAreCurrent {
                 count += 1
                 let model = chat.model(of: entry.target ?? entry.seq, through: page.head)
                 let edit = model.edit?.id.flatMap { requests[$0]?.first }
-                let own = history.hasEarlierNodes && entry.kind == .edit && !entry.isDeleted
-                let written = own ? entry.clientID.flatMap { requests[$0]?.first } : nil
-                guard !shows(model, as: entry, to: user, edit),
-                    written == nil || !shows(model, as: entry, to: user, written)
-                else { continue }
+                guard !shows(model, as: entry, to: user, edit) else { continue }
                 problems.append("\(user) sees an old \(entry.chat):\(entry.seq) at \(page.head)")
             }
         }

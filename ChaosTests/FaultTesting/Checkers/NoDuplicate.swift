@@ -11,9 +11,9 @@ enum NoDuplicate {
         var count: Int = 0
         // Only for lookups.
         lazy var sends = Dictionary(grouping: history.sends, by: \.id)
-        // A router of an earlier release passes on the refusal of its own repeat. Only for lookups.
+        // Only for lookups.
         var refused: [ClientMessageID: History.Send] = [:]
-        for send in history.sends where !history.hasEarlierNodes {
+        for send in history.sends {
             if case .refused = send.outcome { refused[send.id] = send }
         }
         for log in logs.values {

@@ -284,8 +284,8 @@ public struct History: Sendable {
     var comparedLive: Tally = Tally()
     /// False if the run stopped before its clients had read everything.
     public var isReadToEnd = true
-    /// Whether nodes of an earlier release took part. Until the upgrade is finished, a replaced
-    /// edit may show its own text, every mention counts, and no chat is a request.
+    /// Whether nodes of an earlier release took part. It is a note for people who read the file,
+    /// and no checker asks for it.
     public var hasEarlierNodes = false
     /// Whether the operator may have set a retention, so that any message may have expired.
     var mayHaveRetention = false

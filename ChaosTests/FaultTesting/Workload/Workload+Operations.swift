@@ -131,14 +131,10 @@ extension Workload {
         guard let user = history.away?.user else {
             return clients[client].queuedRequests.append(.turnOnPush(device))
         }
-        // Earlier nodes may not know the call.
-        if !history.hasEarlierNodes,
-            let asked = history.directs.first(where: {
-                $0.with == user && history.accepts[$0.chat] == nil
-            })
-        {
-            return clients[client].queuedRequests.append(.accept(asked.chat))
+        let asked: History.Direct? = history.directs.first {
+            $0.with == user && history.accepts[$0.chat] == nil
         }
+        if let asked { return clients[client].queuedRequests.append(.accept(asked.chat)) }
         let direct = history.directs.first {
             $0.with == user && $0.chat.rawValue.isMultiple(of: 2) && history.mutes[$0.chat] == nil
         }

@@ -107,9 +107,7 @@ extension Workload {
         var consents: [UserInChat: Bool] = [:]
         for direct in history.directs where direct.isNew {
             consents[UserInChat(direct.by, in: direct.chat)] = true
-            if !history.hasEarlierNodes {
-                consents[UserInChat(direct.with, in: direct.chat)] = false
-            }
+            consents[UserInChat(direct.with, in: direct.chat)] = false
         }
         let tried =
             history.sends.map { (UserInChat($0.user, in: $0.chat), $0.acceptedAt != nil) }

@@ -31,11 +31,8 @@ final class HookServer: RunPart, SocketOwner {
     func configure(_ configuration: inout ClusterFiles.Configuration) {
         guard let address else { return }
         let url = "http://\(address.host):\(address.port)/events"
-        // A plan with an upgrade begins with a program that may not know these two.
-        let unlisted = [HookSettings.added, HookSettings.friendRequest]
-        let kinds = HookSettings.kinds.filter { !unlisted.contains($0) }
         configuration.sections.append(
-            "hooks: [{ name: \"\(Self.name)\", url: \"\(url)\", events: \(kinds) }]")
+            "hooks: [{ name: \"\(Self.name)\", url: \"\(url)\", events: \(HookSettings.kinds) }]")
     }
 
     /// A leader adds the hook's positions first of all, and all groups had leaders before the users

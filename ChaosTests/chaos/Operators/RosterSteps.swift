@@ -3,8 +3,8 @@ import Base
 import FaultTesting
 import Placement
 
-/// An operator adds nodes to all files, or takes one out of them, and restarts the others. Clusters
-/// of format 2 have no other way. `GrowthSteps` has the way of the roster.
+/// An operator adds nodes to all files, or takes one out of them, and restarts the others.
+/// `GrowthSteps` has the way of the roster.
 final class RosterSteps: RunPart {
     static let nemeses = [
         Nemesis(
@@ -84,13 +84,9 @@ final class RosterSteps: RunPart {
         }
         guard try acting.stopForGood(node),
             try acting.make(node, .outsider, of: GroupNumbers.coordination),
-            let upgrade = try acting.insist(["upgrade", "--json"])?.shape(UpgradeStatus.self)
+            // A node that no file names would still be in the roster.
+            try acting.insist(["node", "remove", node.digits, "--wait", "40"]) != nil
         else { return false }
-        // From format 3 on, a node that no file names would still be in the roster.
-        if upgrade.format >= .third {
-            let words = ["node", "remove", node.digits, "--wait", "40"]
-            guard try acting.insist(words) != nil else { return false }
-        }
         try writeFile(for: run.members.filter { $0 != node })
         return try acting.restart(acting.present)
     }

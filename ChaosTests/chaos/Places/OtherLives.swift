@@ -29,7 +29,7 @@ final class OtherLives: RunPart {
             .map { $0.mistake("needs one node in \"on\"") }
         if plan.nodes < 2 { found.append(plan.problem(of: .otherLife, "needs at least two nodes")) }
         if plan.has(.upgrade) {
-            found.append(plan.problem(of: .otherLife, "needs cluster ids, so not \"upgrade\""))
+            found.append(plan.problem(of: .otherLife, "does not go with \"upgrade\""))
         }
         return found
     }

@@ -66,7 +66,6 @@ public struct Simulation: Sendable {
         leaderReaders = LeaderReaders(plan: plan)
         workload = Workload(plan: plan, nemeses: nemesis.kinds, chance: chance)
         workload.history.recentMessagesCount = blueprint.recentMessagesCount
-        workload.history.hasEarlierNodes = blueprint.plans[0].formats.upperBound < .fourth
         cluster.transcript.note(
             .start,
             "plan \(plan.name), small limits: \(blueprint.hasSmallLimits), nemeses: "

@@ -13,7 +13,6 @@ private struct Sample {
     var isInRows = false
     var recentMessagesCount = 128
     var isBlocked = false
-    var hasEarlierNodes = false
     /// The position in the answer to the deletion, which is stored at 6.
     var deletionAnsweredAt = 6
 
@@ -46,7 +45,6 @@ private struct Sample {
                 "amendment",
                 #"{"op":"delete","seq":3,\#(id(6))},"user":"u1","seq":\#(deletionAnsweredAt)"#),
             #""type":"info","op":"end","value":{"read_to_end":false,"push_delay_ns":7,"probes":0,"#
-                + #""earlier_nodes":\#(hasEarlierNodes),"#
                 + #""recent_messages":\#(recentMessagesCount)}"#,
         ]
         return start + (isBlocked ? block : []) + send(0) + send(1) + log.flatMap(\.self) + end
@@ -144,12 +142,5 @@ private struct Sample {
     @Test func aBlockedUserMentionsNobody() throws {
         #expect(try Sample(mentions: (0, 0), isBlocked: true).checkers == [])
         #expect(try Sample(mentions: (1, 0), isBlocked: true).checkers == ["CountsAreExact"])
-    }
-
-    @Test func earlierNodesMayFollowTheirOwnRules() throws {
-        var sample = Sample(firstEditInPage: "one", mentions: (2, 2), hasEarlierNodes: true)
-        #expect(try sample.checkers == [])
-        sample.firstEditInPage = "a"
-        #expect(try sample.checkers == ["MessagesAreCurrent"])
     }
 }
