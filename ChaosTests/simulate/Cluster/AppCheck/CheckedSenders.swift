@@ -7,7 +7,7 @@ import HTTPWire
 import Settings
 
 /// Three users who send bursts of messages and edits that the `SimulatedApp` accepts, changes,
-/// refuses or fails to check. <doc:Checks> says what must hold.
+/// refuses or fails to check. <doc:AppCheck> says what must hold.
 struct CheckedSenders: Caller {
     /// A message or an edit. Its text is unique.
     struct Sent {
