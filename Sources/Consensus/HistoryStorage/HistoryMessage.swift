@@ -15,11 +15,8 @@ public struct HistoryMessage: Hashable, Sendable {
         case nothing
         /// The attachment of the part has ended.
         case gone
-        /// Users search the group, so its runs need indexes. It has no answer. Since format 4.
+        /// Users search the group, so its runs need indexes. It has no answer.
         case searched
-
-        // Since format 5:
-
         /// The replica has asked all others in vain for these seals, or for the part of this seal.
         case lost(ClosedRange<UInt64>)
         /// A copy of this run has arrived damaged, so its owners verify theirs. It has no answer.
@@ -30,7 +27,7 @@ public struct HistoryMessage: Hashable, Sendable {
         /// At this seal the part is cold or removed. Unlike `gone`, a later seal can return it.
         case unneeded(atSeal: UInt64)
 
-        // Since format 7:
+        // Only with the feature `damagedRunsLent`:
 
         /// Like `wantRun`, but a damaged run will do if no intact one covers the seal.
         case wantAnyRun(seal: UInt64)
@@ -135,11 +132,6 @@ extension HistoryMessage: ByteCodable {
             case let tag: throw reader.unknown("message about runs", tag: tag)
             }
     }
-}
-
-extension ClusterFormat {
-    /// Replicas understand `wantAnyRun` and `wantAnyPiece`.
-    public static let damagedRunsLent: ClusterFormat = .seventh
 }
 
 extension ByteReader {

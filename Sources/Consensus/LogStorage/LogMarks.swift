@@ -141,8 +141,9 @@ public struct LogMarks: Equatable, Sendable {
 
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 32 + peers.count * 24)
-        let format: ClusterFormat =
-            clusterID.needsFourthFormat ? .fourth : roster.isEmpty ? .first : .third
+        // The oldest format that can express the file, so that going back stays possible.
+        var format: ClusterFormat = roster.isEmpty ? .first : Feature.rosterInMarks.format
+        if clusterID.needsFourthFormat { format = Feature.storedClusterID.format }
         FileHeader.begin(magic: Self.magic, format: format, into: &writer)
         writer.write(log)
         writer.write(isLeft)
@@ -151,8 +152,8 @@ public struct LogMarks: Equatable, Sendable {
             writer.write(node.rawValue)
             writer.write(mark)
         }
-        if format >= .third { writer.writeCounted(roster) }
-        if format >= .fourth {
+        if format.has(.rosterInMarks) { writer.writeCounted(roster) }
+        if format.has(.storedClusterID) {
             writer.write(clusterID)
             writer.write(optional: verdict)
         }

@@ -171,7 +171,7 @@ public struct WriteAheadLog: Sendable {
             id.completed(by: clusterID) == id && id.fits(clusterID), "\(id) after \(clusterID)")
         guard id != clusterID, id.needsFourthFormat else { return }
         clusterID = id
-        raiseFormat(to: .fourth)
+        raiseFormat(to: Feature.storedClusterID.format)
         requestBatch()
     }
 

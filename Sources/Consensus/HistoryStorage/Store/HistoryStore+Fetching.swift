@@ -326,7 +326,8 @@ extension HistoryStore {
 
     /// A copy that was lent as intact has arrived damaged.
     private mutating func announceSuspicion(_ job: HistoryJob, _ fetching: Fetching) {
-        guard let name = fetching.download?.run.name, isFifthFormat, !fetching.acceptsDamage
+        guard let name = fetching.download?.run.name, format.has(.lastCopyOffers),
+            !fetching.acceptsDamage
         else { return }
         directives.append(.announce(fetching.group, HistoryMessage(job: job, .suspect(name))))
     }
@@ -339,7 +340,7 @@ extension HistoryStore {
             || fetching.damagedCount >= Self.damagedCopiesMaximum
         {
             setAside(&fetching)
-            if asksForDamagedRuns, !fetching.acceptsDamage {
+            if format.has(.damagedRunsLent), !fetching.acceptsDamage {
                 (fetching.acceptsDamage, fetching.failures, fetching.damagedCount) = (true, 0, 0)
                 return retry(job, fetching, at: now)
             }

@@ -26,7 +26,7 @@ public struct HistoryStore: Sendable {
         /// Send it to one of the group's other replicas: the same for the same `attempt`.
         case ask(ReplicaGroupID, HistoryMessage, attempt: Int)
         case answer(ReplicaGroupID, HistoryMessage, to: RunPeer)
-        /// Send it to all other replicas of the group, if the cluster has format 4.
+        /// Send it to all other replicas of the group.
         case announce(ReplicaGroupID, HistoryMessage)
         /// Send it to the leader of a group that has no replica here.
         case offer(ReplicaGroupID, HistoryMessage)
@@ -147,25 +147,22 @@ public struct HistoryStore: Sendable {
     var fetchesFreeAt = Instant(nanoseconds: 0)
     var space = (freeBytes: Int.max, isAmple: true)
     var directives = DirectiveQueue<Directive>()
-    /// One element, on the heap, so that the node stays small.
-    private var boxedCold: [ColdState]
+    private var boxedCold: Boxed<ColdState>
     var cold: ColdState {
-        get { boxedCold[0] }
-        _modify { yield &boxedCold[0] }
+        get { boxedCold.read { copy $0 } }
+        _modify { yield &boxedCold.value }
     }
 
     public internal(set) var counts = HistoryCounts()
     /// Whether the last attempt to write a seal found no space.
     public internal(set) var isOutOfSpace = false
-    /// Whether the cluster has the format `damagedRunsLent`.
-    public var asksForDamagedRuns = false
+    /// The cluster's format, as far as this node knows it.
+    public var format: ClusterFormat = .first
     /// Merging slows down while this is set.
     public var isLogSlow = false
     /// No merge begins and no part is removed while this is set: a backup needs the files of its
     /// states.
     public var isMergingPaused = false
-    /// Whether all nodes understand the messages about lost and suspect files.
-    public var isFifthFormat = false
     public private(set) var nextDeadline: Instant?
 
     /// Takes the names and sizes of the files. It changes none of them before `begin`.
@@ -180,7 +177,7 @@ public struct HistoryStore: Sendable {
         self.transfer = transfer
         self.indexer = indexer
         self.random = random
-        boxedCold = [ColdState(cache: ColdCache(bytesMaximum: 0))]
+        boxedCold = Boxed(ColdState(cache: ColdCache(bytesMaximum: 0)))
         var (parts, names) = ([AttachmentPart](), [FileName]())
         for file in files.contents.keys where RunName.isHistory(file) {
             if let part = AttachmentPart(file) { parts.append(part) } else { names.append(file) }

@@ -1,5 +1,6 @@
 import Base
 import HistoryStorage
+import LogStorage
 import NodeReplicas
 import Placement
 import Settings
@@ -17,7 +18,8 @@ extension HistoryStore {
         // that has not split, and whose replica the node has removed itself.
         let isWhole = !isFenced && !storage.hasLeftFiles
         // A node that was away may not have heard of format 5 yet.
-        guard isFifthFormat || storage.format < .fifth && !isFenced else { return }
+        guard format.has(.lastCopyOffers) || !storage.format.has(.lastCopyOffers) && !isFenced
+        else { return }
         for group in orphans where !storage.isRemoving(group) {
             let assignment = tables.assignments[group]
             let isElsewhere = assignment?.voters.contains(node) == false
@@ -58,7 +60,7 @@ extension HistoryStore {
         _ orphan: ReplicaGroupID, releasedBy readers: [ReplicaGroupID]?, at now: Instant
     ) {
         if isPlanted(.orphanRemovedUnasked) { return discard(orphan) }
-        guard isFifthFormat else { return discard(orphan) }
+        guard format.has(.lastCopyOffers) else { return discard(orphan) }
         if let readers { offer(orphan, to: readers, at: now) }
     }
 

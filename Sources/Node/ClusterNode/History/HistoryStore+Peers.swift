@@ -1,5 +1,6 @@
 import Base
 import HistoryStorage
+import LogStorage
 import NodeReplicas
 import Raft
 
@@ -14,10 +15,9 @@ extension HistoryStore {
 
     /// Tells the store the cluster's format, and which of these groups were never recovered.
     mutating func follow(_ groups: [ReplicaGroupID], tables: ClusterTables, replicas: ReplicaSet) {
-        isFifthFormat = tables.format >= .fifth
-        asksForDamagedRuns = tables.format >= .damagedRunsLent
+        format = tables.format
         // A new replica learns the era from its leader.
-        for group in groups where isFifthFormat && replicas.leader(of: group) != nil {
+        for group in groups where format.has(.lastCopyOffers) && replicas.leader(of: group) != nil {
             let isFirstEra = replicas.raft(of: group)?.era == .first
             note(hasOneHistory: isFirstEra && tables.recoveries[group] == nil, of: group)
         }

@@ -36,8 +36,7 @@ struct DamagedCopiesTests {
         var transfer = ReplicaSettings()
         transfer.snapshotPartBytes = 50
         var store = TestStore(transfer: transfer) { $0.stepBytes = 4_000 }
-        store.store.asksForDamagedRuns = true
-        store.store.isFifthFormat = true
+        store.store.format = .newest
         store.store.isMergingPaused = !isMerged
         store.entryBytes = Self.entryBytes
         if seals > 0 { store.advance(from: 1, through: seals) }
@@ -114,7 +113,7 @@ struct DamagedCopiesTests {
     /// Before format 7, too.
     @Test func `need only their bad blocks of a replica that does not know of its own`() throws {
         var store = try replica(damagedAt: [.middleBlock])
-        store.store.asksForDamagedRuns = false
+        store.store.format = .sixth
         #expect(!scrub(&store, beside: [try replica(damagedAt: [.lastBlock, .page, .table])]))
         #expect(store.files == replica().files)
         #expect(store.fetchedBytes < 2 * Self.entryBytes)
@@ -138,7 +137,7 @@ struct DamagedCopiesTests {
 
     @Test func `are not asked for before format 7`() throws {
         var store = try replica(damagedAt: [.firstBlock])
-        store.store.asksForDamagedRuns = false
+        store.store.format = .sixth
         #expect(scrub(&store, beside: [try peer(damagedAt: .lastBlock)]))
         #expect(Set(store.questions) == [.wantRun(seal: 1)])
     }

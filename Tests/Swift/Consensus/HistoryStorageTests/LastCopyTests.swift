@@ -15,7 +15,7 @@ struct LastCopyTests {
         writer.advance(from: 1, through: 3)
         if let lost { writer.files[lost.file] = nil }
         var replica = TestStore(files: writer.files, seals: 3)
-        replica.store.isFifthFormat = true
+        replica.store.format = .sixth
         replica.pass(.seconds(2))
         return replica
     }
@@ -113,15 +113,13 @@ struct LastCopyTests {
         #expect((leader.shortfall == nil) == hasOneHistory)
     }
 
-    @Test(arguments: [true, false])
-    func `a snapshot does without a run that a replica calls lost`(isFifthFormat: Bool) {
+    @Test func `a snapshot does without a run that a replica calls lost`() {
         var new = TestStore()
         new.peer = [replica(without: Self.second)]
-        new.peer[0].store.isFifthFormat = isFifthFormat
         new.expect(3)
         new.pass(.seconds(3))
-        #expect((new.arrived != nil) == isFifthFormat)
-        #expect(new.shortfall?.seals == [isFifthFormat ? 2...2 : 2...3])
+        #expect(new.arrived != nil)
+        #expect(new.shortfall?.seals == [2...2])
     }
 
     @Test(arguments: [true, false])
