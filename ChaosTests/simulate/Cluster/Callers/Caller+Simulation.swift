@@ -16,6 +16,12 @@ extension Caller where World == Simulation {
         cluster.growth.membershipGroup(of: PartitionID.inAccounts(user))
     }
 
+    /// Lets the run go on until a node serves, because a failed attempt leaves something uncertain.
+    mutating func awaitServingNode() -> Int {
+        while !cluster.nodes.indices.contains(where: world.serves), step() {}
+        return chooseServingNode()
+    }
+
     // MARK: Processes
 
     /// At times, makes the next leader crash that has notes on their way.

@@ -143,7 +143,7 @@ struct Phones: Caller {
 
     // MARK: Calls
 
-    mutating func chooseNode() -> Int { chooseServingNode() }
+    mutating func chooseNode() -> Int { awaitServingNode() }
 
     mutating func perform(
         _ request: Request, by user: Int

@@ -150,7 +150,7 @@ struct Readers: Caller {
     // MARK: Calls
 
     mutating func chooseNode() -> Int {
-        let node: Int = chooseServingNode()
+        let node: Int = awaitServingNode()
         attemptBegan = world.wall
         return node
     }
