@@ -1,5 +1,4 @@
 public import Base
-import LogStorage
 
 /// A file is lost when a replica whose state needs it has asked all others in vain. That replica
 /// says so to those that ask for the file.
@@ -19,14 +18,14 @@ extension HistoryStore {
 
     /// The answer to a question for a run that this replica does not have.
     func denial(ofSeal seal: UInt64, in group: ReplicaGroupID) -> HistoryMessage.Content {
-        guard format.has(.lastCopyOffers), let last = groups[group]?.runs.seal.number, seal <= last,
+        guard let last = groups[group]?.runs.seal.number, seal <= last,
             let seals = shortfall(of: group)?.unsuppliedSeals.first(where: { $0.contains(seal) })
         else { return .nothing }
         return .lost(seals.lowerBound...min(seals.upperBound, last))
     }
 
     func isLost(_ part: AttachmentPart, in group: ReplicaGroupID) -> Bool {
-        guard format.has(.lastCopyOffers), let parts = groups[group]?.parts else { return false }
+        guard let parts = groups[group]?.parts else { return false }
         return parts.missing.contains(part) && parts.unsupplied.contains(part)
     }
 

@@ -326,9 +326,7 @@ extension HistoryStore {
 
     /// A copy that was lent as intact has arrived damaged.
     private mutating func announceSuspicion(_ job: HistoryJob, _ fetching: Fetching) {
-        guard let name = fetching.download?.run.name, format.has(.lastCopyOffers),
-            !fetching.acceptsDamage
-        else { return }
+        guard let name = fetching.download?.run.name, !fetching.acceptsDamage else { return }
         directives.append(.announce(fetching.group, HistoryMessage(job: job, .suspect(name))))
     }
 

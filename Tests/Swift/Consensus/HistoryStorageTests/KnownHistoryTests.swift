@@ -104,7 +104,6 @@ struct KnownHistoryTests {
 
     @Test func `are not taken for the last copies that a snapshot waits for`() {
         var leader = TestStore(files: files(9...10), seals: 10)
-        leader.store.format = .sixth
         leader.pass(.seconds(2))
         var new = TestStore(files: replica(through: 8, seal: Self.abandoned).files)
         new.store.note(hasOneHistory: true, of: Self.group)

@@ -15,7 +15,6 @@ struct LastCopyTests {
         writer.advance(from: 1, through: 3)
         if let lost { writer.files[lost.file] = nil }
         var replica = TestStore(files: writer.files, seals: 3)
-        replica.store.format = .sixth
         replica.pass(.seconds(2))
         return replica
     }

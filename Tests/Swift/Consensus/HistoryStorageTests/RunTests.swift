@@ -189,7 +189,6 @@ struct RunTests {
         bytes[5] ^= 1
         source.files[name.file] = Bytes(bytes)
         var store = TestStore()
-        store.store.format = .sixth
         store.peer = [source]
         store.expect(8)
         store.pass(.seconds(2))
