@@ -18,14 +18,14 @@ extension HistoryStore {
 
     /// The answer to a question for a run that this replica does not have.
     func denial(ofSeal seal: UInt64, in group: ReplicaGroupID) -> HistoryMessage.Content {
-        guard isFifthFormat, let last = groups[group]?.runs.seal.number, seal <= last,
+        guard let last = groups[group]?.runs.seal.number, seal <= last,
             let seals = shortfall(of: group)?.unsuppliedSeals.first(where: { $0.contains(seal) })
         else { return .nothing }
         return .lost(seals.lowerBound...min(seals.upperBound, last))
     }
 
     func isLost(_ part: AttachmentPart, in group: ReplicaGroupID) -> Bool {
-        guard isFifthFormat, let parts = groups[group]?.parts else { return false }
+        guard let parts = groups[group]?.parts else { return false }
         return parts.missing.contains(part) && parts.unsupplied.contains(part)
     }
 
