@@ -148,7 +148,8 @@ extension Cluster {
             })?.value, let sender = incarnation(node), let receiver = incarnation(other)
         else { return }
         let frame = PeerFrame(
-            kind: .sections, sender: sender, receiver: receiver,
+            format: .newest, kind: .sections, sender: sender, receiver: receiver,
+            durableFrame: nodes[node].instance?.durableFrame ?? 0,
             wall: moment(node).wall, payload: PeerSection.encode([section]))
         tell(there.node, .peerReceived(there.connection, frame.encoded()))
     }
