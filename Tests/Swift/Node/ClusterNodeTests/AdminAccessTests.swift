@@ -84,21 +84,4 @@ struct AdminAccessTests {
         #expect(try read(AdminRoutes.user(.name(address))).access?.standing == .confirmed)
         #expect(try change(AccountChange(.resetFactor), of: address) == "done")
     }
-
-    @Test("before format 4, a refusal names the upgrade")
-    func thirdFormat() throws {
-        var plans = Cluster.plans(1, shards: 1)
-        plans[0].formats = ClusterFormat.first...ClusterFormat.third
-        var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.third)
-        let anna = UserReference.id(try cluster.register("anna").user)
-        let requests = [
-            AdminRoutes.userLogIns(anna).request,
-            AdminRoutes.changeUser(anna, AccountChange(.resetFactor)).request,
-        ]
-        for request in requests {
-            let error = try AdminError.decode(try cluster.ask(request, at: 0).body)
-            #expect(error.message == LogInStatusList.upgradeAdvice)
-        }
-    }
 }

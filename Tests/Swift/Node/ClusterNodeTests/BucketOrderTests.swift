@@ -119,20 +119,6 @@ struct BucketOrderTests {
         #expect(try order(test).isOwned)
     }
 
-    @Test("beside an earlier program, each order asks for the upgrade")
-    mutating func oldFormat() throws {
-        var plans = Cluster.plans(3, shards: 1)
-        for node in plans.indices { plans[node].formats = .first...ClusterFormat.fourth }
-        cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.fourth)
-        try cluster.install(ClusterFormat.supported, at: 0)
-        cluster.waitForFormat(.fourth)
-        for call in [Self.on, Self.show, AdminRoutes.bucketOff()] {
-            #expect(try refusal(of: call).hasPrefix("old_format"))
-        }
-        #expect(cluster.bucket.objects.isEmpty)
-    }
-
     @Test("off is refused while a voter has no room")
     mutating func noRoom() throws {
         try cool()

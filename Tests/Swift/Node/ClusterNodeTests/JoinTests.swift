@@ -10,14 +10,11 @@ import Testing
 
 @Suite("Nodes that join")
 struct JoinTests {
-    private func running(
-        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
-    ) throws -> Cluster {
+    private func running() throws -> Cluster {
         var cluster = try Cluster()
         for node in 0..<3 {
             cluster.kill(node)
             cluster.nodes[node].files = SortedMap()
-            cluster.nodes[node].plan.formats = formats
             for other in 0..<3 {
                 cluster.nodes[node].plan.nodes[other].peerAddress = "node\(other + 1):7000"
             }
@@ -139,13 +136,6 @@ struct JoinTests {
         #expect((cluster.nodes[3].halt == nil) == hasRightKeys)
     }
 
-    @Test("format 3 gives no new id", .needsOptimizer)
-    func givesNoIDInFormat3() throws {
-        var cluster = try running(formats: .first ... .third)
-        #expect(try add("node3", &cluster) == "n3 unchanged")
-        #expect(try add("new", &cluster) == "old_format")
-    }
-
     @Test("a node with other keys of tokens is refused")
     func otherFiles() throws {
         var cluster = try running()
@@ -160,11 +150,11 @@ struct JoinTests {
         #expect(refusal(in: &cluster) == "\(NodeRefusal.alive(NodeID(3), at: "node3:7000"))")
     }
 
-    @Test("seeds of an older program do not leave the node waiting")
+    @Test("a node whose program does not read the cluster's format is refused")
     func oldProgram() throws {
-        var cluster = try running(formats: .first ... .rules)
-        try join(&cluster) { $0.seeds = ["node2:7000"] }
-        #expect(refusal(in: &cluster) == "\(NodeRefusal.seedsHangUp)")
+        var cluster = try running()
+        try join(&cluster) { $0.formats = .first ... .oldestServed }
+        #expect(refusal(in: &cluster) == "\(NodeRefusal.otherFormat(.newest))")
     }
 
     @Test("a member that has lost its disk founds no cluster, although its file names only itself")

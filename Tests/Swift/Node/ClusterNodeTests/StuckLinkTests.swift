@@ -40,23 +40,9 @@ struct StuckLinkTests {
         #expect(hasCaughtUp)
     }
 
-    /// Three nodes that know no newer format than `format`.
-    private func cluster(format: UInt8) throws -> Cluster {
+    @Test("a node whose connections all stick serves again over new ones", .needsOptimizer)
+    func allStuck() throws {
         var cluster = try Cluster()
-        for node in cluster.nodes.indices { cluster.kill(node) }
-        cluster.nodes = cluster.nodes.map { Cluster.Node(plan: $0.plan) }
-        for node in cluster.nodes.indices {
-            cluster.nodes[node].plan.formats = .first...ClusterFormat(format)
-        }
-        for node in cluster.nodes.indices { try cluster.start(node) }
-        return cluster
-    }
-
-    @Test(
-        "a node whose connections all stick serves again over new ones", .needsOptimizer,
-        arguments: [2, 3])
-    func allStuck(format: UInt8) throws {
-        var cluster = try cluster(format: format)
         let anna = try cluster.register("anna")
         let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
         let before = lossesCount(cluster)
@@ -113,9 +99,9 @@ struct StuckLinkTests {
         #expect(isBack)
     }
 
-    @Test("a detour carries a link that loses large packets", .needsOptimizer, arguments: [2, 3])
-    func oneNarrowLink(format: UInt8) throws {
-        var cluster = try cluster(format: format)
+    @Test("a detour carries a link that loses large packets", .needsOptimizer)
+    func oneNarrowLink() throws {
+        var cluster = try Cluster()
         cluster.narrowLinks = [[0, 1]]
         cluster.pass(.seconds(20))
         let anna = try cluster.register("anna")

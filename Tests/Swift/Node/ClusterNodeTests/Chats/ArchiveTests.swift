@@ -16,11 +16,9 @@ struct ArchiveTests {
         let chat: ChatID
         private var sentCount: UInt64 = 0
 
-        init(format: ClusterFormat = .newest, isDirect: Bool = false) throws {
-            var plans = Cluster.plans(1, shards: 1) { _ in }
-            plans[0].formats = ClusterFormat.first...format
-            cluster = try Cluster(plans: plans)
-            cluster.waitForFormat(format)
+        init(isDirect: Bool = false) throws {
+            cluster = try Cluster(1, shards: 1)
+            cluster.waitForFormat(.newest)
             (anna, ben) = (try cluster.register("anna"), try cluster.register("ben"))
             chat =
                 try isDirect
@@ -149,12 +147,6 @@ struct ArchiveTests {
         var scene = try Scene(isDirect: true)
         try scene.write()
         try scene.cluster.perform("POST /v1/chats/\(scene.chat.digits)/decline", by: scene.anna)
-        #expect(try scene.isArchived())
-    }
-
-    @Test func `are archived for good before format 5`() throws {
-        var scene = try Scene(format: .fourth)
-        try scene.write()
         #expect(try scene.isArchived())
     }
 

@@ -177,20 +177,19 @@ struct ExpiryTests {
         #expect(!scene.isStored)
     }
 
-    @Test(arguments: [ClusterFormat.first, .rules, .third])
-    func `a file's retention counts only for a new cluster`(format: ClusterFormat) throws {
+    @Test(arguments: [true, false])
+    func `a file's retention counts only for a new cluster`(isNew: Bool) throws {
         var plans = Cluster.plans(1, shards: 1) { $0.limits.retentionSeconds = 30 }
-        plans[0].formats = ClusterFormat.first...format
-        var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(format)
-        try cluster.install(ClusterFormat.supported, at: 0)
+        plans[0].cluster = "formats"
+        let files = try isNew ? SortedMap() : FormatCorpus.files(in: "node", of: .first)
+        var cluster = try Cluster(plans: plans, files: files)
         cluster.pass(.seconds(10))
         _ = try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
         cluster.waitForFormat(.newest)
         cluster.pass(.seconds(2))
         let rules = cluster.nodes[0].instance?.rules(of: GroupNumbers.messages(of: ShardID(0)))
         #expect(rules?.format == .newest)
-        #expect(rules?.limits.retentionSeconds == (format == .third ? 30 : 0))
+        #expect(rules?.limits.retentionSeconds == (isNew ? 30 : 0))
     }
 
     @Test func `a text that expires in a hook's queue is not sent`() throws {

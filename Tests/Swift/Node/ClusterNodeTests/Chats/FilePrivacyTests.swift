@@ -16,15 +16,11 @@ struct FilePrivacyTests {
     private let chat: ChatID
     private var path: String { "/v1/chats/\(chat.digits)" }
 
-    init() throws { try self.init(formats: ClusterFormat.supported) }
-
-    private init(formats: ClosedRange<ClusterFormat>) throws {
-        var plans = Cluster.plans(3, shards: 2) {
+    init() throws {
+        var cluster = try Cluster(3, shards: 2) {
             $0.history.unusedAttachmentLifetime = .seconds(10)
             $0.gateway.attachments.quotaBytes = 200_000
         }
-        for node in plans.indices { plans[node].formats = formats }
-        var cluster = try Cluster(plans: plans)
         let (anna, bert) = (try cluster.register("anna"), try cluster.register("bert"))
         cleo = try cluster.register("cleo")
         let created = try cluster.perform(
@@ -69,13 +65,7 @@ struct FilePrivacyTests {
         #expect(try downloads(of: id) == [404, 404, 404])
     }
 
-    @Test(arguments: [ClusterFormat.rules, .third])
-    func `a picture is public only while it is the avatar`(format: ClusterFormat) throws {
-        var test = try Self(formats: .first...format)
-        try test.changePictures()
-    }
-
-    private mutating func changePictures() throws {
+    @Test mutating func `a picture is public only while it is the avatar`() throws {
         let ids = try (0..<2).map { try cluster.upload(Bytes("face \($0)"), by: anna) }
         for target in [path, "/v1/users/me"] {
             for id in [ids[0], ids[1], ""] {
@@ -119,19 +109,5 @@ struct FilePrivacyTests {
         let others: UploadsAnswer = try cluster.get(route, by: bert, at: 2)
         #expect(others == UploadsAnswer(attachments: [], usedBytes: 0, cursor: nil))
         #expect(try status("GET", "/v1/attachments?cursor=x", by: anna) == 400)
-    }
-
-    @Test func `the new calls are unknown before format 3`() throws {
-        var test = try Self(formats: .first ... .rules)
-        let id = try test.cluster.upload("map", by: test.anna)
-        let routes = [
-            APIRoute("GET", "/v1/attachments"), APIRoute("DELETE", Bytes("/v1/attachments/\(id)")),
-        ]
-        for route in routes {
-            let body = try test.cluster.call(route, by: test.anna, at: 0).body
-            #expect(try ErrorReport(decoding: body).code == .unknownOperation)
-        }
-        #expect(try test.cluster.send([id], number: 1, to: test.chat, by: test.anna).status == 201)
-        #expect(try test.downloads(of: id) == [200, 200, 404])
     }
 }

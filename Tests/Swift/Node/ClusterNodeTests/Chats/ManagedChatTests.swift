@@ -104,19 +104,4 @@ struct ManagedChatTests {
                 "shop u3: PUT /v1/chats/1/members/1 role=owner: done",
             ])
     }
-
-    @Test("before format 4, there is neither the right nor the call")
-    func thirdFormat() throws {
-        var plans = Cluster.plans(1, shards: 1)
-        plans[0].formats = ClusterFormat.first...ClusterFormat.third
-        var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.third)
-        let creation = KeyCreation(name: "shop", hash: SHA256.hash("a"), rights: [.chats])
-        let refusal = try cluster.ask(AdminRoutes.createKey(creation), at: 0)
-        #expect(try AdminError.decode(refusal.body).code == "old_format")
-        let key = try cluster.createKey("shop", may: [.write])
-        let route = APIRoute("DELETE", "/v1/chats/1/messages?from=1")
-        let response = try cluster.call(route, "", by: key, at: 0)
-        #expect(try JSONValue.parse(response.body)["code"] == "unknown_op")
-    }
 }

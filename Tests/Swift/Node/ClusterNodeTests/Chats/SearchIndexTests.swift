@@ -34,18 +34,14 @@ struct SearchIndexTests {
         var chats: [ChatID] = []
         var messages: [Message] = []
 
-        init(
-            seed: UInt64, nodesCount: Int = 1,
-            formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
-        ) throws {
-            var plans = Cluster.plans(nodesCount, shards: 1) {
+        init(seed: UInt64, nodesCount: Int = 1) throws {
+            let plans = Cluster.plans(nodesCount, shards: 1) {
                 $0.replica.sealBytes = 12_000
                 $0.history.runsMerged = 2
                 $0.history.stepBytes = 2_000
                 $0.history.pageBlocks = 2
                 $0.gateway.messagesPerSecond = 0
             }
-            for node in plans.indices { plans[node].formats = formats }
             (cluster, random) = (try Cluster(plans: plans), SeededRandom(seed: seed))
             anna = try cluster.register("anna")
             bert = try cluster.register("bert")
@@ -170,23 +166,5 @@ struct SearchIndexTests {
         let new = try #require(story.cluster.leader(of: group))
         #expect(new != old && !story.files("history-", at: new).isEmpty)
         #expect(story.files("search-", at: new) == story.files("history-", at: new))
-    }
-
-    @Test func `only the leader indexes in format 3, whose programs know no announcement`() throws {
-        var story = try Story(seed: 1, nodesCount: 3, formats: ClusterFormat.first...(.third))
-        try story.write(30)
-        try story.expectHits(of: ["ferry"])
-        story.cluster.tend(seconds: 2)
-        let indexing = (0..<3).filter { !story.files("search-", at: $0).isEmpty }
-        let group = story.cluster.group(of: story.chats[0])
-        let leader = try #require(story.cluster.leader(of: group))
-        #expect(indexing == [leader])
-    }
-
-    @Test func `writes no index before format 3`() throws {
-        var story = try Story(seed: 1, formats: ClusterFormat.first...ClusterFormat.rules)
-        try story.write(80)
-        try story.search()
-        #expect(story.files("search-").isEmpty && !story.files("history-").isEmpty)
     }
 }

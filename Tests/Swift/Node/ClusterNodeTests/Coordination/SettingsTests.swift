@@ -118,25 +118,21 @@ struct SettingsTests {
         #expect(settings.revision == 1)
     }
 
-    @Test("no table or log of format 3 has a limit of format 4")
-    func keepsLimitsFromEarlierNodes() throws {
-        let key = "chats.recentMessagesCount"
+    @Test("a limit that was set in the previous format stays after the upgrade")
+    func keepsLimitsInUpgrade() throws {
         var plans = Cluster.plans(1, shards: 1) { $0.limits.recentMessagesCount = 4 }
-        plans[0].formats = ClusterFormat.first ... .third
+        plans[0].formats = .first ... .oldestServed
         var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.third)
+        cluster.waitForFormat(.oldestServed)
         try cluster.install(ClusterFormat.supported, at: 0)
         cluster.pass(.seconds(10))
-        #expect(cluster.nodes[0].instance?.limits == MachineLimits())
-        let refusal = try set(key, 8, &cluster)
-        #expect(refusal.status == 409 && refusal.text.contains("needs format 4"))
+        #expect(try set("chats.recentMessagesCount", 8, &cluster).status == 200)
 
         _ = try cluster.ask(AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
         cluster.waitForFormat(.newest)
-        #expect(try set(key, 8, &cluster).status == 200)
         cluster.pass(.seconds(2))
         let rules = cluster.nodes[0].instance?.rules(of: GroupNumbers.messages(of: ShardID(0)))
-        #expect(rules?.limits.recentMessagesCount == 8)
+        #expect(rules?.format == .newest && rules?.limits.recentMessagesCount == 8)
     }
 
     // MARK: Shards

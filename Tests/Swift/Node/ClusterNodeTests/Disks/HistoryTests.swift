@@ -21,7 +21,6 @@ struct HistoryTests {
         let anna: Person
         let chat: ChatID
         var texts: [String] = []
-        var drafts: [Bytes] = []
 
         init(nodes: Int = 3, formats: ClosedRange<ClusterFormat> = ClusterFormat.supported) throws {
             var plans = Cluster.plans(nodes, shards: 1, replicas: min(nodes, 3)) {
@@ -42,9 +41,8 @@ struct HistoryTests {
             for _ in 0..<count {
                 texts.append("message \(texts.count)")
                 cluster.pass(.milliseconds(2))
-                drafts.append(cluster.draft(UInt64(texts.count), texts[texts.count - 1]))
-                let _: SendReceipt = try cluster.get(
-                    .postMessage(chat), drafts[drafts.count - 1], by: anna, at: 0)
+                let draft = cluster.draft(UInt64(texts.count), texts[texts.count - 1])
+                let _: SendReceipt = try cluster.get(.postMessage(chat), draft, by: anna, at: 0)
             }
         }
 
@@ -87,17 +85,18 @@ struct HistoryTests {
         #expect(try story.isWhole())
     }
 
-    @Test(.needsOptimizer) func `of format 1 moves into runs after the upgrade`() throws {
-        var story = try Story(formats: .first ... .first)
-        #expect(story.runs(at: 0).isEmpty)
-        for node in 0..<3 { try story.cluster.install(ClusterFormat.supported, at: node) }
-        story.cluster.waitForFormat(.newest)
-        story.cluster.pass(.seconds(2))
-        #expect(story.runs(at: 2).count == 1)
-        #expect(try story.isWhole())
-        let again: SendReceipt = try story.cluster.get(
-            .postMessage(story.chat), story.drafts[0], by: story.anna, at: 0)
-        #expect(again.isDuplicate)
+    @Test func `of format 1 moves into runs after the upgrade`() throws {
+        let files = try FormatCorpus.files(in: "node", of: .first)
+        let pages = try [(1 << 20, 0), (100, 1)].map { sealBytes, runsCount in
+            var plans = Cluster.plans(1, shards: 1) { $0.replica.sealBytes = sealBytes }
+            plans[0].cluster = "formats"
+            var cluster = try Cluster(plans: plans, files: files)
+            cluster.pass(.seconds(20))
+            #expect(cluster.nodes[0].instance?.runs(of: Self.group).count == runsCount)
+            let call = AdminRoutes.userEntries(EntriesQuery(of: UserID(1), from: nil))
+            return try EntriesPage.decode(try cluster.ask(call, at: 0).body).entries
+        }
+        #expect(!pages[0].isEmpty && pages[0] == pages[1])
     }
 
     @Test(.needsOptimizer) func `keeps the order of messages that wait for a lookup`() throws {

@@ -228,21 +228,16 @@ struct LostGroupTests {
         #expect(try scene.rebuild(from: scene.saved) == "done")
     }
 
-    @Test func `is neither the coordination group nor an unknown one, and needs format 4`() throws {
+    @Test func `is neither the coordination group nor an unknown one`() throws {
         func code(_ group: UInt32, in cluster: inout Cluster) throws -> String {
             let request = RebuildRequest(.begin(nil), of: 1)
             let call = AdminRoutes.rebuildGroup(ReplicaGroupID(group), request)
             return try AdminError.decode(try cluster.ask(call, at: 0).body).code
         }
-        var plans = Cluster.plans(1, shards: 1)
-        var cluster = try Cluster(plans: plans)
+        var cluster = try Cluster(1, shards: 1)
         cluster.pass(.seconds(3))
         #expect(try code(0, in: &cluster) == "coordination_group")
         #expect(try code(777, in: &cluster) == "not_found")
-        plans[0].formats = ClusterFormat.first...ClusterFormat.third
-        cluster = try Cluster(plans: plans)
-        cluster.pass(.seconds(3))
-        #expect(try code(100, in: &cluster) == "old_format")
     }
 
     @Test func `tells a backup of this cluster by its timelines`() throws {

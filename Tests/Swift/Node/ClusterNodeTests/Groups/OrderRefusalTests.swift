@@ -76,13 +76,6 @@ struct OrderRefusalTests {
         #expect(StopCheck(overview.survey).obstacles(toStopping: [NodeID(1)]) == [])
     }
 
-    @Test("a cluster of format 2 takes no orders")
-    func oldFormat() throws {
-        var cluster = try cluster(1) { $1.formats = .first ... .rules }
-        #expect(try give(Self.split, &cluster) == "old_format")
-        #expect(try give(change(1, .drain), &cluster) == "old_format")
-    }
-
     @Test("a node that drains, or whose disk is low, gets no replica")
     func unfitNodes() throws {
         var cluster = try cluster(4)
@@ -257,7 +250,9 @@ struct OrderRefusalTests {
     }
 
     /// Each letter is the zone of a node.
-    private func cluster(zones: String, _ change: (inout NodePlan) -> Void) throws -> Cluster {
+    private func cluster(zones: String, _ change: (inout NodePlan) -> Void = { _ in }) throws
+        -> Cluster
+    {
         try cluster(zones.count) { _, plan in
             for (place, zone) in zones.enumerated() { plan.nodes[place].zone = "\(zone)" }
             change(&plan)
@@ -267,16 +262,12 @@ struct OrderRefusalTests {
     @Test(
         "a zone that must not fail is named, with what would help", .needsOptimizer,
         arguments: [
-            ("aaa", .fourth, nil), ("abc", .fourth, nil),
-            ("aab", .fourth, "notice single_point: add nodes until they are in three zones"),
-            ("aabc", .fourth, "warning badly_placed: it waits for its turn"),
-            (
-                "aabc", .third,
-                "notice badly_placed: the controller mends that after `clusterctl upgrade finish`"
-            ),
-        ] as [(String, ClusterFormat, String?)])
-    func placement(zones: String, format: ClusterFormat, expected: String?) throws {
-        var cluster = try cluster(zones: zones) { $0.formats = .first...format }
+            ("aaa", nil), ("abc", nil),
+            ("aab", "notice single_point: add nodes until they are in three zones"),
+            ("aabc", "warning badly_placed: it waits for its turn"),
+        ] as [(String, String?)])
+    func placement(zones: String, expected: String?) throws {
+        var cluster = try cluster(zones: zones)
         let found = try problems("single_point", &cluster) + problems("badly_placed", &cluster)
         let start = "g0, g1, g100: zone a must not fail"
         #expect(found.allSatisfy { $0.what.hasPrefix(start) })

@@ -5,8 +5,7 @@ import Raft
 import Settings
 import Testing
 
-/// The followers run the newest program, and the leader one that offers `format` at most. Before
-/// format 6 a leader may answer reads under a lease, so its followers must keep their vote leases.
+/// The followers run the newest program, and the leader one that offers `format` at most.
 @Suite("The quick election after a leader's process has ended")
 struct QuickElectionTests {
     private static let group = GroupNumbers.messages(of: ShardID(0))
@@ -18,30 +17,22 @@ struct QuickElectionTests {
     }
 
     @Test(
-        "begins only if that process has offered format 6",
-        arguments: [ClusterFormat.fifth, .sixth], End.allCases)
-    func followsGreeting(format: ClusterFormat, end: End) throws {
+        "begins whichever program that process ran",
+        arguments: [ClusterFormat.oldestServed, .newest], End.allCases)
+    func begins(format: ClusterFormat, end: End) throws {
         var cluster = try mixedCluster()
         try lead(with: format, in: &cluster)
         cluster.kill(0)
         if end == .replaced { try cluster.install(ClusterFormat.supported, at: 0) }
-        #expect(electsQuickly(&cluster) == (format == .sixth))
+        #expect(electsQuickly(&cluster))
     }
 
-    @Test("ends when the node goes back to an earlier program")
-    func wayBack() throws {
-        var cluster = try mixedCluster()
-        for format in [ClusterFormat.sixth, .fifth] { try lead(with: format, in: &cluster) }
-        cluster.kill(0)
-        #expect(!electsQuickly(&cluster))
-    }
-
-    /// A cluster that writes format 5, in which n2 and n3 run the newest program.
+    /// A cluster that writes the previous format, in which n2 and n3 run the newest program.
     private func mixedCluster() throws -> Cluster {
         var plans = Cluster.plans(3, shards: 1)
-        for node in plans.indices { plans[node].formats = .first ... .fifth }
+        for node in plans.indices { plans[node].formats = .first ... .oldestServed }
         var cluster = try Cluster(plans: plans)
-        cluster.waitForFormat(.fifth)
+        cluster.waitForFormat(.oldestServed)
         for node in 1...2 { try cluster.install(ClusterFormat.supported, at: node) }
         return cluster
     }
