@@ -68,7 +68,7 @@ public struct PeeringIdentity: Sendable {
 
     public init(
         cluster: UInt64, node: NodeID, incarnation: Incarnation, secret: Bytes,
-        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
+        formats: ClosedRange<ClusterFormat> = .oldestServed ... .newest
     ) {
         self.formats = formats
         self.cluster = cluster

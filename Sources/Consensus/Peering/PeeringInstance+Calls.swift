@@ -147,6 +147,10 @@ extension PeeringInstance {
             directives.append(sending(.otherCluster, Bytes(), over: connection, at: moment))
             return reject(connection, .otherCluster(hello.cluster), at: moment, into: &directives)
         }
+        // The call goes on, so that its answer can tell the caller the cluster's format.
+        let misfit = PeerRejection.noCommonFormat(
+            hello.dialer, hello.formats, own: identity.formats)
+        if misfit.olderPeer != nil { directives.append(.observe(.rejected(connection, misfit))) }
         let transcript = PeerAuthenticator.Transcript(
             dialer: hello.dialer, acceptor: Self.anyNode, channel: .bulk,
             dialerIncarnation: process, acceptorIncarnation: identity.incarnation,

@@ -40,7 +40,8 @@ extension PeeringInstance {
                 deadline: moment.monotonic + greetingTimeout(of: index, at: moment.monotonic),
                 ownNonce: nonce,
                 peer: Incarnation(0)))
-        let hello = hello(on: links[index], nonce)
+        var hello = hello(on: links[index], nonce)
+        hello.formats = offeredFormats(on: links[index])
         // Every program reads a hello, so it is always written in the first format.
         links[index].format = .first
         send(.hello, hello.encoded(), to: Incarnation(0), onLink: index, moment, &directives)

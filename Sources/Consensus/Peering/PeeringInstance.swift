@@ -280,7 +280,7 @@ public struct PeeringInstance: Sendable {
                 try continueTrial(connection, bytes, at: moment, into: &directives)
             }
         } catch {
-            reject(connection, .frame(error), at: moment, into: &directives)
+            reject(connection, rejection(for: error, on: connection), at: moment, into: &directives)
         }
     }
 
@@ -440,6 +440,7 @@ public struct PeeringInstance: Sendable {
         unauthenticated.removeValue(forKey: connection)
         endCall(connection, .failed, into: &directives)
         failTrial(connection, .rejected(reason), at: moment.monotonic, into: &directives)
+        showFormats(after: reason, at: moment.monotonic, into: &directives)
         guard let index = links.index(with: connection) else { return }
         lose(index, at: moment.monotonic, into: &directives)
         if links[index].detour == nil { links[index].note(.rejected(reason), at: moment.monotonic) }

@@ -107,6 +107,12 @@ extension PeerRejection {
         case .unknownNode(let node): "neither the roster nor the configuration lets \(node) connect"
         case .wrongAddressee(let node):
             "it wants \(node): compare the nodes' addresses in the configuration files"
+        case .noCommonFormat(let node, let formats, let own)
+        where olderPeer != nil && own.contains(.oldestServed):
+            "\(node) reads at most format \(formats.upperBound.digits), this node needs \(own.text):"
+                + " \(node) runs release 0.7 or earlier. Either go back to that release on this node"
+                + " and upgrade the cluster through 0.8 first, or stop all nodes and start this"
+                + " program on all of them"
         case .noCommonFormat(let node, let formats, let own):
             "\(node) reads \(formats.text), this node needs \(own.text): install the same program on"
                 + " both"

@@ -59,9 +59,10 @@ struct CallTests {
         #expect(keyed.calls == [.ended(.otherSecret)])
     }
 
-    @Test("a program before format 3 hangs up")
-    func oldProgram() throws {
-        var pair = Pair(formats: [.first ... .rules, ClusterFormat.supported])
+    @Test("a caller notices a program that closes the connection without an answer")
+    func hungUp() throws {
+        var pair = Pair()
+        pair.dying = [first]
         try call(in: &pair)
         #expect(pair.calls == [.ended(.hungUp)])
     }

@@ -11,7 +11,7 @@ struct ClusterIDTests {
 
     /// A node without an id runs a program of format 3.
     private func pair(_ ids: [ClusterID?]) -> Pair {
-        var pair = Pair(formats: ids.map { .first...($0 == nil ? .third : .fourth) })
+        var pair = Pair(formats: ids.map { $0 == nil ? .first ... .third : Pair.served })
         for (node, id) in zip(nodes, ids) {
             if let id { pair.run(node) { $0.adopt(id, at: $1, into: &$2) } }
         }
@@ -49,14 +49,6 @@ struct ClusterIDTests {
         #expect(pair.failedGreetings == ["n1 to n2 consensus", "n1 to n2 bulk"])
     }
 
-    @Test("a program of format 3 has the origin 0", arguments: [.unknown, life, restored], [0, 1])
-    func earlierProgram(id: ClusterID, place: Int) {
-        var pair = self.pair(place == 0 ? [id, nil] : [nil, id])
-        pair.pass(seconds: 1)
-        #expect(isLinked(pair) == (id != Self.restored))
-        #expect(pair.nodes[nodes[place]]?.clusterID == id.completed(by: .beforeFourthFormat))
-    }
-
     @Test("the code of a greeting covers the id")
     func forged() {
         var pair = self.pair([.unknown, Self.life])
@@ -66,15 +58,12 @@ struct ClusterIDTests {
         #expect(pair.nodes[nodes[0]]?.clusterID == .unknown)
     }
 
-    @Test(
-        "an open link tells a new id, but not to a program of format 3", arguments: [true, false])
-    func openLink(isNew: Bool) {
-        var pair = self.pair([.beforeFourthFormat, isNew ? .beforeFourthFormat : nil])
+    @Test("an open link tells a new id")
+    func openLink() {
+        var pair = self.pair([.beforeFourthFormat, .beforeFourthFormat])
         pair.advance(.milliseconds(1))
-        pair.sent = []
         pair.run(nodes[0]) { $0.adopt(Self.life, at: $1, into: &$2) }
-        #expect(pair.sent.isEmpty != isNew && isLinked(pair))
-        #expect(pair.learnt.contains("n2 is of \(Self.life)") == isNew)
+        #expect(isLinked(pair) && pair.learnt.contains("n2 is of \(Self.life)"))
     }
 
     @Test("an open link closes if its nodes learn two lives at once")

@@ -5,6 +5,8 @@ import Testing
 
 /// Some nodes and the wires between them.
 struct Pair {
+    static let served: ClosedRange<ClusterFormat> = .oldestServed ... .newest
+
     private let ids: [NodeID]
     var nodes: [NodeID: PeeringInstance] = [:]
     /// Which connection at the other end a connection is joined to.
@@ -48,7 +50,7 @@ struct Pair {
 
     init(
         secrets: [Bytes] = ["secret", "secret"], clusters: [UInt64] = [1, 1],
-        formats: [ClosedRange<ClusterFormat>] = [ClusterFormat.supported, ClusterFormat.supported]
+        formats: [ClosedRange<ClusterFormat>] = [Pair.served, Pair.served]
     ) {
         ids = [NodeID(1), NodeID(2)]
         for (offset, node) in ids.enumerated() {
@@ -76,7 +78,7 @@ struct Pair {
 
     private mutating func start(
         _ node: NodeID, life: UInt64, secret: Bytes, cluster: UInt64,
-        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
+        formats: ClosedRange<ClusterFormat> = Pair.served
     ) {
         nodes[node] = PeeringInstance(
             identity: PeeringIdentity(

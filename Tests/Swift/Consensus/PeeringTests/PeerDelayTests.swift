@@ -10,7 +10,7 @@ import Testing
     private func receive(_ payload: Bytes, in pair: inout Pair) throws {
         let connection = try #require(pair.nodes[one]?.connection(to: two, .consensus))
         let frame = PeerFrame(
-            format: .fourth, kind: .pong, sender: Incarnation(100), receiver: Incarnation(100),
+            format: .newest, kind: .pong, sender: Incarnation(100), receiver: Incarnation(100),
             wall: pair.now.wall, payload: payload)
         pair.run(one) { $0.received(connection, frame.encoded(), at: $1, into: &$2) }
     }

@@ -38,11 +38,11 @@ struct PeeringTests {
 
     @Test(
         "two nodes agree on the newest format that both read",
-        arguments: [(1, 1, 1), (1, 2, 1), (2, 1, 1), (2, 2, 2), (3, 2, 2)]
+        arguments: [(6, 6, 6), (6, 7, 6), (7, 6, 6), (7, 7, 7), (8, 7, 7)]
             as [(UInt8, UInt8, UInt8)])
     func agreesOnFormat(first: UInt8, second: UInt8, common: UInt8) {
         var pair = Pair(
-            formats: [.first...ClusterFormat(first), .first...ClusterFormat(second)])
+            formats: [.first...ClusterFormat(first), .oldestServed...ClusterFormat(second)])
         pair.advance(.milliseconds(1))
         #expect(pair.nodes[NodeID(1)]?.format(of: NodeID(2)) == ClusterFormat(common))
         #expect(pair.nodes[NodeID(2)]?.format(of: NodeID(1)) == ClusterFormat(common))
@@ -51,12 +51,12 @@ struct PeeringTests {
     @Test(
         "a peer that does not read the format in force is turned away by name", arguments: [1, 2])
     func requiresFormat(older: UInt16) {
-        let old = ClusterFormat.first...ClusterFormat.first
-        let all = ClusterFormat.supported
+        let old = ClusterFormat.first...ClusterFormat.oldestServed
+        let all = Pair.served
         var pair = Pair(formats: older == 1 ? [old, all] : [all, old])
         pair.advance(.milliseconds(1))
         let newer = NodeID(3 - older)
-        pair.run(newer) { $0.require(.rules, at: $1, into: &$2) }
+        pair.run(newer) { $0.require(.newest, at: $1, into: &$2) }
         #expect(pair.learnt.contains { $0.hasPrefix("\(newer) rejects: noCommonFormat(n\(older)") })
         pair.learnt = []
         pair.advance(.seconds(10))
@@ -202,7 +202,8 @@ struct PeeringTests {
         let connection = try #require(
             pair.nodes[NodeID(2)]?.connection(to: NodeID(1), .consensus))
         let stale = PeerFrame(
-            kind: .sections, sender: Incarnation(99), receiver: Incarnation(100), durableFrame: 1,
+            format: .newest, kind: .sections, sender: Incarnation(99), receiver: Incarnation(100),
+            durableFrame: 1,
             wall: WallTime(milliseconds: 0),
             payload: PeerSection.encode([
                 PeerSection(kind: .consensus, group: ReplicaGroupID(1), body: "old vote")

@@ -36,9 +36,9 @@ struct StuckLinkTests {
         #expect(try pair.status(of: n2, at: n1).condition == .works)
     }
 
-    @Test("idle links stay open, and their keep-alives reach nobody above", arguments: [1, 3])
+    @Test("idle links stay open, and their keep-alives reach nobody above", arguments: [6, 7])
     func idle(format: UInt8) {
-        var pair = Pair(formats: [.first...ClusterFormat(format), ClusterFormat.supported])
+        var pair = Pair(formats: [.first...ClusterFormat(format), Pair.served])
         pair.pass(seconds: 1)
         pair.learnt = []
         pair.pass(seconds: 40)
@@ -164,14 +164,5 @@ struct StuckLinkTests {
         }
         let refusal = try pair.status(of: n2, at: n1).refusal
         #expect(refusal?.explanation == "the TLS handshake failed: expired")
-    }
-
-    @Test("a peer of format 2 gets only frames that its program reads")
-    func olderPeer() {
-        var pair = Pair(formats: [ClusterFormat.supported, .first ... .rules])
-        pair.pass(seconds: 60)
-        #expect(pair.sent.allSatisfy { $0[4] <= 2 && $0[5] <= PeerFrame.Kind.detour.rawValue })
-        // Nobody here answers the questions.
-        #expect(pair.losses.contains("n1 lost n2 bulk"))
     }
 }

@@ -1,0 +1,52 @@
+import Base
+
+/// Lets both sides log why a peer of a release before `ClusterFormat.oldestServed` gets no link.
+///
+/// Such a peer logs the formats only when it refuses a hello, and then closes the connection
+/// without an answer. It names its own formats only in its hello, or in its answer to a hello that
+/// offers one of them. So each side must get one hello or answer that it cannot accept.
+extension PeeringInstance {
+    /// After the peer has closed a greeting, the next hello offers the old formats too. An older
+    /// peer then answers in its newest format. The link's decoder refuses that answer, so no link
+    /// opens in an old format. Other peers choose the same format as for any hello.
+    func offeredFormats(on link: PeerLink) -> ClosedRange<ClusterFormat> {
+        guard identity.formats.contains(.oldestServed) else { return identity.formats }
+        let mayBeOlder: Bool =
+            if case .rejected(let reason) = link.refusal {
+                reason.olderPeer != nil
+            } else {
+                link.refusal == .closedByPeer
+            }
+        guard mayBeOlder else { return identity.formats }
+        return ClusterFormat.supported.lowerBound...identity.formats.upperBound
+    }
+
+    /// An answer to a hello in an old format is no damaged frame: it shows what the peer reads.
+    func rejection(for failure: PeerFrameFailure, on connection: ConnectionID) -> PeerRejection {
+        guard case .version(let version) = failure, ClusterFormat(version) < .oldestServed,
+            let index = links.index(with: connection), case .greeting = links[index].state
+        else { return .frame(failure) }
+        let format: ClusterFormat = ClusterFormat(version)
+        return .noCommonFormat(links[index].peer, format...format, own: identity.formats)
+    }
+
+    /// Sends an older peer the hello of a trial, which offers only the formats that this node
+    /// accepts. The peer compares the formats before it checks which of the two nodes should dial.
+    mutating func showFormats(
+        after reason: PeerRejection, at now: Instant, into directives: inout [PeeringDirective]
+    ) {
+        guard let peer = reason.olderPeer, let index = consensusLink(to: peer),
+            !links[index].isOpen, links[index].detour == nil,
+            !trials.values.contains(where: { $0.link == index })
+        else { return }
+        beginTrial(index, at: now, into: &directives)
+    }
+}
+
+extension PeerRejection {
+    /// The peer, if it was refused because it reads no format that this program serves.
+    var olderPeer: NodeID? {
+        guard case .noCommonFormat(let peer, let formats, _) = self else { return nil }
+        return formats.upperBound < .oldestServed ? peer : nil
+    }
+}
