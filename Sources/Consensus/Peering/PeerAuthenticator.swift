@@ -23,7 +23,7 @@ struct PeerAuthenticator: Sendable {
 
     init(secret: Bytes) { hmac = HMAC(key: secret) }
 
-    /// - Parameter id: nil if one of the two programs does not know format 4.
+    /// - Parameter id: nil in a call with a program that knows no cluster ids.
     func code(_ speaker: Speaker, of id: ClusterID?, over transcript: Transcript) -> Bytes {
         var writer = ByteWriter(reserving: 80)
         writer.writeCounted("rookery peer greeting 1")

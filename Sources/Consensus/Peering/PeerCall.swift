@@ -28,7 +28,7 @@ public enum PeerCallResult: Hashable, Sendable {
     case reachedItself
     case otherCluster
     case otherSecret
-    /// The other side closed the connection without a word, as programs before format 3 do.
+    /// The other side closed the connection without a word, as release 0.4 does.
     case hungUp
     /// No process answered in time, or the connection broke.
     case failed

@@ -31,13 +31,10 @@ struct PeerLink: Sendable {
 
     /// What the checks of the present connection have found.
     struct Watch: Sendable {
-        /// Nil for a peer of format 1, which may be silent for any time.
+        /// Nil until the link has opened.
         var checkAt: Instant?
         /// Checks since the last byte arrived.
         var silentChecks = 0
-        /// Checks since the peer answered a `PeerQuestion`, or a full socket took bytes.
-        var unansweredChecks = 0
-        var wasAnswered = false
         /// Checks in a row at which a detour would have been far quicker.
         var laggingChecks = 0
     }
@@ -65,7 +62,7 @@ struct PeerLink: Sendable {
     /// When to look next whether the peer can be reached directly.
     var directAt: Instant?
     /// Of the present connection, as its acceptor chose it.
-    var format = ClusterFormat.first
+    var format: ClusterFormat = PeerFrame.commonFormat
     /// What the peer has last said of its cluster's id on the present connection.
     var peerID = ClusterID.unknown
     /// With whom the link was open last.
@@ -106,9 +103,6 @@ struct PeerLink: Sendable {
         case .greeting(_, let greeting): greeting.deadline
         }
     }
-
-    /// Whether the peer's program knows neither pings nor keep-alives: see `PeerQuestion`.
-    var needsQuestions: Bool { format == .rules }
 
     mutating func note(_ found: PeerLinkStatus.Condition, at now: Instant) {
         if (found == .works) != (condition == .works) { since = now }

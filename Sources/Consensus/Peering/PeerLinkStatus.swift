@@ -3,7 +3,7 @@ public import Base
 /// What a node knows about its links to one peer, for operators.
 ///
 /// The node with the smaller id dials, so it knows more: the other one reports a link that never
-/// opens as `down`, and sees a detour only from format 3 on.
+/// opens as `down`.
 public struct PeerLinkStatus: Hashable, Sendable {
     /// The state of the direct way. A later case says more about the cause than an earlier one.
     public enum Condition: Hashable, Comparable, Sendable {

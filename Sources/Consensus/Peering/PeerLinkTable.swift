@@ -13,14 +13,13 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         let deadline: Instant?
         /// The peer's process; nil unless the link is open.
         let process: Incarnation?
-        let needsQuestions: Bool
         /// Nil unless this is an open bulk link with unsent bytes.
         let backlogBytes: Int?
 
         init(_ link: PeerLink) {
             (peer, connection) = (link.peer, link.connection)
             openChannel = link.isOpen ? link.channel : nil
-            (deadline, needsQuestions) = (link.nextDeadline, link.needsQuestions)
+            deadline = link.nextDeadline
             process = if case .open(_, let process) = link.state { process } else { nil }
             let hasBacklog = link.isOpen && link.channel == .bulk && link.backlogBytes > 0
             backlogBytes = hasBacklog ? link.backlogBytes : nil
@@ -81,7 +80,6 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
     }
 
     func process(on index: Int) -> Incarnation? { summaries[index].process }
-    func needsQuestions(_ index: Int) -> Bool { summaries[index].needsQuestions }
     func deadline(of index: Int) -> Instant? { summaries[index].deadline }
 
     private mutating func summarize(_ index: Int) {

@@ -31,8 +31,8 @@ public enum PeeringDirective: Sendable {
 public struct PeerProgress: Hashable, Sendable {
     public var incarnation: Incarnation
     public var wall: WallTime
-    /// The last durable frame of its log; nil if its program does not say so.
-    public var durableFrame: UInt64?
+    /// The last durable frame of its log.
+    public var durableFrame: UInt64
 }
 
 /// Why a connection between nodes was turned away.

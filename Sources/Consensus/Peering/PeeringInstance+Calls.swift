@@ -9,9 +9,9 @@ import Settings
 ///       ── question: code(dialer), bytes ─────▶
 ///       ◀── answer: bytes ─────────────────────
 ///
-/// The caller closes the connection. All frames are written in the first format, so that programs
-/// without a common format can tell each other so. If both know format 4, the challenge ends with
-/// the acceptor's cluster id, and the question with the caller's and the node that it calls.
+/// The caller closes the connection. All frames are written in `PeerFrame.commonFormat`, so that
+/// programs that cannot have a link can tell each other why. If both know cluster ids, the challenge
+/// ends with the acceptor's id, and the question with the caller's and the node that it calls.
 extension PeeringInstance {
     /// No node has this id. A caller does not know who listens at a seed's address.
     static var anyNode: NodeID { NodeID(0) }
@@ -106,7 +106,7 @@ extension PeeringInstance {
         self.call?.acceptorID = proof.clusterID ?? .beforeFourthFormat
         extendCall(at: moment.monotonic)
         let own = self.proof(
-            as: .dialer, over: transcript, in: proof.clusterID == nil ? .third : .fourth)
+            as: .dialer, of: proof.clusterID == nil ? nil : clusterID, over: transcript)
         var writer = ByteWriter(reserving: 64 + call.question.count)
         writer.writeCounted(own.code)
         writer.writeCounted(call.question)
@@ -130,7 +130,6 @@ extension PeeringInstance {
 
     func isCall(_ hello: PeerHello, _ frame: PeerFrame) -> Bool {
         frame.kind == .hello && hello.acceptor == Self.anyNode && hello.dialer != Self.anyNode
-            && identity.formats.upperBound >= .third
     }
 
     mutating func challengeCaller(
@@ -159,7 +158,8 @@ extension PeeringInstance {
         unauthenticated[connection] = UnauthenticatedConnection(
             deadline: callDeadline(at: moment.monotonic), caller: transcript)
         let format = min(hello.formats.upperBound, identity.formats.upperBound)
-        let proof = proof(as: .acceptor, over: transcript, in: format)
+        let id: ClusterID? = format.has(.clusterIDsInCalls) ? clusterID : nil
+        let proof = proof(as: .acceptor, of: id, over: transcript)
         directives.append(sending(.challenge, proof.encoded(), over: connection, at: moment))
     }
 

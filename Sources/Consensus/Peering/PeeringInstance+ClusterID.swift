@@ -52,9 +52,7 @@ extension PeeringInstance {
     }
 
     func tellID(onLink index: Int, at moment: Moment, into directives: inout [PeeringDirective]) {
-        guard links[index].format >= .fourth, case .open(_, let peer) = links[index].state else {
-            return
-        }
+        guard case .open(_, let peer) = links[index].state else { return }
         send(.clusterID, clusterID.encoded(), to: peer, onLink: index, moment, &directives)
     }
 
@@ -69,13 +67,12 @@ extension PeeringInstance {
 
     // MARK: Proofs
 
-    /// - Parameter format: the newest that both programs know.
+    /// - Parameter id: nil in a call with a program that knows no cluster ids.
     func proof(
-        as speaker: PeerAuthenticator.Speaker, over transcript: PeerAuthenticator.Transcript,
-        in format: ClusterFormat
+        as speaker: PeerAuthenticator.Speaker, of id: ClusterID?,
+        over transcript: PeerAuthenticator.Transcript
     ) -> PeerProof {
-        let id = format >= .fourth ? clusterID : nil
-        return PeerProof(
+        PeerProof(
             nonce: speaker == .dialer ? transcript.dialerNonce : transcript.acceptorNonce,
             code: authenticator.code(speaker, of: id, over: transcript), clusterID: id)
     }

@@ -43,7 +43,6 @@ extension PeeringInstance {
     func helpers(for peer: NodeID) -> [NodeID] {
         links.filter {
             $0.peer != peer && $0.channel == .consensus && $0.isOpen && $0.detour == nil
-                && $0.format >= .rules
         }.map(\.peer)
     }
 
@@ -70,7 +69,7 @@ extension PeeringInstance {
         links[index].directAt = nil
         guard let helper = links[index].detour?.helper else { return }
         directives.append(.observe(.detoured(links[index].peer, through: helper)))
-        if links[index].dials { links[index].directAt = now + Self.trialInterval(of: links[index]) }
+        if links[index].dials { links[index].directAt = now + Self.trialInterval }
     }
 
     // MARK: The helper

@@ -5,13 +5,13 @@ import Base
 ///     dialer                                acceptor
 ///       ── hello: cluster, ids, formats, D ───▶   chooses the newest common format
 ///       ◀── challenge: nonce A, code(acceptor) ─
-///       ── ping: 10 KiB ──────────────────────▶   from format 3 on
+///       ── ping: 10 KiB ──────────────────────▶
 ///       ◀── pong: 10 KiB ───────────────────────
 ///       ── proof: code(dialer) ───────────────▶   open
 ///       ◀── welcome ────────────────────────────
 ///     open
 ///
-/// From format 4 on, the challenge and the proof have the sender's cluster id.
+/// The challenge and the proof have the sender's cluster id.
 ///
 /// Neither side opens a link that loses large packets. So a node with a wrong MTU has no links and
 /// steps back like any node that is cut off, and a single such link takes a detour.
@@ -42,8 +42,7 @@ extension PeeringInstance {
                 peer: Incarnation(0)))
         var hello = hello(on: links[index], nonce)
         hello.formats = offeredFormats(on: links[index])
-        // Every program reads a hello, so it is always written in the first format.
-        links[index].format = .first
+        links[index].format = PeerFrame.commonFormat
         send(.hello, hello.encoded(), to: Incarnation(0), onLink: index, moment, &directives)
     }
 
@@ -66,7 +65,7 @@ extension PeeringInstance {
             return try takeQuestion(frame, caller, connection, at: moment, into: &directives)
         }
         if let challenge = newcomer.challenge {
-            if frame.kind == .ping, challenge.format >= .third, challenge.ping == nil {
+            if frame.kind == .ping, challenge.ping == nil {
                 return try answerPing(frame, challenge, connection, at: moment, into: &directives)
             }
             // A repeat: the deadline settles it.
@@ -135,7 +134,7 @@ extension PeeringInstance {
         unauthenticated[connection] = UnauthenticatedConnection(
             deadline: moment.monotonic + greetingTimeout(of: index, at: moment.monotonic),
             decoder: PeerFrameDecoder(formats: identity.formats), challenge: challenge)
-        let proof = proof(as: .acceptor, over: challenge.transcript, in: challenge.format)
+        let proof = proof(as: .acceptor, of: clusterID, over: challenge.transcript)
         let frame = PeerFrame(
             format: challenge.format, kind: .challenge, sender: identity.incarnation,
             receiver: incarnation, wall: moment.wall, payload: proof.encoded())
@@ -184,7 +183,7 @@ extension PeeringInstance {
             } catch {
                 reject(connection, .frame(.undecodable(error)), at: moment, into: &directives)
             }
-        case (.open(_, let incarnation), .ping) where links[index].format >= .third:
+        case (.open(_, let incarnation), .ping):
             send(.pong, PeerPing.padding, to: incarnation, onLink: index, moment, &directives)
         case (.open, .pong):
             takePong(frame, onLink: index, connection, at: moment, into: &directives)
@@ -223,10 +222,7 @@ extension PeeringInstance {
         into directives: inout [PeeringDirective]
     ) {
         do throws(DecodeFailure) {
-            var sections = try PeerSection.decode(frame.payload)
-            if links.needsQuestions(index) {
-                takeAnswers(from: &sections, of: links[index].peer, at: moment.monotonic)
-            }
+            let sections = try PeerSection.decode(frame.payload)
             guard !sections.isEmpty else { return }
             directives.append(
                 .received(links[index].peer, links[index].channel, sections, frame.progress))
@@ -244,7 +240,9 @@ extension PeeringInstance {
                 links[index].peer, frame.format...frame.format, own: identity.formats)
             return reject(connection, reason, at: moment, into: &directives)
         }
-        guard let proof = proof(in: frame, connection, moment, &directives) else { return }
+        guard let (proof, peerID) = proof(in: frame, connection, moment, &directives) else {
+            return
+        }
         let transcript = transcript(
             index, dialerNonce: greeting.ownNonce, acceptorNonce: proof.nonce, peer: frame.sender)
         guard isRight(proof, from: .acceptor, over: transcript) else {
@@ -253,16 +251,13 @@ extension PeeringInstance {
         }
         var greeting = greeting
         greeting.peer = frame.sender
-        greeting.proof = self.proof(as: .dialer, over: transcript, in: frame.format)
-        greeting.ids = (proof.clusterID ?? .beforeFourthFormat, clusterID)
+        greeting.proof = self.proof(as: .dialer, of: clusterID, over: transcript)
+        greeting.ids = (peerID, clusterID)
         links[index].format = frame.format
         guard greeting.ids.peer.fits(clusterID) else {
             // The proof lets the other side report the misfit as well.
             prove(greeting, index, connection, at: moment, into: &directives)
             return turnAway(greeting.ids.peer, onLink: index, connection, moment, &directives)
-        }
-        guard frame.format >= .third else {
-            return prove(greeting, index, connection, at: moment, into: &directives)
         }
         greeting.deadline = moment.monotonic + pingTimeout(of: index, at: moment.monotonic)
         links[index].state = .greeting(connection, greeting)
@@ -288,7 +283,9 @@ extension PeeringInstance {
         into directives: inout [PeeringDirective]
     ) {
         let (index, hello) = (challenge.link, challenge.hello)
-        guard let proof = proof(in: frame, connection, moment, &directives) else { return }
+        guard let (proof, peerID) = proof(in: frame, connection, moment, &directives) else {
+            return
+        }
         guard frame.sender == challenge.process else {
             return reject(connection, .staleIncarnation, at: moment, into: &directives)
         }
@@ -302,7 +299,6 @@ extension PeeringInstance {
         {
             return refuse(hello, connection, running: running, at: moment, into: &directives)
         }
-        let peerID = proof.clusterID ?? .beforeFourthFormat
         guard takeID(peerID, onLink: index, connection, at: moment, into: &directives) else {
             return
         }
@@ -342,8 +338,8 @@ extension PeeringInstance {
         links[index].lastPeer = peer
         links[index].backlogBytes = 0
         links[index].isConfirmed = false
-        links[index].watch = PeerLink.Watch(checkAt: Self.firstCheck(of: links[index], at: now))
-        if links[index].detour == nil, !links[index].needsQuestions {
+        links[index].watch = PeerLink.Watch(checkAt: Self.nextCheck(after: now))
+        if links[index].detour == nil {
             links[index].note(.works, at: now)
         } else if links[index].condition == .works {
             links[index].note(.down, at: now)
@@ -356,9 +352,13 @@ extension PeeringInstance {
     private mutating func proof(
         in frame: PeerFrame, _ connection: ConnectionID, _ moment: Moment,
         _ directives: inout [PeeringDirective]
-    ) -> PeerProof? {
+    ) -> (PeerProof, ClusterID)? {
         do throws(DecodeFailure) {
-            return try PeerProof(decoding: frame.payload)
+            let proof: PeerProof = try PeerProof(decoding: frame.payload)
+            guard let id = proof.clusterID else {
+                throw .invalid(what: "a proof without a cluster id", offset: frame.payload.count)
+            }
+            return (proof, id)
         } catch {
             reject(connection, .frame(.undecodable(error)), at: moment, into: &directives)
             return nil

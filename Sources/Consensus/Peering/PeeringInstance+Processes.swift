@@ -97,20 +97,18 @@ extension PeeringInstance {
         }
     }
 
-    /// Turns a second process away and tells it why, if its program understands that.
+    /// Turns a second process away and tells it why.
     mutating func refuse(
         _ hello: PeerHello, _ connection: ConnectionID, running: Incarnation, at moment: Moment,
         into directives: inout [PeeringDirective]
     ) {
         let format = min(hello.formats.upperBound, identity.formats.upperBound)
-        if format >= .rules {
-            var writer = ByteWriter(reserving: 8)
-            writer.write(running.rawValue)
-            let frame = PeerFrame(
-                format: format, kind: .alreadyRunning, sender: identity.incarnation,
-                receiver: Incarnation(0), wall: moment.wall, payload: writer.take())
-            directives.append(.send(connection, frame.encoded()))
-        }
+        var writer = ByteWriter(reserving: 8)
+        writer.write(running.rawValue)
+        let frame = PeerFrame(
+            format: format, kind: .alreadyRunning, sender: identity.incarnation,
+            receiver: Incarnation(0), wall: moment.wall, payload: writer.take())
+        directives.append(.send(connection, frame.encoded()))
         let reason = PeerRejection.secondProcess(hello.dialer, running: running)
         reject(hello, connection, reason, at: moment, into: &directives)
     }

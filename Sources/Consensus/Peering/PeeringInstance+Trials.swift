@@ -14,16 +14,13 @@ extension PeeringInstance {
         var isConnected: Bool { failure != .down }
     }
 
-    /// The time between two trials. A peer of format 2 answers no ping, so only the link itself can
-    /// try a large frame, and each failure interrupts it.
-    static func trialInterval(of link: PeerLink) -> Duration {
-        link.needsQuestions && link.condition == .losesLargeFrames ? .seconds(60) : .seconds(5)
-    }
+    /// The time between two trials.
+    static let trialInterval: Duration = .seconds(5)
 
     mutating func beginTrial(
         _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
     ) {
-        links[index].directAt = now + Self.trialInterval(of: links[index])
+        links[index].directAt = now + Self.trialInterval
         let connection = nextConnection()
         trials[connection] = Trial(link: index, deadline: now + greetingTimeout(of: index, at: now))
         directives.append(.dial(connection, links[index].peer, links[index].channel))
@@ -52,7 +49,7 @@ extension PeeringInstance {
         trials[connection]?.decoder.append(bytes)
         while let frame = try trials[connection]?.decoder.next() {
             let isPinged = trials[connection]?.failure == .losesLargeFrames
-            if frame.kind == (isPinged ? .pong : .challenge), isPinged || frame.format < .third {
+            if frame.kind == .pong, isPinged {
                 passTrial(connection, at: moment.monotonic, into: &directives)
             } else if frame.kind == .challenge, !isPinged, let index = trials[connection]?.link {
                 let deadline = moment.monotonic + pingTimeout(of: index, at: moment.monotonic)

@@ -291,7 +291,6 @@ public struct PeeringInstance: Sendable {
         guard let index = links.index(with: connection) else {
             return limitDetour(connection, backlog: bytes, into: &directives)
         }
-        if bytes < links[index].backlogBytes { links[index].watch.unansweredChecks = 0 }
         links[index].backlogBytes = bytes
     }
 
@@ -357,13 +356,7 @@ public struct PeeringInstance: Sendable {
     ) {
         let link = links[index]
         guard link.isOpen else { return retreat(index, at: now, into: &directives) }
-        if link.detour == nil {
-            // A peer of format 2 has greeted, and then answered no large question. That counts as
-            // a failed greeting, so the next dial takes a detour.
-            let isUnanswered = !link.watch.wasAnswered && link.watch.unansweredChecks >= 3
-            links[index].note(isUnanswered ? .losesLargeFrames : condition, at: now)
-            if isUnanswered { links[index].failures = 1 }
-        }
+        if link.detour == nil { links[index].note(condition, at: now) }
         pingAt = max(now, nextPingsAt ?? now)
         links[index].state = .idle(retryAt: now)
         links[index].decoder = PeerFrameDecoder()

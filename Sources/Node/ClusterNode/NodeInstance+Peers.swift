@@ -51,10 +51,8 @@ extension NodeInstance {
         case .replaced(let node): processSeemsGone(on: node, at: moment)
         case .received(let node, _, let sections, let progress):
             if peers.reported(progress.wall, by: node, at: moment) { followClocks(at: moment) }
-            if let frame = progress.durableFrame {
-                rollback.peerReached(
-                    frame, node, progress.incarnation, at: moment.monotonic)
-            }
+            rollback.peerReached(
+                progress.durableFrame, node, progress.incarnation, at: moment.monotonic)
             for section in sections { handle(section, from: node, at: moment) }
         case .greetingFailed(let node, let channel):
             directives.append(.tryNextAddress(node, channel))

@@ -12,7 +12,7 @@ public import Base
 /// | 12 | 4 | CRC32C over the header without this field, then the payload |
 /// | 16 | 8 | sender's incarnation |
 /// | 24 | 8 | receiver's incarnation as the sender knows it; 0 in a hello |
-/// | 32 | 8 | the last durable frame of the sender's log; without a meaning in format 1 |
+/// | 32 | 8 | the last durable frame of the sender's log |
 /// | 40 | 8 | the sender's wall clock, milliseconds since 1970 |
 ///
 /// All numbers are little-endian.
@@ -25,29 +25,31 @@ public struct PeerFrame: Hashable, Sendable {
         /// A list of `PeerSection`.
         case sections = 5
         /// Instead of a challenge: another process of the dialer's node is connected. The payload
-        /// is its incarnation. Since format 2.
+        /// is its incarnation.
         case alreadyRunning = 6
-        /// The sender will open another connection, for the node that the payload names. Since
-        /// format 2.
+        /// The sender will open another connection, for the node that the payload names.
         case detour = 7
-        /// A `PeerPing`, which asks for a `pong`. Since format 3.
+        /// A `PeerPing`, which asks for a `pong`.
         case ping = 8
-        /// Has the size of a `ping`, and tests the other direction. Since format 3. On an open
-        /// link it may be a `DelayReport` instead.
+        /// Has the size of a `ping`, and tests the other direction. On an open link it
+        /// may be a `DelayReport` instead.
         case pong = 9
-        /// The sender's `ClusterID`, if it has learnt more of it after greeting. Since format 4.
+        /// The sender's `ClusterID`, if it has learnt more of it after greeting.
         case clusterID = 10
-        /// A caller's proof and its question, each with a length. Since format 3.
+        /// A caller's proof and its question, each with a length.
         case question = 96
-        /// Ends a call. Since format 3.
+        /// Ends a call.
         case answer = 97
-        /// Instead of a challenge: the caller's cluster has another name. Since format 3.
+        /// Instead of a challenge: the caller's cluster has another name.
         case otherCluster = 98
     }
 
     public static let headerBytes = 48
     /// A frame with a longer payload is refused before anything is allocated for it.
     public static let payloadBytesMaximum = 16 << 20
+
+    /// Of a hello and of the frames of a call, so that every release can read them.
+    public static let commonFormat: ClusterFormat = .first
 
     static let magic: UInt32 = 0x5952_4B52
 
@@ -62,7 +64,8 @@ public struct PeerFrame: Hashable, Sendable {
     public var payload: Bytes
 
     public init(
-        format: ClusterFormat = .first, kind: Kind, sender: Incarnation, receiver: Incarnation,
+        format: ClusterFormat = Self.commonFormat, kind: Kind, sender: Incarnation,
+        receiver: Incarnation,
         durableFrame: UInt64 = 0, wall: WallTime, payload: Bytes
     ) {
         self.format = format
@@ -75,9 +78,7 @@ public struct PeerFrame: Hashable, Sendable {
     }
 
     var progress: PeerProgress {
-        PeerProgress(
-            incarnation: sender, wall: wall,
-            durableFrame: format >= .rules ? durableFrame : nil)
+        PeerProgress(incarnation: sender, wall: wall, durableFrame: durableFrame)
     }
 
     /// - Precondition: the payload keeps within `payloadBytesMaximum`.

@@ -61,7 +61,7 @@ public struct PeerProof: Hashable, Sendable {
     public var nonce: PeerNonce
     /// HMAC-SHA256, 32 bytes.
     public var code: Bytes
-    /// The sender's id, which the code covers. Nil unless both programs know format 4.
+    /// The sender's id, which the code covers. Nil in a call with a program that knows none.
     public var clusterID: ClusterID?
 
     public init(nonce: PeerNonce, code: Bytes, clusterID: ClusterID? = nil) {

@@ -13,7 +13,7 @@ public struct PeerSection: Hashable, Sendable {
         case subscribe = 4
         /// Entries of the stream.
         case delivery = 5
-        /// Who is connected to the sender. In format 1 it was about sessions away from home.
+        /// Who is connected to the sender.
         case connectedUsers = 6
         /// A piece of a snapshot.
         case snapshot = 7
@@ -35,27 +35,27 @@ public struct PeerSection: Hashable, Sendable {
         case proposalFailed = 15
         /// Sessions that the sender has heard lately.
         case touches = 16
-        /// How far the logs of both nodes reach, as the sender knows it. Since format 2.
+        /// How far the logs of both nodes reach, as the sender knows it.
         case logReport = 17
-        /// A leader whose disk is low asks a voter to claim the leadership. Since format 2.
+        /// A leader whose disk is low asks a voter to claim the leadership.
         case offer = 18
-        /// The sender knows all revocations of tokens up to this log index. Since format 2.
+        /// The sender knows all revocations of tokens up to this log index.
         case revocationsKnown = 19
-        /// The sender has stopped a stream whose command failed. Since format 2.
+        /// The sender has stopped a stream whose command failed.
         case proposalsEnded = 20
-        /// A `proposal` that only the leader of the named term may accept. Since format 2.
+        /// A `proposal` that only the leader of the named term may accept.
         case proposalInTerm = 21
-        /// A client's `reconfig`, for the group's leader. Since format 2.
+        /// A client's `reconfig`, for the group's leader.
         case reconfiguration = 22
-        /// The leader refused it. Since format 2.
+        /// The leader refused it.
         case reconfigurationRefused = 23
-        /// Sessions that were silent under the leader that transferred the group. Since format 2.
+        /// Sessions that were silent under the leader that transferred the group.
         case silentSessions = 24
-        /// A question or an answer about runs. Since format 2.
+        /// A question or an answer about runs.
         case history = 25
-        /// The sender has no space for the leader's commands. Since format 2.
+        /// The sender has no space for the leader's commands.
         case noSpace = 26
-        /// The group has ended, and its stream with it. Since format 3.
+        /// The group has ended, and its stream with it.
         case streamEnd = 96
     }
 
