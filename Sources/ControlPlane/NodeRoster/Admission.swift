@@ -1,5 +1,6 @@
 package import Base
 package import Placement
+internal import Peering
 internal import Settings
 
 /// The records of all nodes that the cluster has or had.
@@ -19,7 +20,7 @@ package enum Admission: Equatable, Sendable {
     /// The caller has no record, and other hashes than these.
     case otherFiles(FileHashes)
     case full
-    /// The caller has the data of another cluster with this name and secret. Since format 4.
+    /// The caller has the data of another cluster with this name and secret.
     case otherClusterID
 }
 
@@ -59,8 +60,10 @@ package struct AdmissionFacts: Sendable {
         var fits = ids.caller.fits(ids.own)
         if isPlanted(.callSkipsClusterID) { fits = true }
         if fits, known[node]?.isGone == true { return (.removed, nil) }
-        if ids.own.needsFourthFormat, caller.formats.upperBound < .fourth {
-            return (.format(max(format, .fourth)), nil)
+        // A cluster that waits for its upgrade has tables in an older format than its links.
+        let linkFormat: ClusterFormat = max(format, .oldestServed)
+        if ids.own.needsFourthFormat, !caller.formats.upperBound.has(.clusterIDsInCalls) {
+            return (.format(linkFormat), nil)
         }
         guard fits else { return (.otherClusterID, nil) }
         if let record = known[node], record.peerAddress != caller.peerAddress {
@@ -73,9 +76,8 @@ package struct AdmissionFacts: Sendable {
             }
         }
         guard let current else { return (.later(known), nil) }
-        guard format >= .third, caller.formats.contains(format) else {
-            return (.format(format), nil)
-        }
+        guard caller.formats.contains(linkFormat) else { return (.format(linkFormat), nil) }
+        guard format.has(.joiningThroughSeeds) else { return (.format(format), nil) }
         let record = current[node]
         if let record, !record.isReserved {
             if record.describes(caller) { return (.admitted(known), nil) }
@@ -86,7 +88,7 @@ package struct AdmissionFacts: Sendable {
         if record == nil, current.isEmpty || running == caller.incarnation {
             return (.later(known), nil)
         }
-        // Data without a life is from before format 4, and this cluster has never had that node.
+        // Data without a life is older than cluster ids, and this cluster has never had that node.
         guard ids.own.life == nil || ids.caller.life != nil || ids.caller.origin == nil else {
             return (.otherClusterID, nil)
         }

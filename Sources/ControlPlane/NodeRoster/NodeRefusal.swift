@@ -9,7 +9,7 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
     /// All seeds have proved another cluster id than this node's disk has.
     case otherClusterID(seed: String, ClusterID, own: ClusterID)
     case otherSecret(seed: String)
-    /// The cluster writes this format, which has no roster.
+    /// The cluster writes this format, and must be upgraded before it takes this node.
     case oldFormat(ClusterFormat)
     /// The cluster writes this format, which this program does not read.
     case otherFormat(ClusterFormat)
@@ -37,8 +37,8 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
         case .otherSecret(let seed):
             "the seed \(seed) has another cluster secret: copy the secrets of a running node here"
         case .oldFormat(let format):
-            "the cluster writes format \(format.digits), and seeds need format 3: run \"clusterctl"
-                + " upgrade finish\" first"
+            "the cluster writes format \(format.digits), in which this node cannot join it: upgrade"
+                + " the cluster first, and check that with \"clusterctl upgrade\""
         case .otherFormat(let format):
             "the cluster writes format \(format.digits), which this program does not read: install"
                 + " the program that the other nodes run"
@@ -46,11 +46,10 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
             "this node differs from the cluster in \(names.joined(separator: ", ")): copy that from"
                 + " a running node"
         case .full:
-            "the cluster takes no more nodes: remove one first. It can have \(Limits.nodesMaximum),"
-                + " or \(Limits.nodesMaximumBeforeFifthFormat) until \"clusterctl upgrade finish\""
+            "the cluster takes no more nodes: remove one first. It can have \(Limits.nodesMaximum)"
         case .seedsHangUp:
             "the seeds close each connection without an answer: they must be peer ports, with the"
-                + " same section tls, of a cluster in format 3 (\"clusterctl upgrade finish\")"
+                + " same section tls, of nodes that run this release or the previous one"
         }
     }
 }

@@ -39,10 +39,10 @@ package struct RosterKeeper: Sendable {
     /// How this node stands in the cluster.
     package struct Standing: Sendable {
         package var isRegistered: Bool
-        /// The format of each open link.
-        package var links: SortedMap<NodeID, ClusterFormat>
+        /// The peers to which a link is open.
+        package var links: Set<NodeID>
 
-        package init(isRegistered: Bool, links: SortedMap<NodeID, ClusterFormat> = SortedMap()) {
+        package init(isRegistered: Bool, links: Set<NodeID> = []) {
             (self.isRegistered, self.links) = (isRegistered, links)
         }
     }
@@ -70,7 +70,7 @@ package struct RosterKeeper: Sendable {
     private let registrations: [NodeRegistration]
     private var seeds: SeedList
     private let fileNodes: [NodeDescription]
-    /// Empty before format 3, and until a new node is admitted.
+    /// Empty while the cluster's tables have no roster, and until a new node is admitted.
     package private(set) var known: Roster
     /// As far as this node knows it.
     package var clusterID: ClusterID
@@ -285,7 +285,7 @@ package struct RosterKeeper: Sendable {
         if standing.isRegistered, seeds.unasked.isEmpty, peersToCompare.isEmpty {
             isStarting = false
         }
-        let targets = registration.formats.upperBound >= .third ? targets(standing) : []
+        let targets = targets(standing)
         isCalling = !targets.isEmpty
         guard isCalling else {
             (rival, search.next) = (nil, now + Self.searchInterval)
@@ -317,12 +317,10 @@ package struct RosterKeeper: Sendable {
         if isStarting, let first = seeds.unasked.first { return [first] }
         if let peer = peersToCompare.first { return [.node(peer)] }
         guard standing.isRegistered, known[own]?.describes(registration) != false else {
-            // Programs before format 3 take no calls.
-            let able = peers.filter { standing.links[$0] ?? .third >= .third }
-            return seeds.targets + able.map(Target.node)
+            return seeds.targets + peers.map(Target.node)
         }
         return clusterID.life == nil
-            ? [] : peers.filter { standing.links[$0] == nil }.map(Target.node)
+            ? [] : peers.filter { !standing.links.contains($0) }.map(Target.node)
     }
 
     package mutating func callEnded(_ result: PeerCallResult, at now: Instant) {
@@ -421,7 +419,7 @@ package struct RosterKeeper: Sendable {
 
     /// - Parameter id: of the node that answers. It fits this node's.
     private mutating func take(_ answer: Admission, of id: ClusterID, at now: Instant) {
-        // An empty node or a cluster in an earlier format knows nothing about this cluster.
+        // An empty node or a cluster without an id knows nothing about this cluster.
         guard id.life != nil || clusterID.life == nil else { return }
         switch answer {
         case .admitted(let roster):
@@ -437,7 +435,9 @@ package struct RosterKeeper: Sendable {
             guard let rival, rival.process == process else { return rival = (process, now) }
             if now - rival.since >= Self.aliveDelay { refuse(.alive(own, at: address)) }
         case .format(let format):
-            if isJoining { refuse(format < .third ? .oldFormat(format) : .otherFormat(format)) }
+            if isJoining {
+                refuse(format < .oldestServed ? .oldFormat(format) : .otherFormat(format))
+            }
         case .otherFiles(let files):
             refuse(.otherFiles(registration.files?.differences(from: files) ?? []))
         case .full: refuse(.full)

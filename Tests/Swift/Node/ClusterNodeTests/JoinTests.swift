@@ -67,7 +67,7 @@ struct JoinTests {
             Cluster.plans(2, shards: 1)[0], incarnation: Incarnation(1), saved: Roster(),
             clusterID: .unknown, at: start)
         var standing = RosterKeeper.Standing(isRegistered: false)
-        standing.links[NodeID(2)] = .newest
+        standing.links.insert(NodeID(2))
         keeper.callIfNeeded(standing, at: start + .seconds(1))
         let directives = keeper.takeDirectives()
         #expect(directives == [.call(.node(NodeID(2)))])

@@ -72,15 +72,25 @@ struct AdmissionTests {
         facts.ids = (ClusterID(origin: 5, life: 7), .beforeFourthFormat)
         #expect(facts.decide(on: caller, of: node).answer == .otherClusterID)
         caller.formats = .first ... .third
-        #expect(facts.decide(on: caller, of: node).answer == .format(.fourth))
+        #expect(facts.decide(on: caller, of: node).answer == .format(.oldestServed))
     }
 
-    @Test("names the format in force to a program that lacks it", arguments: [3, 4] as [UInt8])
-    func earlierProgram(newest: UInt8) {
-        var (facts, caller) = (self.facts(with: NodeRecord(), format: .fifth), self.caller)
+    @Test(
+        "names the format of its links to a program that lacks it",
+        arguments: [3, 4, 5] as [UInt8], [ClusterFormat.fifth, .sixth, .seventh])
+    func earlierProgram(newest: UInt8, format: ClusterFormat) {
+        var (facts, caller) = (self.facts(with: NodeRecord(), format: format), self.caller)
         facts.ids = (ClusterID(origin: 0, life: 7), .unknown)
         caller.formats = .first...ClusterFormat(newest)
-        #expect(facts.decide(on: caller, of: node).answer == .format(.fifth))
+        #expect(facts.decide(on: caller, of: node).answer == .format(max(format, .oldestServed)))
+    }
+
+    @Test(
+        "admits the replacement of a lost node while the cluster waits for its upgrade",
+        arguments: [ClusterFormat.third, .fourth, .fifth])
+    func replacement(format: ClusterFormat) {
+        let facts = facts(with: NodeRecord(caller), format: format)
+        #expect(facts.decide(on: caller, of: node).answer == .admitted(facts.known))
     }
 
     @Test(arguments: [(ClusterFormat.fourth, UInt16(100)), (.fifth, 256)])

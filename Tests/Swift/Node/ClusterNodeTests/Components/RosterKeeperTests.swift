@@ -162,11 +162,11 @@ struct RosterKeeperTests {
     func member() {
         var node = Caller(seeds: ["a:1"], id: life, isMember: true)
         node.standing.isRegistered = true
-        node.standing.links[NodeID(2)] = .fourth
+        node.standing.links.insert(NodeID(2))
         let whileRegistered = node.call(times: 5)
         // Every 3 s it also looks for the silent peer among its seeds.
         #expect(whileRegistered == [.seed("a:1", 0), third, .seed("a:1", 0), third, third])
-        node.standing.links[NodeID(3)] = .fourth
+        node.standing.links.insert(NodeID(3))
         let whileLinked = node.call(times: 3)
         #expect(whileLinked == [])
         node.standing.isRegistered = false
@@ -175,14 +175,24 @@ struct RosterKeeperTests {
         #expect(node.directives == [], "only a start ends it")
     }
 
-    @Test("a member of a cluster in an earlier format calls no peer that would not understand it")
+    @Test("a member of a cluster without an id calls its peers only while it is not registered")
     func earlierFormat() {
         var node = Caller(id: .beforeFourthFormat, isMember: true)
-        node.standing.links[NodeID(2)] = .rules
         let whileFenced = node.call(times: 2)
         node.standing.isRegistered = true
         let whileRegistered = node.call(times: 2)
-        #expect(whileFenced == [third, third] && whileRegistered == [])
+        #expect(whileFenced == [second, third] && whileRegistered == [])
+    }
+
+    @Test(
+        "a node that joins learns whether the cluster's format is too old or too new",
+        arguments: [
+            (.fifth, .oldFormat(.fifth)), (ClusterFormat(9), .otherFormat(ClusterFormat(9))),
+        ] as [(ClusterFormat, NodeRefusal)])
+    func otherFormat(format: ClusterFormat, refusal: NodeRefusal) {
+        var node = Caller(seeds: ["a:1"])
+        node.call { _ in .answered(Admission.format(format).encoded(), by: life) }
+        #expect(node.directives == [.refuse(refusal)])
     }
 
     @Test(
