@@ -31,8 +31,8 @@ public enum PeeringDirective: Sendable {
 public struct PeerProgress: Hashable, Sendable {
     public var incarnation: Incarnation
     public var wall: WallTime
-    /// The last durable frame of its log; nil if its program does not say so.
-    public var durableFrame: UInt64?
+    /// The last durable frame of its log.
+    public var durableFrame: UInt64
 }
 
 /// Why a connection between nodes was turned away.
@@ -68,7 +68,7 @@ public struct PeeringIdentity: Sendable {
 
     public init(
         cluster: UInt64, node: NodeID, incarnation: Incarnation, secret: Bytes,
-        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
+        formats: ClosedRange<ClusterFormat> = .oldestServed ... .newest
     ) {
         self.formats = formats
         self.cluster = cluster
