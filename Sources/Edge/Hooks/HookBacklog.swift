@@ -70,7 +70,6 @@ struct HookBacklog: Sendable {
     mutating func advance(to now: Instant, wantsMore: Bool, into output: inout HookOutput)
         -> Instant?
     {
-        if output.format < .fifth { (postponed, postponedBytes) = ([], 0) }
         if needsMove, let time = movesAt, time <= now {
             moving = Array(finished.prefix(ChatSpan.countMaximum))
             finished.removeFirst(moving.count)

@@ -73,8 +73,6 @@ public struct HookDispatcher: Sendable {
     public private(set) var nextDeadline: Instant?
     /// The node takes them with the directives.
     public var observations: [Observation] = []
-    /// The one in force. Groups of earlier formats cannot be asked for the app's ids.
-    public var format = ClusterFormat.first
     /// The longest time for which the nodes put off a deferrable query; zero if they defer none.
     public var queryDeferral: Duration = .zero
     /// The message groups in which this node has seen a position for each of the `entryReaders`.
@@ -168,7 +166,7 @@ public struct HookDispatcher: Sendable {
         switch questions.removeValue(forKey: request) {
         case .reader(let id, let question, _):
             guard let index = index(of: id) else { return }
-            var output = HookOutput(format: format, queryDeferral: queryDeferral)
+            var output = HookOutput(queryDeferral: queryDeferral)
             running[index].reader.take(answer, to: question, at: now, into: &output)
             running[index].isActive = true
             carryOut(output, of: index, at: now.monotonic)
@@ -299,7 +297,7 @@ public struct HookDispatcher: Sendable {
             var hasRoom = destinations[destination].hasRoom(at: now.monotonic)
             for index in running.indices where running[index].destination == destination {
                 guard running[index].isDue(at: now.monotonic, hasRoom: hasRoom) else { continue }
-                var output = HookOutput(format: format, queryDeferral: queryDeferral)
+                var output = HookOutput(queryDeferral: queryDeferral)
                 running[index].deadline = running[index].reader.advance(
                     to: now, hasRoom: hasRoom, present: presence, into: &output)
                 running[index].isActive = !output.events.isEmpty || !output.requests.isEmpty
@@ -331,7 +329,7 @@ public struct HookDispatcher: Sendable {
         let items = output.events.map {
             HookQueue.Item(reader: id, group: group, event: $0, added: now)
         }
-        if destinations[destination].hook?.hasExternalIDs == true, format >= .fourth {
+        if destinations[destination].hook?.hasExternalIDs == true {
             destinations[destination].awaitingIDs.add(items)
         } else {
             destinations[destination].add(items, at: now)

@@ -57,8 +57,6 @@ struct HookOutput: Sendable {
     /// After a group has failed to answer.
     static let retryDelay: Duration = .milliseconds(500)
 
-    /// The one in force, which the requests must fit.
-    let format: ClusterFormat
     /// See `HookDispatcher.queryDeferral`.
     let queryDeferral: Duration
     var requests: [(question: HookQuestion, request: ClusterRequest, isDeferrable: Bool)] = []

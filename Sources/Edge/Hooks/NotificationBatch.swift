@@ -66,8 +66,6 @@ struct NotificationBatch: Sendable {
     private var beganAt: WallTime?
     private var notices: [Notice] = []
     private var senders: [Profile] = []
-    /// What to ask next, in this order, if leaders of earlier formats refuse the last query.
-    private var fallbacks: [Step] = []
 
     init(of members: [Member], in group: ReplicaGroupID, for target: NotificationTarget) {
         self.members = members
@@ -81,21 +79,13 @@ struct NotificationBatch: Sendable {
     mutating func begin(at time: WallTime) -> Step {
         beganAt = time
         let users = Set(members.map(\.user)).sorted()
-        fallbacks = [.ask(.lookUp(.pushRecipients(among: users, at: time)))]
         return .ask(.lookUp(.filteringRecipients(among: users, at: time)))
     }
 
     mutating func next(_ answer: ClusterResponse?) -> Step {
-        let isUnknown =
-            answer == .page(.refused(.undecodable)) || answer == .found(.refused(.undecodable))
-        if isUnknown, !fallbacks.isEmpty { return fallbacks.removeFirst() }
-        fallbacks = []
         switch (phase, answer) {
         case (.devices, .found(.filteringRecipients(let recipients))):
             choose(among: recipients)
-            return askForMessages()
-        case (.devices, .found(.pushRecipients(let recipients))):
-            choose(among: recipients.map { FilteringRecipient($0) })
             return askForMessages()
         case (.messages, .page(.notices(let messages))) where !messages.isEmpty:
             note(messages)
@@ -171,9 +161,6 @@ struct NotificationBatch: Sendable {
         let query = MessageQuery.shownTotals(notices.map(\.counted))
         let partitions = notices.map { $0.partitions }
         phase = .totals
-        fallbacks = sequence(first: query, next: \.earlierForm).dropFirst().map {
-            .askForTotals(.merged($0, partitions: partitions))
-        }
         return .askForTotals(.merged(query, partitions: partitions))
     }
 

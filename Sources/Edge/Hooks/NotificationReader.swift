@@ -123,8 +123,7 @@ struct NotificationReader: HookReader {
             let found = chats.backlog.found(answer, at: time, into: &output)
             let spans = chats.found(found, at: time)
             guard !spans.isEmpty else { return }
-            let name = output.format >= .fifth ? chats.backlog.name : nil
-            let query = MessageQuery.unread(spans, reader: name)
+            let query = MessageQuery.unread(spans, reader: chats.backlog.name)
             output.ask(.groupQuery(query, chats.backlog.group), for: .contents(spans))
         case .move: chats.backlog.moved(answer, at: time)
         case .contents(let spans):

@@ -14,7 +14,6 @@ extension NodeInstance {
     mutating func advanceHooks(to moment: Moment) {
         guard !hooks.isEmpty, tables.format >= .rules else { return }
         let led = stopping == nil ? replicas.servedGroups : []
-        hooks.format = tables.format
         hooks.timeDidAdvance(to: agreed(moment), leading: led, accounts: tables.accounts)
     }
 

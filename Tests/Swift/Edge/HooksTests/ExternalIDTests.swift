@@ -14,12 +14,11 @@ struct ExternalIDTests {
         var now = Moment(
             monotonic: Instant(nanoseconds: 0) + .seconds(1), wall: WallTime(milliseconds: 1))
 
-        init(format: ClusterFormat) throws {
+        init() throws {
             var hook = HookSettings(
                 name: "app", address: try #require(HookAddress("http://app")), events: ["report"])
             hook.hasExternalIDs = true
             dispatcher = HookDispatcher([hook], push: PushSettings())
-            dispatcher.format = format
         }
 
         /// Lets two seconds pass, and answers the reader with one report.
@@ -51,7 +50,7 @@ struct ExternalIDTests {
 
     @Test("an event is read again after a failed look-up, and is never sent without its ids")
     func failedLookup() throws {
-        var scene = try Scene(format: .fourth)
+        var scene = try Scene()
         let lookup = ExternalIDs.lookUp(users: [UserID(1), UserID(2)])
         try scene.findReport()
         try scene.answer(lookup, with: .failed(.noQuorum))
@@ -60,12 +59,5 @@ struct ExternalIDTests {
         let ids = AppAnswer.externalIDs(users: [ExternalID("a\"b", of: UserID(2))], chats: [])
         try scene.answer(lookup, with: .found(.app(ids)))
         #expect(try scene.postedEvents().map { $0["external"] } == [["from": "a\"b"]])
-    }
-
-    @Test("before format 4 an event goes out without a look-up")
-    func earlierFormat() throws {
-        var scene = try Scene(format: .third)
-        try scene.findReport()
-        #expect(try scene.postedEvents().map { $0["external"] } == [nil])
     }
 }
