@@ -35,15 +35,13 @@ public struct Endpoint: Sendable {
     public let access: Access
     let onBehalf: KeyAccess
     let audit: Audit
-    /// The first cluster format that has the call.
-    private let firstFormat: ClusterFormat
     /// Without this parameter in the query, the endpoint does not match.
     let requiredParameter: StaticString?
 
     /// `onBehalf` and `audit` have no defaults, so that each new endpoint must decide them.
     init(
         _ route: String, _ access: Access, onBehalf: KeyAccess, audit: Audit,
-        since firstFormat: ClusterFormat = .first, requiring requiredParameter: StaticString? = nil
+        requiring requiredParameter: StaticString? = nil
     ) {
         self.route = route
         let parts = Bytes(route).split(at: UInt8(ascii: " "), maximum: 2)
@@ -54,7 +52,6 @@ public struct Endpoint: Sendable {
         self.access = access
         self.onBehalf = onBehalf
         self.audit = audit
-        self.firstFormat = firstFormat
         self.requiredParameter = requiredParameter
     }
 
@@ -68,11 +65,6 @@ public struct Endpoint: Sendable {
             guard segments[index] == path[index] else { return nil }
         }
         return idPositions.map { path[$0] }
-    }
-
-    /// Until an upgrade is finished, all nodes answer a new call as the previous release does.
-    func requireAvailable(in format: ClusterFormat) throws(ErrorReport) {
-        guard format >= firstFormat else { throw .unknownOperation(route) }
     }
 
     /// Refuses a key that may not make this call on behalf of this user.

@@ -17,7 +17,7 @@ public protocol Operation: RunningOperation {
     static var revokesTokens: Bool { get }
     /// Reads the path, the query and the body. The user is already authenticated.
     init(_ request: OperationRequest) throws(ErrorReport)
-    /// The fields of the contract that have no effect for this caller, or in this cluster format.
+    /// The fields of the contract that have no effect for this caller.
     static func unavailableFields(for request: OperationRequest) -> [String]
 }
 

@@ -46,8 +46,6 @@ public struct OperationFactory: Sendable {
     public func operation(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> any RunningOperation {
-        let endpoint = type.endpoint
-        try endpoint.requireAvailable(in: request.format)
         var plain: any RunningOperation =
             if let other = try appOperation(type, for: request) { other } else {
                 try type.init(request)
@@ -104,12 +102,9 @@ public struct OperationFactory: Sendable {
 
     // MARK: - Frames and messages
 
-    public static func operation(
-        for frame: GetFrame, of user: UserID, in format: ClusterFormat
-    ) -> any RunningOperation {
+    public static func operation(for frame: GetFrame, of user: UserID) -> any RunningOperation {
         let filter = PageFilter(isOnlyMessages: frame.isOnlyMessages, threads: frame.threads)
-        return ReadPage(
-            frame.chat, frame.position, limit: frame.limit, filter, of: user, in: format)
+        return ReadPage(frame.chat, frame.position, limit: frame.limit, filter, of: user)
     }
 
     public static func operation(for frame: SyncFrame, of user: UserID) -> any RunningOperation {
@@ -119,7 +114,7 @@ public struct OperationFactory: Sendable {
     /// The operation that gives a post its `client_id`.
     public static func identifying(
         _ post: Post, for request: OperationRequest
-    ) throws(ErrorReport) -> any RunningOperation {
-        try PostWithoutID(post, request)
+    ) -> any RunningOperation {
+        PostWithoutID(post, request)
     }
 }

@@ -14,7 +14,7 @@ public struct UserView: Sendable {
         case ask(ClusterRequest)
         /// A JSON document, or bytes of a file. These are empty from the file's end on.
         case found(Bytes)
-        /// It does not exist, the user may not see it, or the cluster's format lacks the call.
+        /// It does not exist, or the user may not see it.
         case missing
         case refused(status: Int, code: String, message: String)
     }
@@ -30,15 +30,14 @@ public struct UserView: Sendable {
         (self.user, self.target, self.offsetBytes) = (user, target, offsetBytes)
     }
 
-    public mutating func start(at time: WallTime, in format: ClusterFormat) -> Progress {
+    public mutating func start(at time: WallTime) -> Progress {
         guard let found = OperationTable.find(method: "GET", target: target),
             case .needs(.read) = found.type.endpoint.onBehalf
         else { return Self.refusal(.invalidField("target", "must be a call that only reads")) }
         var request = OperationRequest(ids: found.ids, query: found.query, body: .document(Bytes()))
-        (request.time, request.format) = (time, format)
+        request.time = time
         request.identity = Identity(user: user, device: Identity.nobody.device)
         do throws(ErrorReport) {
-            try found.type.endpoint.requireAvailable(in: format)
             var started: any RunningOperation = try found.type.init(request)
             let step = started.start()
             operation = started
@@ -70,8 +69,7 @@ public struct UserView: Sendable {
             return Self.refusal(.invalidField("target", "must be a call that reads stored data"))
         }
         guard case .refused(let report) = result else { return .found(result.document.body) }
-        return [.notFound, .unknownOperation].contains(report.code)
-            ? .missing : Self.refusal(report)
+        return report.code == .notFound ? .missing : Self.refusal(report)
     }
 
     private static func refusal(_ report: ErrorReport) -> Progress {

@@ -31,10 +31,7 @@ extension NodeInstance {
         case .close(let connection): directives.append(.closePeer(connection))
         case .opened(let node, .bulk):
             router.peerConnected(node)
-            // Programs of format 1 know nothing of connected users, and stream by the ring.
-            if let format = peers.format(of: node), format > .first {
-                gateway.call { $0.peerLinked(node, format: format, at: moment, into: &$1) }
-            }
+            gateway.call { $0.peerLinked(node, at: moment, into: &$1) }
             // A piece of a snapshot that was due while there was no connection is lost.
             driveAll(.bulkLinkLost(node), at: moment)
         case .opened(let node, .consensus):

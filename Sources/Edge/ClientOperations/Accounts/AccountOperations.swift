@@ -70,34 +70,14 @@ struct ShowOwnUser: Operation {
         "GET /v1/users/me", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract("showOwnUser", answers: [200: .ownUserAnswer])
     private let user: UserID
-    private let format: ClusterFormat
-    /// Format 3 needs a second look-up for the user's choices. This waits for it.
-    private var shown: OwnUserAnswer?
 
-    init(_ request: OperationRequest) { (user, format) = (request.user, request.format) }
+    init(_ request: OperationRequest) { user = request.user }
 
-    func start() -> Step { .ask(.lookUp(format >= .fourth ? .ownAccount(user) : .user(user))) }
+    func start() -> Step { .ask(.lookUp(.ownAccount(user))) }
 
-    mutating func next(_ answer: ClusterResponse) -> Step? {
-        switch answer {
-        case .found(.ownAccount(let account, let choices)):
-            var own = OwnUserAnswer(account)
-            own.showAccess(of: account)
-            return end(own, with: choices)
-        case .found(.account(let account)):
-            let own = OwnUserAnswer(account)
-            guard format >= .third else { return end(own, with: PrivacyChoices()) }
-            shown = own
-            return .ask(.lookUp(.privacy(.choices(of: user))))
-        case .found(.choices(let choices)): return shown.map { end($0, with: choices) }
-        default: return nil
-        }
-    }
-
-    private func end(_ own: OwnUserAnswer, with choices: PrivacyChoices) -> Step {
-        var own = own
-        own.privacy = choices
-        return .end(.body(status: 200, own.encoded()))
+    func next(_ answer: ClusterResponse) -> Step? {
+        guard case .found(.ownAccount(let account, let choices)) = answer else { return nil }
+        return .end(.body(status: 200, OwnUserAnswer(account, choices).encoded()))
     }
 }
 
@@ -114,8 +94,6 @@ struct EditProfile: Operation, ProvenOperation {
     private var data: AppData?
     /// Until it is stored. It precedes the commands, so that a call without proof changes nothing.
     private var email: String?
-    /// Format 3 has only one address, so there the gateway asks for the password.
-    private var guardsEarlierFormat: Bool
     private var offersConfirmation = false
     /// In order.
     private var commands: [MembershipCommand]
@@ -141,9 +119,6 @@ struct EditProfile: Operation, ProvenOperation {
         try request.check(email: body.email)
         (user, email, change.email) = (request.user, body.email, nil)
         check = email == nil ? ProofCheck(Proof(), of: request) : try ProofCheck(request)
-        guardsEarlierFormat =
-            email != nil && request.format < .fourth && request.sendsResetCodes
-            && check.isDone && request.caller != .trusted
         change.sharesReads = body.sharesReads
         claims = AttachmentClaims(body.avatar, for: .userPicture(request.user), by: request.user)
         if let avatar = body.avatar {
@@ -151,12 +126,8 @@ struct EditProfile: Operation, ProvenOperation {
         } else {
             commands = [.account(AccountCommand(request.user, .editProfile(change)))]
         }
-        let privacy = body.privacy
-        if privacy != PrivacyChange() {
-            try request.requireThirdFormat(
-                field: privacy.reach != nil
-                    ? "reach" : privacy.presence != nil ? "presence" : "directory")
-            commands.append(.privacy(.choose(privacy, by: request.user)))
+        if body.privacy != PrivacyChange() {
+            commands.append(.privacy(.choose(body.privacy, by: request.user)))
         }
         guard let isDisabled = body.isDisabled else { return }
         try request.require(.users)
@@ -169,24 +140,12 @@ struct EditProfile: Operation, ProvenOperation {
     }
 
     mutating func begin() -> Step {
-        if guardsEarlierFormat { return .ask(.lookUp(.user(user))) }
-        return claims.start() ?? data.map { .ask(.decide(.app(.editData(user, $0)))) }
+        claims.start() ?? data.map { .ask(.decide(.app(.editData(user, $0)))) }
             ?? email.map { check.decide(.setEmail($0)) }
             ?? .ask(.decide(commands.removeFirst()))
     }
 
     mutating func resume(_ answer: ClusterResponse) -> Step? {
-        if guardsEarlierFormat {
-            guard case .found(.account(let account)) = answer else { return nil }
-            // Texts that Swift calls equal can name different mailboxes.
-            let isUnchanged = email?.utf8.elementsEqual(account.email.utf8) == true
-            guard account.hash.isEmpty || email == "" || isUnchanged else {
-                let reason = "is needed to change email until the cluster's upgrade is finished"
-                return .end(.refused(ErrorReport(.notAllowed, in: "password", reason)))
-            }
-            guardsEarlierFormat = false
-            return begin()
-        }
         guard claims.isDone else { return claims.next(answer) ?? begin() }
         guard let end = answer.recorded else { return nil }
         guard data.take() == nil else { return begin() }
@@ -207,13 +166,12 @@ struct DeleteUser: Operation, ProvenOperation {
 
     var check: ProofCheck
     private let user: UserID
-    private let format: ClusterFormat
     /// Groups have their heirs, and direct chats take no messages, when the call returns.
     private var settlement: Settlement?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         try request.refuseOwnBot()
-        (user, format, check) = (request.user, request.format, try ProofCheck(request))
+        (user, check) = (request.user, try ProofCheck(request))
     }
 
     func begin() -> Step { check.decide(.account(.delete)) }
@@ -224,14 +182,14 @@ struct DeleteUser: Operation, ProvenOperation {
             // The first command has accepted the proof, and used up its code.
             return .ask(.decide(.access(.change(user, .account(.delete), by: .trusted))))
         }
-        guard format >= .third, answer.recorded != nil else { return answer.recorded }
+        guard answer.recorded != nil else { return nil }
         settlement = Settlement(of: user)
         return settlement?.start()
     }
 }
 
 extension OwnUserAnswer {
-    fileprivate init(_ account: Account) {
+    fileprivate init(_ account: Account, _ choices: PrivacyChoices) {
         self.init(
             user: account.user, name: account.name,
             displayName: account.displayName.isEmpty ? nil : account.displayName,
@@ -242,9 +200,7 @@ extension OwnUserAnswer {
         avatar = account.app.avatar.isEmpty ? nil : account.app.avatar.text
         isBot = account.app.isBot
         data = account.app.data
-    }
-
-    fileprivate mutating func showAccess(of account: Account) {
+        privacy = choices
         let access = account.access
         recoveryEmail = access.recovery.text.isEmpty ? nil : access.recovery.text
         isEmailConfirmed = access.recovery.isConfirmed(account.email)

@@ -15,7 +15,7 @@ extension OperationTable {
 /// Sends another code. It needs no proof, because the address was entered with one.
 struct RequestConfirmation: Operation {
     static let endpoint = Endpoint(
-        "POST /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys, since: .fourth)
+        "POST /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("requestConfirmation", answers: [204: .nothing])
 
     private let user: UserID
@@ -44,7 +44,7 @@ struct RequestConfirmation: Operation {
 /// nor the owner of a mistyped address can confirm it.
 struct ConfirmEmail: Operation {
     static let endpoint = Endpoint(
-        "PUT /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys, since: .fourth)
+        "PUT /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "confirmEmail", body: .object("ConfirmationRequest", ["code": .text]),
         answers: [204: .nothing], errors: [.wrongCredentials, .nameTaken])

@@ -60,6 +60,6 @@ struct ConfirmingOperation: RunningOperation {
 extension OperationRequest {
     /// Users' apps send whole profiles back, so from them `email_confirmed` is no error.
     var confirmsAddress: Bool {
-        isKey(with: .users) && format >= .fourth && body[ConfirmingOperation.field]?.bool == true
+        isKey(with: .users) && body[ConfirmingOperation.field]?.bool == true
     }
 }

@@ -15,7 +15,7 @@ extension OperationTable {
 /// Makes a secret for the user's authenticator app. It counts once `EnableFactor` has a code of it.
 struct BeginFactor: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "POST /v1/users/me/totp", .user, onBehalf: .needs(.users), audit: .forKeys, since: .fourth)
+        "POST /v1/users/me/totp", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "beginSecondFactor", body: .proof, isBodyOptional: true,
         answers: [201: .object("FactorSecret", ["secret": .text, "uri": .text])],
@@ -52,7 +52,7 @@ struct BeginFactor: Operation, ProvenOperation {
 /// Turns the second factor on, ends the other log-ins, and shows the recovery codes once.
 struct EnableFactor: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "PUT /v1/users/me/totp", .user, onBehalf: .needs(.users), audit: .forKeys, since: .fourth)
+        "PUT /v1/users/me/totp", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let revokesTokens = true
     static let contract = Contract(
         "enableSecondFactor",
@@ -88,8 +88,7 @@ struct EnableFactor: Operation, ProvenOperation {
 
 struct RemoveFactor: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/users/me/totp", .user, onBehalf: .needs(.users), audit: .forKeys, since: .fourth
-    )
+        "DELETE /v1/users/me/totp", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "removeSecondFactor", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])

@@ -14,8 +14,7 @@ extension OperationTable {
 
 struct ListIdentities: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/users/me/identities", .user, onBehalf: .needs(.read), audit: .never, since: .fourth
-    )
+        "GET /v1/users/me/identities", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listIdentities",
         answers: [200: .object("IdentitiesAnswer", ["identities": .list(.linkedIdentity)])])
@@ -48,8 +47,7 @@ struct ListIdentities: Operation {
 /// would get the account.
 struct LinkIdentity: Operation {
     static let endpoint = Endpoint(
-        "POST /v1/users/me/identities", .user, onBehalf: .needs(.users), audit: .forKeys,
-        since: .fourth)
+        "POST /v1/users/me/identities", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "linkIdentity", body: .linkRequest, answers: [201: .linkedIdentity],
         errors: [.wrongCredentials, .nameTaken])
@@ -121,8 +119,7 @@ struct ProvenLink: ProvenOperation {
 
 struct UnlinkIdentity: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/users/me/identities/{key}", .user, onBehalf: .needs(.users), audit: .forKeys,
-        since: .fourth)
+        "DELETE /v1/users/me/identities/{key}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract(
         "unlinkIdentity", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])

@@ -15,8 +15,7 @@ extension OperationTable {
 /// Sends a code for a forgotten password. The answer does not wait for hooks or mail, and is the
 /// same for every name.
 struct RequestResetCode: Operation {
-    static let endpoint = Endpoint(
-        "POST /v1/passwords", .anyone, onBehalf: .never, audit: .never, since: .third)
+    static let endpoint = Endpoint("POST /v1/passwords", .anyone, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "requestResetCode", body: .object("ResetCodeRequest", ["name": .accountName]),
         answers: [200: .emptyAnswer])
@@ -49,8 +48,7 @@ struct RequestResetCode: Operation {
 
 /// Checks the code, hashes the new password, and removes all devices.
 struct ResetPassword: Operation {
-    static let endpoint = Endpoint(
-        "PUT /v1/passwords", .anyone, onBehalf: .never, audit: .never, since: .third)
+    static let endpoint = Endpoint("PUT /v1/passwords", .anyone, onBehalf: .never, audit: .never)
     static let revokesTokens = true
     static let contract = Contract(
         "resetPassword",
@@ -129,8 +127,7 @@ struct ChangePassword: Operation, ProvenOperation {
 /// For a user who logs in at a provider from now on.
 struct RemovePassword: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/users/me/password", .user, onBehalf: .needs(.users), audit: .forKeys,
-        since: .fourth)
+        "DELETE /v1/users/me/password", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let revokesTokens = true
     static let contract = Contract(
         "removePassword", body: .proof, isBodyOptional: true, answers: [204: .nothing],

@@ -15,8 +15,7 @@ struct SearchDirectory: Operation {
     private enum Stage { case contacts, matchingContacts, accounts, profiles }
 
     static let endpoint = Endpoint(
-        "GET /v1/users", .user, onBehalf: .needs(.read), audit: .never, since: .third,
-        requiring: "q")
+        "GET /v1/users", .user, onBehalf: .needs(.read), audit: .never, requiring: "q")
     static let contract = Contract(
         "findUsers", query: ["q?": .text(bytes: textBytes), "cursor?": .cursor],
         answers: [200: .usersAnswer])
@@ -27,9 +26,9 @@ struct SearchDirectory: Operation {
     private let text: String
     private let viewer: Viewer
     private let showsExternal: Bool
-    /// The places of the page in `found`. Nil in format 3, which has one page and no contacts.
-    private let page: Range<Int>?
-    private var stage: Stage
+    /// The places of the page in `found`.
+    private let page: Range<Int>
+    private var stage: Stage = .contacts
     /// In the order of the answer.
     private var found: [UserID] = []
     /// The profiles that came with the accounts. Only used for look-ups.
@@ -45,13 +44,10 @@ struct SearchDirectory: Operation {
         self.text = text
         viewer = request.viewer
         showsExternal = request.seesExternalIDs
-        page = request.format < .fourth ? nil : try Self.page(at: request.query.value(of: "cursor"))
-        stage = page == nil ? .accounts : .contacts
+        page = try Self.page(at: request.query.value(of: "cursor"))
     }
 
-    func start() -> Step {
-        stage == .contacts ? ask(.contacts(of: viewer.user)) : readAccounts(from: 0)
-    }
+    func start() -> Step { ask(.contacts(of: viewer.user)) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch (stage, answer) {
@@ -85,21 +81,14 @@ struct SearchDirectory: Operation {
     }
 
     /// One user beyond the page shows that another page follows.
-    private var neededCount: Int {
-        page.map { min($0.upperBound + 1, Self.usersMaximum) } ?? Self.pageUsersCount
-    }
+    private var neededCount: Int { min(page.upperBound + 1, Self.usersMaximum) }
 
-    private var pageUsers: [UserID] {
-        Array(found.dropFirst(page?.lowerBound ?? 0).prefix(Self.pageUsersCount))
-    }
+    private var pageUsers: [UserID] { Array(found.dropFirst(page.lowerBound).prefix(page.count)) }
 
     private func ask(_ query: PrivacyQuery) -> Step { .ask(.lookUp(.privacy(query))) }
 
     private func readAccounts(from position: UInt64) -> Step {
-        ask(
-            page == nil
-                ? .directory(text, position: position, for: viewer)
-                : .directoryByWords(text, position: position, for: viewer))
+        ask(.directoryByWords(text, position: position, for: viewer))
     }
 
     /// A contact comes again among the accounts. After a split between two queries, others do too.
@@ -116,7 +105,6 @@ struct SearchDirectory: Operation {
         let users = pageUsers.compactMap { profiles[$0] }.map {
             UserProfile($0, withExternal: showsExternal)
         }
-        guard let page else { return .end(.body(status: 200, UsersAnswer(users: users).encoded())) }
         let hasMore = page.upperBound < min(found.count, Self.usersMaximum)
         let answer = DirectoryAnswer(users: users, cursor: hasMore ? "\(page.upperBound)" : nil)
         return .end(.body(status: 200, answer.encoded()))

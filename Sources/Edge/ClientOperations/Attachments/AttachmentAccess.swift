@@ -23,8 +23,6 @@ struct AttachmentAccess: Sendable {
         case partitions
         /// About all places in the group of the first one.
         case places
-        /// About the first place alone, in the words that programs of format 2 know.
-        case firstPlace
         case profile
         /// For the owner, who sees the attachment unless it has expired in all its places.
         case expiry
@@ -53,20 +51,11 @@ struct AttachmentAccess: Sendable {
         guard let upload else { return described(answer) }
         switch (asked, answer) {
         case (.expiry, .page(.attachment(.notShown(let others)))): return askExpiry(in: others)
-        // The group's program knows no expiry.
-        case (.expiry, .page(.refused(.undecodable))): return .granted(upload)
         case (.partitions, .found(.chatList(let list))): keepPlaces(in: list.partitions)
         // The chats can answer without the membership group.
         case (.partitions, _): break
         case (.places, .page(.attachment(.notShown(let others)))): places = others
-        case (.places, .page(.refused(.undecodable))): return askFirstPlace()
-        case (_, .page(.attachment(.readable))), (.firstPlace, .page(.attachment(.unused([])))):
-            return .granted(upload)
-        // The last is the answer of a program of format 1.
-        case (.firstPlace, .page(.attachment(.unused))),
-            (.firstPlace, .page(.refused(.attachmentMissing))),
-            (.firstPlace, .page(.refused(.undecodable))):
-            places.removeFirst()
+        case (_, .page(.attachment(.readable))): return .granted(upload)
         case (.profile, .found(.profiles(let profiles))):
             return profiles.contains(where: hasPicture) ? .granted(upload) : .denied
         default: return .failed
@@ -77,10 +66,7 @@ struct AttachmentAccess: Sendable {
     private mutating func described(_ answer: ClusterResponse) -> Progress {
         guard case .page(.attachment(.description(let found, let isComplete, let claimed))) = answer
         else {
-            let isMissing =
-                answer == .page(.refused(.attachmentMissing))
-                || answer == .page(.refused(.undecodable))
-            return isMissing ? .denied : .failed
+            return answer == .page(.refused(.attachmentMissing)) ? .denied : .failed
         }
         guard isComplete else { return .denied }
         upload = found
@@ -122,15 +108,6 @@ struct AttachmentAccess: Sendable {
         guard let chat = places.first?.chat else { return .denied }
         asked = .expiry
         return .ask(.query(.attachment(.isUnexpired(id, in: places)), chat: chat))
-    }
-
-    private mutating func askFirstPlace() -> Progress {
-        guard let place = places.first, let chat = place.chat else { return .failed }
-        asked = .firstPlace
-        let query: AttachmentQuery =
-            place.isPicture
-            ? .unused([AttachmentClaim(id, for: place)]) : .isReadable(id, in: chat, by: user)
-        return .ask(.query(.attachment(query), chat: chat))
     }
 
     private func hasPicture(_ profile: Profile) -> Bool {

@@ -67,11 +67,10 @@ struct AttachmentClaims: Sendable {
 /// A message or an edit with attachments.
 struct PostWithAttachments: RunningOperation {
     private var post: Post
-    private let format: ClusterFormat
     private(set) var claims: AttachmentClaims
 
-    init(_ post: Post, in format: ClusterFormat) {
-        (self.post, self.format) = (post, format)
+    init(_ post: Post) {
+        self.post = post
         let sender = ChatReader(user: post.sender, isKey: post.extras?.keyReadsAllChats == true)
         claims = AttachmentClaims(post.body.attachments, for: .messages(of: post.chat), by: sender)
         // Neither a retention nor the deletion of a message ends the files of a commit.
@@ -82,7 +81,7 @@ struct PostWithAttachments: RunningOperation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         let step = claims.next(answer) ?? start()
-        guard let unseen = claims.unseen, format >= .third else { return step }
+        guard let unseen = claims.unseen else { return step }
         // A repeat gets its first answer, also after its file has expired or was deleted.
         post.extras = post.extras ?? MessageExtras()
         post.extras?.unseenAttachment = unseen

@@ -9,7 +9,7 @@ import MessageWire
 /// A page of the user's uploads. One message group has them all.
 struct ListUploads: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/attachments", .user, onBehalf: .needs(.read), audit: .never, since: .third)
+        "GET /v1/attachments", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listUploads", query: ["cursor?": .cursor],
         answers: [
@@ -46,8 +46,7 @@ struct ListUploads: Operation {
 /// already is no error.
 struct DeleteUpload: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write), audit: .never,
-        since: .third)
+        "DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract("deleteUpload", answers: [204: .nothing])
     private let user: UserID
     private let id: AttachmentID

@@ -27,7 +27,7 @@ struct ListMembers: Operation {
     private let showsExternal: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        showsExternal = request.showsExternalIDs
+        showsExternal = request.seesExternalIDs
         now = request.time
         reader = request.chatReader
         chat = try request.id()
@@ -69,7 +69,7 @@ struct PutMember: Operation {
         } else if request.managesChats(with: .members) || time != nil {
             let change = GroupCommand.Change.setMember(user, role: body.role)
             command = .group(request.groupCommand(change, in: chat, at: time))
-        } else if request.asksForConsent || request.isConfined {
+        } else if request.asksForConsent {
             command = .privacy(
                 .setMember(
                     actor: request.user, chat: chat, user: user, role: body.role,
@@ -108,9 +108,7 @@ struct RemoveMember: Operation {
         } else {
             command = .removeMember(actor: request.user, chat: chat, user: user)
         }
-        if user == request.user || isByKey, request.format >= .third {
-            settlement = Settlement(of: request.user, in: chat)
-        }
+        if isOwnAffair || isByKey { settlement = Settlement(of: request.user, in: chat) }
     }
 
     func start() -> Step { .ask(.decide(command)) }
@@ -148,11 +146,9 @@ struct PutMarks: Operation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let positions = try request.body(MarksRequest.self)
-        if case .replies = positions.threads { try request.requireFourthFormat(field: "thread") }
         mark = Mark(
             chat: try request.id(), user: request.user, delivered: positions.delivered,
-            read: positions.read, in: positions.threads
-        ).fitting(request.format)
+            read: positions.read, in: positions.threads)
     }
 
     func start() -> Step { .ask(.command(.mark([mark]), chat: mark.chat)) }
@@ -173,16 +169,13 @@ struct ListReceipts: Operation {
     private let reader: ChatReader
     private var user: UserID { reader.user }
     private let chat: ChatID
-    private let format: ClusterFormat
     private let thread: SequenceNumber?
     private var positions: [MemberPositions] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         reader = request.chatReader
         chat = try request.id()
-        format = request.format
-        // Earlier formats have one position for all columns.
-        thread = format >= .fourth ? try request.query.sequence("thread") : nil
+        thread = try request.query.sequence("thread")
     }
 
     func start() -> Step {
@@ -196,9 +189,7 @@ struct ListReceipts: Operation {
             let signs = found.map { SignOfLife(.receipt, of: $0.user, in: chat, to: [user]) }
             return .ask(.lookUp(.privacy(.withheld(signs))))
         }
-        guard case .found = answer, let rights = ReceiptRights(answer, in: format) else {
-            return nil
-        }
+        guard let rights = ReceiptRights(answer) else { return nil }
         var receipts: [ReceiptsAnswer.Member] = []
         for (number, member) in positions.enumerated()
         where !rights.recipients(of: number, among: [user]).isEmpty {

@@ -51,13 +51,12 @@ struct CreateChat: Operation {
             if request.isConfined { command = .privacy(.findDirect(actor: user, other: other)) }
         case .group(let group):
             try request.refuseIfConfined()
-            if group.isSealed { try request.requireThirdFormat(field: "sealed") }
             var creation = CreateGroup(
                 actor: user, title: group.title?.asShownName ?? "", members: group.members,
                 history: group.history, reuses: group.isReused, key: request.idempotencyKey)
             (creation.isSealed, body.isSealed) = (group.isSealed, group.isSealed)
             creation.isByKey = reader.isKey
-            var settings = request.format >= .fifth ? group.settings : GroupSettings()
+            var settings = group.settings
             if settings.avatar.flatMap(AttachmentID.init(text:)) != nil {
                 upload = settings.avatar.take()
             }

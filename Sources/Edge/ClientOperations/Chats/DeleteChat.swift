@@ -14,7 +14,7 @@ import MessageWire
 /// described it: otherwise it could be a chat that was created between the two answers.
 struct DeleteChat: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/chats/{id}", .user, onBehalf: .needs(.members), audit: .always, since: .fourth)
+        "DELETE /v1/chats/{id}", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract("deleteChat", answers: [204: .nothing])
     private let command: GroupCommand
     /// For a chat that seems lost, the version of the last change that its message group applied.

@@ -13,8 +13,7 @@ extension OperationTable {
 
 struct AcceptChat: Operation {
     static let endpoint = Endpoint(
-        "POST /v1/chats/{id}/accept", .user, onBehalf: .needs(.members), audit: .forKeys,
-        since: .third)
+        "POST /v1/chats/{id}/accept", .user, onBehalf: .needs(.members), audit: .forKeys)
     static let contract = Contract("acceptChat", answers: [204: .nothing])
     private let command: PrivacyCommand
 
@@ -28,8 +27,7 @@ struct AcceptChat: Operation {
 
 struct DeclineChat: Operation {
     static let endpoint = Endpoint(
-        "POST /v1/chats/{id}/decline", .user, onBehalf: .needs(.members), audit: .forKeys,
-        since: .third)
+        "POST /v1/chats/{id}/decline", .user, onBehalf: .needs(.members), audit: .forKeys)
     static let contract = Contract("declineChat", answers: [204: .nothing])
     private let command: PrivacyCommand
 
@@ -44,7 +42,7 @@ struct DeclineChat: Operation {
 /// Declines all requests of one sender.
 struct DeclineSender: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/requests/{id}", .user, onBehalf: .needs(.users), audit: .forKeys, since: .third)
+        "DELETE /v1/requests/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("declineSender", answers: [204: .nothing])
     private let user: UserID
     private let sender: UserID

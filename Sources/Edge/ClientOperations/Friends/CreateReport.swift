@@ -14,12 +14,10 @@ struct CreateReport: Operation {
     static let contract = Contract(
         "createReport", body: .reportRequest, answers: [200: .reportAnswer, 201: .reportAnswer])
     private let user: UserID
-    private let format: ClusterFormat
-    /// Before format 4: if it names an edit, its subject becomes the edited message.
-    private var body: ReportRequest
+    private let body: ReportRequest
 
     init(_ request: OperationRequest) throws(ErrorReport) {
-        (user, format) = (request.user, request.format)
+        user = request.user
         body = try request.body(ReportRequest.self)
         guard body.subject != .user(user) else {
             throw .invalidField("user", "must be another user")
@@ -29,42 +27,23 @@ struct CreateReport: Operation {
     func start() -> Step {
         switch body.subject {
         case .user(let other): report(other, nil)
-        case .message(let chat, _) where format >= .fourth: .ask(.lookUp(.settings(of: user, chat)))
-        case .message(let chat, let seq):
-            .ask(.query(.page(chat: chat, user: user, anchor: .at(seq), limit: 1), chat: chat))
+        case .message(let chat, _): .ask(.lookUp(.settings(of: user, chat)))
         }
     }
 
-    mutating func next(_ answer: ClusterResponse) -> Step? {
+    func next(_ answer: ClusterResponse) -> Step? {
         switch (answer, body.subject) {
         case (.found(.settings(let settings)), .message(let chat, let seq)):
             let wanted = WantedReport(
                 chat: chat, user: user, seq: seq, isRequest: settings.request != nil)
             return .ask(.query(.reported(wanted), chat: chat))
         case (.page(.reported(let copy)), .message(let chat, _)): return report(copy, in: chat)
-        case (.page(.refused(.invalidField)), _): return Self.unreadable
-        case (.page(.page(let entries, _)), .message(let chat, let seq)):
-            return report(entries.first { $0.seq == seq }?.decoded, in: chat)
+        case (.page(.refused(.invalidField)), _):
+            return .end(.refused(.invalidField("seq", "must be a message that you can read")))
         case (.membership(.app(.reported(let report, let isNew))), _):
             return .end(.body(status: isNew ? 201 : 200, ReportAnswer(report: report).encoded()))
         default: return nil
         }
-    }
-
-    /// - Parameter entry: nil if the user cannot read it.
-    private mutating func report(_ entry: ChatEntry?, in chat: ChatID) -> Step {
-        if let entry, entry.kind == .edit, let target = EntryFrame(entry, chat: chat).target,
-            target < entry.seq
-        {
-            body.subject = .message(chat, target)
-            return start()
-        }
-        guard let entry, entry.kind == .message else { return Self.unreadable }
-        return report(ReportedEntry(entry), in: chat)
-    }
-
-    private static var unreadable: Step {
-        .end(.refused(.invalidField("seq", "must be a message that you can read")))
     }
 
     private func report(_ copy: ReportedEntry, in chat: ChatID) -> Step {

@@ -21,11 +21,10 @@ struct ListFriends: Operation {
                 "FriendsAnswer", ["friends": .list(.friend), "people": .list(.userProfile)])
         ])
     private let user: UserID
-    private let format: ClusterFormat
     /// While the membership group is asked who shows his presence.
     private var list: FriendsAnswer?
 
-    init(_ request: OperationRequest) { (user, format) = (request.user, request.format) }
+    init(_ request: OperationRequest) { user = request.user }
 
     func start() -> Step { .ask(.lookUp(.friends(of: user))) }
 
@@ -42,7 +41,7 @@ struct ListFriends: Operation {
         }
         let found = FriendsAnswer(friends: all, people: profiles.map(UserProfile.init))
         let friends = all.filter { $0.relation == .friend }.map(\.user)
-        guard format >= .third, !friends.isEmpty else { return .showFriends(found) }
+        guard !friends.isEmpty else { return .showFriends(found) }
         list = found
         return .ask(.lookUp(.visible(friends, to: user)))
     }

@@ -32,7 +32,6 @@ struct EditGroup: Operation {
         var edit = try request.body(GroupEditRequest.self).edit
         edit.title = edit.title?.asShownName
         expireSeconds = edit.settings.expireSeconds
-        if expireSeconds != nil { try request.requireThirdFormat(field: "expire_s") }
         try request.check(edit.settings.data, needing: .members)
         command = request.groupCommand(.edit(edit), in: chat, at: try request.importTime())
         claims = AttachmentClaims(edit.settings.avatar, for: .groupPicture(chat), by: request.user)
@@ -200,7 +199,7 @@ struct RevokeInvite: Operation {
 
 struct ListBans: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/chats/{id}/bans", .user, onBehalf: .needs(.members), audit: .never, since: .third)
+        "GET /v1/chats/{id}/bans", .user, onBehalf: .needs(.members), audit: .never)
     static let contract = Contract(
         "listBans",
         answers: [
@@ -242,8 +241,7 @@ struct ListBans: Operation {
 
 struct LiftBan: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members), audit: .always,
-        since: .third)
+        "DELETE /v1/chats/{id}/bans/{id}", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract("liftBan", answers: [204: .nothing])
     private let command: GroupCommand
 

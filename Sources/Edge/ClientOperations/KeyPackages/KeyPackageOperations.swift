@@ -12,7 +12,7 @@ extension OperationTable {
 
 struct StoreKeyPackages: Operation {
     static let endpoint = Endpoint(
-        "PUT /v1/devices/{id}/keys", .user, onBehalf: .never, audit: .never, since: .third)
+        "PUT /v1/devices/{id}/keys", .user, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "storeKeyPackages", body: .keyPackagesRequest, answers: [200: .keyPackagesAnswer])
     private let command: KeyPackageCommand
@@ -25,8 +25,6 @@ struct StoreKeyPackages: Operation {
             throw ErrorReport(
                 .notAllowed, "a device stores only its own key packages; this is device \(own)")
         }
-        if body.suite != nil { try request.requireFourthFormat(field: "suite") }
-        if body.expires != nil { try request.requireFourthFormat(field: "expires") }
         command = .store(
             of: caller.user, by: LogInID(device: device, generation: caller.generation),
             oneTime: body.packages, lastResort: body.lastResort,
@@ -44,15 +42,13 @@ struct StoreKeyPackages: Operation {
 }
 
 struct ClaimKeyPackages: Operation {
-    static let endpoint = Endpoint(
-        "POST /v1/keys", .user, onBehalf: .never, audit: .never, since: .third)
+    static let endpoint = Endpoint("POST /v1/keys", .user, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "claimKeyPackages", body: .claimKeysRequest, answers: [200: .claimKeysAnswer])
     private let claim: KeyPackageClaim
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         let body = try request.body(ClaimKeysRequest.self)
-        if body.suite != nil { try request.requireFourthFormat(field: "suite") }
         claim = KeyPackageClaim(
             by: request.viewer, on: request.identity.device, of: body.users,
             needsConsent: request.asksForConsent, suite: body.suite)

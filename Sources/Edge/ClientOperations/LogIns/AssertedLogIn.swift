@@ -13,13 +13,11 @@ struct AssertedLogIn: RunningOperation {
         fileprivate let body: AssertionRequest
         fileprivate var terms: LogInTerms
         fileprivate let isStrict: Bool
-        fileprivate let format: ClusterFormat
         fileprivate let time: WallTime
 
         init(_ request: OperationRequest) throws(ErrorReport) {
             body = try request.body(AssertionRequest.self)
-            (terms, isStrict, format) = (request.logInTerms, request.isStrict, request.format)
-            time = request.time
+            (terms, isStrict, time) = (request.logInTerms, request.isStrict, request.time)
         }
 
         func operation(for assertion: VerifiedAssertion) -> any RunningOperation {
@@ -62,7 +60,6 @@ struct AssertedLogIn: RunningOperation {
             stage = .findingEarlier(earlier)
             return .ask(.lookUp(.app(.user(external: earlier))))
         case (.findingEarlier(let earlier), .found(.account(let account))):
-            guard use.format >= .fourth else { return logIn(as: earlier) }
             stage = .linking(earlier: earlier)
             let link = AccessChange.link(
                 external: asserted.user.external, issuer: asserted.issuer, sameAs: earlier)
@@ -72,8 +69,6 @@ struct AssertedLogIn: RunningOperation {
         case (.findingPresent, .found), (.findingEarlier, .found), (.linking, .membership):
             return logIn()
         case (.loggingIn, .membership(.opened(let opened))): return end(opened)
-        case (.loggingIn, .membership(.app(.loggedIn(let user, let device, let generation, _)))):
-            return end(OpenedLogIn(of: user, LogInID(device: device, generation: generation)))
         default: return nil
         }
     }

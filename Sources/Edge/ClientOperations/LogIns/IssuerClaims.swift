@@ -10,18 +10,14 @@ struct IssuerClaims: Sendable {
     let claims: JSONObject
     /// The setting `accounts.strict`.
     let isStrict: Bool
-    let format: ClusterFormat
     /// What the client that asked for the token has put into its request.
     var nonce: String?
 
     func verified(at now: WallTime) throws(AssertionFailure) -> VerifiedAssertion {
         try checkAudience()
         try checkPurpose()
-        var taken = claims
-        // Format 3 would replace the picture that the user has uploaded, at each log-in.
-        if format < .fourth { taken.set("picture", to: .null) }
         var assertion = try Assertion(
-            claims: taken, from: .issuer, nameClaim: issuer.nameClaim, at: now)
+            claims: claims, from: .issuer, nameClaim: issuer.nameClaim, at: now)
         if let nonce, claims["nonce"] != .text(nonce) {
             throw .refused("nonce is not that of this log-in")
         }

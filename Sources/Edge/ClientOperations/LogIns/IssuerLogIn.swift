@@ -24,7 +24,6 @@ struct IssuerLogIn: RunningOperation {
     private let use: any AssertionUse
     private let now: WallTime
     private let isStrict: Bool
-    private let format: ClusterFormat
     /// Whether the client sent a code, and so has never seen the assertion.
     private let beganWithCode: Bool
 
@@ -39,15 +38,10 @@ struct IssuerLogIn: RunningOperation {
             throw .invalid("iss must name one of accounts.issuers, unless alg is HS256")
         }
         try Self.checkHeader(of: token, from: issuer)
-        guard request.format >= .third else {
-            throw .invalid("alg must be HS256 until the cluster's upgrade is finished")
-        }
         state = .checking(
-            IssuerClaims(
-                issuer: issuer, token: token, claims: claims, isStrict: request.isStrict,
-                format: request.format))
+            IssuerClaims(issuer: issuer, token: token, claims: claims, isStrict: request.isStrict))
         (self.use, beganWithCode) = (use, false)
-        (now, isStrict, format) = (request.time, request.isStrict, request.format)
+        (now, isStrict) = (request.time, request.isStrict)
     }
 
     init(
@@ -57,12 +51,9 @@ struct IssuerLogIn: RunningOperation {
         guard let issuer = issuers.first(where: { $0.name == code.issuer }),
             issuer.web?.exchangesCodes == true
         else { throw .invalidField("issuer", "must be the name of a provider that has exchange") }
-        guard request.format >= .third else {
-            throw .invalidField("issuer", "cannot be used until the cluster's upgrade is finished")
-        }
         state = .exchanging(code, issuer)
         (self.use, beganWithCode) = (use, true)
-        (now, isStrict, format) = (request.time, request.isStrict, request.format)
+        (now, isStrict) = (request.time, request.isStrict)
     }
 
     mutating func start() -> Step {
@@ -135,8 +126,7 @@ struct IssuerLogIn: RunningOperation {
             try Self.checkHeader(of: token, from: issuer)
             state = .checking(
                 IssuerClaims(
-                    issuer: issuer, token: token, claims: claims, isStrict: isStrict,
-                    format: format, nonce: nonce))
+                    issuer: issuer, token: token, claims: claims, isStrict: isStrict, nonce: nonce))
             return start()
         case .refused(let reason):
             let message = "the issuer \(issuer.name) gives no ID token for it: \(reason)"

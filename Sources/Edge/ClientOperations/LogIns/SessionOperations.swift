@@ -45,11 +45,9 @@ struct OpenSession: Operation {
         case .found(.refused): break
         case .membership(.refused(.notFound)):
             return .end(.refused(.invalidField("device", "does not belong to this user")))
-        default:
-            guard let opened = account.flatMap({ answer.openedLogIn(of: $0.user) }) else {
-                return nil
-            }
+        case .membership(.opened(let opened)) where account != nil:
             return .openSession(name: request.name, opened, asCookie: request.wantsCookie)
+        default: return nil
         }
         return verifyNext()
     }
@@ -107,11 +105,6 @@ struct RefreshSession: Operation {
         switch answer {
         case .membership(.opened(let opened)):
             return .renewSession(token, opened, asCookie: isCookie)
-        case .membership(.refreshed(let serial)):
-            var opened = OpenedLogIn(
-                of: token.user, LogInID(device: token.device, generation: token.generation))
-            opened.serial = serial
-            return .renewSession(token, opened, asCookie: isCookie)
         // The log-in has ended: somebody else has used the token, or it is too old.
         case .membership(.revoked), .membership(.refused(.notFound)):
             return .end(.refused(ErrorReport(MembershipRefusal.tokenRevoked)))
@@ -122,7 +115,7 @@ struct RefreshSession: Operation {
 
 struct ListLogIns: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/sessions", .user, onBehalf: .needs(.users), audit: .never, since: .fourth)
+        "GET /v1/sessions", .user, onBehalf: .needs(.users), audit: .never)
     static let contract = Contract("listLogIns", answers: [200: .sessionsAnswer])
 
     private let identity: Identity
@@ -165,8 +158,7 @@ struct LogOut: Operation {
 
 struct EndOtherLogIns: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/sessions/others", .user, onBehalf: .needs(.users), audit: .forKeys,
-        since: .fourth)
+        "DELETE /v1/sessions/others", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let revokesTokens = true
     static let contract = Contract(
         "endOtherLogIns", body: .proof, isBodyOptional: true, answers: [204: .nothing],
@@ -183,8 +175,7 @@ struct EndOtherLogIns: Operation, ProvenOperation {
 
 struct EndLogIn: Operation, ProvenOperation {
     static let endpoint = Endpoint(
-        "DELETE /v1/sessions/{key}", .user, onBehalf: .needs(.users), audit: .forKeys,
-        since: .fourth)
+        "DELETE /v1/sessions/{key}", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let revokesTokens = true
     static let contract = Contract(
         "endLogIn", body: .proof, isBodyOptional: true, answers: [204: .nothing],
@@ -204,20 +195,5 @@ struct EndLogIn: Operation, ProvenOperation {
 
     func resume(_ answer: ClusterResponse) -> Step? {
         answer == .membership(.refused(.notFound)) ? .end(.refused(Self.unknown)) : answer.recorded
-    }
-}
-
-extension ClusterResponse {
-    /// The reply to a log-in, in whichever format the cluster has.
-    func openedLogIn(of user: UserID) -> OpenedLogIn? {
-        guard case .membership(let reply) = self else { return nil }
-        return switch reply {
-        case .opened(let opened): opened
-        case .deviceOpened(let device):
-            OpenedLogIn(of: user, LogInID(device: device, generation: 0))
-        case .loggedIn(let device, let generation, _):
-            OpenedLogIn(of: user, LogInID(device: device, generation: generation))
-        default: nil
-        }
     }
 }

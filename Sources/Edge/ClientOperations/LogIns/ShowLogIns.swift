@@ -5,8 +5,7 @@ import Settings
 
 /// What a log-in screen can offer.
 struct ShowLogIns: Operation {
-    static let endpoint = Endpoint(
-        "GET /v1/logins", .anyone, onBehalf: .never, audit: .never, since: .third)
+    static let endpoint = Endpoint("GET /v1/logins", .anyone, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "showLogIns",
         answers: [

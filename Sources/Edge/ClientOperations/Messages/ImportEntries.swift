@@ -52,12 +52,6 @@ struct ImportEntries: Operation {
         batch.formerMembers = Set(body.formerMembers).sorted()
         needsFormerMembers = !body.formerMembers.isEmpty
         uncheckedAuthors = Set(entries.map(\.from)).filter { $0 != request.serverKey?.bot }.sorted()
-        if batch.hasThreads { try request.requireThirdFormat(field: "thread") }
-        guard request.format >= .third || !batch.needsThirdFormat else {
-            throw .invalidField(
-                needsFormerMembers ? "former_members" : "attachments",
-                "is not known until the cluster's upgrade is finished")
-        }
         claims = try Self.claims(of: batch)
         dropHeldClaims()
         guard batch.encoded().count <= Self.batchBytesMaximum else {

@@ -35,25 +35,20 @@ struct PostMessage: Operation {
         isKey = request.isFromKey
         let body = try request.body(KeyDraft.self)
         post = Post(body.draft, to: try request.id(), by: request.user)
-        if let report = post.refusal(in: request.format) { throw report }
-        if request.format < .fourth { post = post.withOnePosition }
-        // Before format 3 a key deletes like any member.
-        let moderates = post.isRemoval && request.format >= .third && request.moderatesAsKey
+        let moderates = post.isRemoval && request.moderatesAsKey
         if moderates || request.managesChats(with: .write) {
             post.extras = post.extras ?? MessageExtras()
             post.extras?.key = request.serverKey?.name
             post.extras?.keyReadsAllChats = request.managesChats(with: .read)
         }
-        if !body.hasID { withoutID = try PostWithoutID(post, request) }
+        if !body.hasID { withoutID = PostWithoutID(post, request) }
     }
 
     func start() -> Step { withoutID?.start() ?? (isKey ? .postByKey(post) : .post(post)) }
     func next(_ secret: InviteSecret) -> Step? { withoutID?.next(secret) }
-    func next(_ answer: ClusterResponse) -> Step? { withoutID?.next(answer) }
 }
 
 /// A message or an edit with mentions. They do not count for those who have blocked the sender.
-/// Since format 3.
 struct PostWithMentions: RunningOperation {
     private var post: Post
     /// The steps after the look-up.
@@ -80,7 +75,7 @@ struct PostWithMentions: RunningOperation {
             post.extras = post.extras ?? MessageExtras()
             post.extras?.blockers = blockers
         }
-        rest = PostWithAttachments(post, in: .third)
+        rest = PostWithAttachments(post)
         return rest?.start()
     }
 }
@@ -89,56 +84,15 @@ extension Post {
     /// The look-ups that must come before the command; nil if there are none. Their first step is
     /// a question, and their last one is `postHeld` or a refusal.
     @inlinable @inline(__always)
-    public func preparation(in format: ClusterFormat) -> (any RunningOperation)? {
-        body.hasMentions || !body.attachments.isEmpty || extras != nil ? lookUps(in: format) : nil
+    public func preparation() -> (any RunningOperation)? {
+        body.hasMentions || !body.attachments.isEmpty || extras != nil ? lookUps() : nil
     }
 
-    @usableFromInline func lookUps(in format: ClusterFormat) -> (any RunningOperation)? {
+    @usableFromInline func lookUps() -> (any RunningOperation)? {
         guard body.hasMentions || !body.attachments.isEmpty else { return PostWordedReaction(self) }
-        if format >= .third, body.hasMentions { return PostWithMentions(self) }
-        let prepared = PostWithAttachments(self, in: format)
+        if body.hasMentions { return PostWithMentions(self) }
+        let prepared = PostWithAttachments(self)
         return prepared.claims.isDone ? nil : prepared
-    }
-
-    /// Refuses the fields of later formats until the upgrade is finished.
-    public func refusal(in format: ClusterFormat) -> ErrorReport? {
-        guard format < .fourth, let extras else { return nil }
-        let until = "until the cluster's upgrade is finished"
-        if format < .third, let field = extras.fieldOfThirdFormat {
-            return .invalidField(field, "is not known \(until)")
-        }
-        guard let ciphertext = extras.ciphertext else { return nil }
-        if let field = ciphertext.fieldOfFourthFormat {
-            return .invalidField(field, "is not known \(until)")
-        }
-        if ciphertext.epoch != nil, !body.attachments.isEmpty {
-            return .invalidField("attachments", "cannot go with a commit \(until)")
-        }
-        guard ciphertext.bytes.count > Ciphertext.bytesMaximum else { return nil }
-        var report = ErrorReport(
-            .tooLarge,
-            "sealed: \(ciphertext.bytes.count) bytes, \(Ciphertext.bytesMaximum) at most \(until)")
-        report.field = "sealed"
-        return report
-    }
-}
-
-extension Ciphertext {
-    fileprivate var fieldOfFourthFormat: String? {
-        if isProposal { return "proposal" }
-        if inEpoch != nil { return "in_epoch" }
-        return groupInfo == nil ? nil : "group_info"
-    }
-}
-
-extension MessageExtras {
-    fileprivate var fieldOfThirdFormat: String? {
-        if editedFields.contains(.mentions) { return "mentions" }
-        if editedFields.contains(.mentionsAll) { return "mention_all" }
-        if editedFields.contains(.attachments) { return "attachments" }
-        if thread != nil { return "thread" }
-        if ciphertext != nil { return "sealed" }
-        return reactor == nil ? nil : "user"
     }
 }
 

@@ -20,7 +20,6 @@ struct ShowChat: Operation {
     private let reader: ChatReader
     private var user: UserID { reader.user }
     private let chat: ChatID
-    private let format: ClusterFormat
     private let showsExternal: Bool
     private let time: WallTime
     private var query: MessageQuery
@@ -31,7 +30,7 @@ struct ShowChat: Operation {
         reader = request.chatReader
         chat = try request.id()
         time = request.time
-        (format, showsExternal) = (request.format, request.showsExternalIDs)
+        showsExternal = request.seesExternalIDs
         query = .shownRow(chat: chat, user: reader.user, cleared: .zero)
     }
 
@@ -39,19 +38,13 @@ struct ShowChat: Operation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch answer {
-        case .page(.refused(.undecodable)):
-            guard let earlier = query.earlierForm else { return nil }
-            query = earlier
-            return start()
-        case .page(.heads(_, let heads)), .page(.list(_, let heads, _, _)),
-            .page(.listIn(_, _, let heads, _, _)):
+        case .page(.list(_, let heads, _, _)), .page(.listIn(_, _, let heads, _, _)):
             guard let found = heads.first else {
                 return .end(.refused(ErrorReport(MessageRefusal.notFound)))
             }
             row = found
             guard settings == nil else { break }
-            return .ask(
-                .lookUp(format >= .fourth ? .chatList(of: user) : .settings(of: user, chat)))
+            return .ask(.lookUp(.chatList(of: user)))
         case .found(.chatList(let account)):
             let own = account.settings(of: chat)
             settings = own
@@ -59,13 +52,6 @@ struct ShowChat: Operation {
             query = .shownRow(
                 chat: chat, user: user, cleared: own.hiddenThrough, blocked: account.blocked)
             return start()
-        case .found(.settings(let own)):
-            settings = own
-            // Few users clear what they have not read, so only they cost a second query.
-            if let row, row.unread > 0, own.hiddenThrough > row.read, case .shownRow = query {
-                query = .shownRow(chat: chat, user: user, cleared: own.hiddenThrough)
-                return start()
-            }
         // The chat is there, so a failure of the membership group is no error for the client.
         case .failed where row != nil && settings == nil, .found where row != nil: break
         default: return nil
@@ -80,7 +66,7 @@ struct ShowChat: Operation {
         head.apply(settings, to: row)
         let accepted = row.hasLostAcceptance(settings) ? [row] : []
         let step: Step =
-            format >= .fourth && row.details?.role == .owner
+            row.details?.role == .owner
             ? .continueWith(ShowOwnGroup(head: head, showsExternal: showsExternal))
             : .show(head, withExternalIDs: showsExternal)
         return (returned.map { .tell($0, then: step) } ?? step).accepting(accepted, for: user)
@@ -148,7 +134,6 @@ struct ReadPage: Operation {
     private var reader: ChatReader
     private var user: UserID { reader.user }
     private var query: MessageQuery
-    private let format: ClusterFormat
     private var knowsHidden = false
     /// A page with unread threads, while the user's blocks are looked up.
     private var uncorrected: MessageAnswer?
@@ -167,15 +152,13 @@ struct ReadPage: Operation {
             isOnlyMessages: try Page.isOnlyMessages(try query.value(of: "only")), threads: threads)
         self.init(
             try request.id(), position, limit: try Page.clamped(try query.number("limit")), filter,
-            of: request.user, in: request.format)
+            of: request.user)
         reader = request.chatReader
     }
 
     init(
-        _ chat: ChatID, _ position: PagePosition, limit: Int, _ filter: PageFilter, of user: UserID,
-        in format: ClusterFormat
+        _ chat: ChatID, _ position: PagePosition, limit: Int, _ filter: PageFilter, of user: UserID
     ) {
-        self.format = format
         self.chat = chat
         reader = ChatReader(user: user)
         let (anchor, limit) = (PageAnchor(position), UInt16(clamping: limit))
@@ -185,18 +168,7 @@ struct ReadPage: Operation {
             : .page(chat: chat, user: user, anchor: anchor, limit: limit)
     }
 
-    func start() -> Step {
-        if case .filtered(_, _, _, _, let filter) = query, format < .third {
-            let field =
-                switch filter.threads {
-                case .everything: "only"
-                case .withoutReplies: "threads"
-                case .replies: "thread"
-                }
-            return .end(.refused(.invalidField(field, "needs the cluster to finish its upgrade")))
-        }
-        return reader.ask(query, about: chat)
-    }
+    func start() -> Step { reader.ask(query, about: chat) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if let (entries, head) = page {
@@ -215,9 +187,7 @@ struct ReadPage: Operation {
             answer = .page(found)
         }
         guard case .page(.page(let entries, let head)) = answer else { return nil }
-        if format >= .fourth, !knowsHidden, !entries.arePlain,
-            entries.contains(where: \.hasUnreadReplies)
-        {
+        if !knowsHidden, !entries.arePlain, entries.contains(where: \.hasUnreadReplies) {
             (knowsHidden, uncorrected) = (true, .page(entries: entries, head: head))
             return .ask(.lookUp(.chatList(of: user)))
         }
@@ -256,7 +226,7 @@ struct ReadPage: Operation {
 /// The welcomes that commits in a sealed chat have for the caller's device.
 struct ListWelcomes: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/chats/{id}/welcomes", .user, onBehalf: .never, audit: .never, since: .third)
+        "GET /v1/chats/{id}/welcomes", .user, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "listWelcomes",
         answers: [200: .object("WelcomesAnswer", ["welcomes": .list(.receivedWelcome)])])
@@ -279,7 +249,7 @@ struct ListWelcomes: Operation {
 /// What a member's device needs to join the MLS group of a sealed chat by itself.
 struct ListGroupInfos: Operation {
     static let endpoint = Endpoint(
-        "GET /v1/chats/{id}/group-infos", .user, onBehalf: .never, audit: .never, since: .fourth)
+        "GET /v1/chats/{id}/group-infos", .user, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "listGroupInfos",
         answers: [200: .object("GroupInfosAnswer", ["group_infos": .list(.receivedWelcome)])])

@@ -4,24 +4,17 @@ import MembershipWire
 
 /// Who gets which part of some receipts, as the membership group has answered.
 public struct ReceiptRights: Sendable {
-    private var withheld: [[UserID]] = []
-    /// Nil if anybody may be one.
-    private var privateReaders: Set<UserID>?
+    private let withheld: [[UserID]]
+    private let privateReaders: Set<UserID>
 
-    /// Nil if the answer has failed, so that anybody may be blocked. Before format 3, only `read`
-    /// depends on the answer.
-    public init?(_ answer: ClusterResponse, in format: ClusterFormat) {
-        if case .found(.withheld(let lists, let readers)) = answer {
-            (withheld, privateReaders) = (lists, Set(readers))
-        } else if case .found(.privateReaders(let readers)) = answer {
-            privateReaders = Set(readers)
-        } else if format >= .third {
-            return nil
-        }
+    /// Nil if the answer has failed, so that anybody may be blocked.
+    public init?(_ answer: ClusterResponse) {
+        guard case .found(.withheld(let lists, let readers)) = answer else { return nil }
+        (withheld, privateReaders) = (lists, Set(readers))
     }
 
     /// Whether the user sends and gets `read`.
-    public func sharesReads(_ user: UserID) -> Bool { privateReaders?.contains(user) == false }
+    public func sharesReads(_ user: UserID) -> Bool { !privateReaders.contains(user) }
 
     /// - Parameter number: the place of the receipt in the query.
     public func recipients(of number: Int, among audience: [UserID]) -> [UserID] {

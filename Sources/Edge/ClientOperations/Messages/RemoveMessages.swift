@@ -12,8 +12,7 @@ import MessageWire
 /// after the other, so a call takes no more from the chat's group than one busy sender.
 struct RemoveMessages: Operation {
     static let endpoint = Endpoint(
-        "DELETE /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), audit: .never,
-        since: .fourth)
+        "DELETE /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract(
         "removeMessages", query: ["from": .reference, "before?": .number],
         answers: [200: .object("RemovalAnswer", ["removed": .number, "before?": .number])])

@@ -1,15 +1,14 @@
-public import Base
+import Base
 import ChatSchema
 import ChatTypes
 import ChatWire
 import ClusterRequests
 import MembershipWire
-public import MessageWire
+import MessageWire
 
 /// The threads in which replies have concerned the user, in all her chats or in one.
 struct ListThreads: Operation {
-    static let endpoint = Endpoint(
-        "GET /v1/threads", .user, onBehalf: .needs(.read), audit: .never, since: .fourth)
+    static let endpoint = Endpoint("GET /v1/threads", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "listThreads",
         query: ["chat?": .reference, "unread?": .flag, "cursor?": .cursor, "limit?": .limit],
@@ -73,8 +72,7 @@ struct ListThreads: Operation {
 /// The user begins or ends following a thread.
 struct PutFollowing: Operation {
     static let endpoint = Endpoint(
-        "PUT /v1/chats/{id}/threads/{id}", .user, onBehalf: .needs(.write), audit: .never,
-        since: .fourth)
+        "PUT /v1/chats/{id}/threads/{id}", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract(
         "putFollowing", body: .followingRequest, answers: [204: .nothing])
     private let following: Following
@@ -99,25 +97,5 @@ extension ThreadRow {
             chat: place.chat, thread: place.seq, replies: found.replies, state: found.state,
             active: place.time)
         first = found.first.map { EntryFrame(listing: $0, chat: place.chat) }
-    }
-}
-
-// Before format 4 a member has one position. What is meant for the main column moves it, and what
-// is meant for one thread does not.
-
-extension Mark {
-    public func fitting(_ format: ClusterFormat) -> Mark {
-        format >= .fourth ? self : Mark(chat: chat, user: user, delivered: delivered, read: read)
-    }
-}
-
-extension Post {
-    public var withOnePosition: Post {
-        guard var extras, extras.limitsSeenToColumn else { return self }
-        var post = self
-        extras.limitsSeenToColumn = false
-        post.extras = extras == MessageExtras() ? nil : extras
-        if extras.thread != nil { post.seen = nil }
-        return post
     }
 }

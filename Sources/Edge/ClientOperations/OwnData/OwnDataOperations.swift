@@ -35,8 +35,8 @@ struct PutSettings: Operation {
         change.isPinned = body.isPinned
         change.isArchived = body.isArchived
         change.hiddenThrough = body.hiddenThrough
-        needsAccount = request.format >= .fifth && body.mutedUntil != nil && body.isArchived == nil
-        if request.format >= .fifth, body.isArchived == true, body.isArchivedUntilMessage {
+        needsAccount = body.mutedUntil != nil && body.isArchived == nil
+        if body.isArchived == true, body.isArchivedUntilMessage {
             change.archivedAt = ActivityPoint(time: time)
         }
     }
@@ -46,7 +46,7 @@ struct PutSettings: Operation {
         guard let archives = request.body["archived"]?.bool, let flag else {
             return ["until_message"]
         }
-        return !flag || archives && request.format >= .fifth ? [] : ["until_message"]
+        return !flag || archives ? [] : ["until_message"]
     }
 
     mutating func start() -> Step {

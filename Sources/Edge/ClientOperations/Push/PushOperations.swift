@@ -12,8 +12,7 @@ extension OperationTable {
 }
 
 struct ShowPush: Operation {
-    static let endpoint = Endpoint(
-        "GET /v1/push", .user, onBehalf: .needs(.read), audit: .never, since: .third)
+    static let endpoint = Endpoint("GET /v1/push", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
         "showPush",
         answers: [
@@ -52,7 +51,6 @@ struct SetPush: Operation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         let body = try request.body(PushRequest.self)
         let device: DeviceID = try request.id()
-        if let field = body.options.firstField { try request.requireFourthFormat(field: field) }
         try request.push.check(body)
         let target = PushTarget(provider: body.provider, token: body.token, options: body.options)
         let caller = request.identity
@@ -61,8 +59,7 @@ struct SetPush: Operation {
         let hasLogIn = caller.device != Identity.nobody.device
         command = AccountCommand(
             request.user,
-            hasLogIn && request.format >= .third
-                ? .registerPush(device, target, by: logIn) : .setPush(device, target))
+            hasLogIn ? .registerPush(device, target, by: logIn) : .setPush(device, target))
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }

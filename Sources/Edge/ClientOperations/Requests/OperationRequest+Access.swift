@@ -4,7 +4,7 @@ import ChatWire
 import Credentials
 import MembershipWire
 
-// Who calls, and what `accounts.strict` and the cluster's format allow.
+// Who calls, and what `accounts.strict` allows.
 
 extension OperationRequest {
     /// A server key needs no proof: the endpoint or `KeyGuardedOperation` has checked its right.

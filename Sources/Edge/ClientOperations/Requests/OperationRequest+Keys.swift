@@ -42,7 +42,6 @@ extension OperationRequest {
     func importTime() throws(ErrorReport) -> WallTime? {
         guard let milliseconds = try query.number("time") else { return nil }
         try require(.import)
-        try requireFourthFormat(field: "time")
         return WallTime(milliseconds: Int64(milliseconds))
     }
 

@@ -3,20 +3,8 @@ import ChatWire
 import MembershipWire
 import Settings
 
-// What the cluster's format and `accounts.reach` allow the caller.
+// What `accounts.reach` allows the caller.
 extension OperationRequest {
-    /// Refuses a field of format 3 until the upgrade is finished.
-    func requireThirdFormat(field: String) throws(ErrorReport) {
-        guard format < .third else { return }
-        throw .invalidField(field, "is not available until the cluster's upgrade is finished")
-    }
-
-    /// The same for format 4.
-    func requireFourthFormat(field: String) throws(ErrorReport) {
-        guard format < .fourth else { return }
-        throw .invalidField(field, "is not available until the cluster's upgrade is finished")
-    }
-
     /// Whether the caller reaches only those with whom the app has put him into a chat.
     var isConfined: Bool { reach == .sharedChat && serverKey == nil }
 
@@ -29,5 +17,5 @@ extension OperationRequest {
     }
 
     /// Whether a chat that the caller begins is a request. What a server key does needs no consent.
-    var asksForConsent: Bool { serverKey == nil && format >= .third }
+    var asksForConsent: Bool { serverKey == nil }
 }

@@ -19,8 +19,6 @@ public struct OperationRequest: Sendable {
     var attachments = AttachmentSettings()
     /// The limits in force, which the texts of refusals name.
     public var limits = MachineLimits()
-    /// The format in force.
-    public var format = ClusterFormat.newest
     var reach = AccountReach.everybody
     var hasDirectory = false
     var isRegistrationOpen = false
@@ -28,7 +26,6 @@ public struct OperationRequest: Sendable {
     public var messageGroupsCount = Int.max
     /// The setting `accounts.strict`.
     var isStrict = false
-    public var sendsResetCodes = false
     /// What authenticator apps call the cluster.
     var serviceName = ""
     /// Only for a log-in and a refresh.

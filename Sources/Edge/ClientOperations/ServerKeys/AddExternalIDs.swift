@@ -19,11 +19,6 @@ extension MembersAnswer: AnswerWithExternalIDs {
     mutating func add(_ ids: ExternalIDs) { externalIDs = ids.users }
 }
 
-extension OperationRequest {
-    /// Whether chats and members are shown with the app's ids.
-    var showsExternalIDs: Bool { seesExternalIDs && format >= .fourth }
-}
-
 extension Step {
     /// Ends an operation with this answer.
     static func show(_ answer: some AnswerWithExternalIDs, withExternalIDs showsIDs: Bool) -> Step {

@@ -129,8 +129,7 @@ extension OperationRequest {
         case .createGroup(let group):
             chat = AppChat(.group(group), external: app.external, time: app.time)
             // An import continues the old group, and a key that manages chats can add members.
-            chat.replacesEmptyGroup =
-                app.external != nil && app.time == nil && !group.isByKey && format >= .fourth
+            chat.replacesEmptyGroup = app.external != nil && app.time == nil && !group.isByKey
         case .createDirect(let actor, let other):
             chat = AppChat(
                 .direct(actor: actor, other: other), external: app.external, time: app.time)
@@ -145,7 +144,6 @@ extension OperationRequest {
     /// Only a key with this right writes the `data` of a chat or a user.
     func check(_ data: AppData?, needing right: KeyRight) throws(ErrorReport) {
         guard let data else { return }
-        try requireFourthFormat(field: "data")
         guard !isKey(with: right) else { return try data.checkLimits() }
         throw ErrorReport(
             .notAllowed, in: "data", "needs a server key with the right \(right.jsonName)")

@@ -66,15 +66,12 @@ struct ExternalReferences: Sendable {
     private var users: [Bytes] = []
     private var chats: [Bytes] = []
 
-    /// - Parameter request: of a key, for its rights and the cluster's format.
+    /// - Parameter request: of a key, for its rights.
     init(_ references: [ExternalReference], in request: OperationRequest) throws(ErrorReport) {
         guard let field = references.first?.field else { return }
         guard request.seesExternalIDs else {
             let reason = "ext: needs a server key with the right read, users or chats"
             throw ErrorReport(.notAllowed, in: field, reason)
-        }
-        guard request.format >= .fourth else {
-            throw .invalidField(field, "ext: is not known until the cluster's upgrade is finished")
         }
         users = Set(references.filter { $0.kind == .user }.map(\.id)).sorted()
         chats = Set(references.filter { $0.kind == .chat }.map(\.id)).sorted()

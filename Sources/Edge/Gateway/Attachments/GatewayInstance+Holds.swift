@@ -5,11 +5,9 @@ import MessageWire
 
 // Keeps the attachments that a call names until its outcome is known.
 extension GatewayInstance {
-    /// Before format 3 there are no holds, so the claim is made at once.
     mutating func hold(
         _ claim: AttachmentClaim, for operation: any RunningOperation, _ context: RequestContext
     ) {
-        guard format >= .third else { return ask(.claim(claim), .operation(operation, context)) }
         let hold = AttachmentHold(claim, ticket: HoldTicket(random.next()))
         ask(.hold(hold), .operation(operation.holding(hold), context))
     }

@@ -12,12 +12,6 @@ extension GatewayInstance {
     /// Returns false if the post goes on without a check.
     mutating func check(_ post: Post, for context: RequestContext) -> Bool {
         guard connections[context.connection]?.identity.ownKey == nil else { return false }
-        if format < .fourth, post.needsCheck {
-            let (observation, report) = checks.failBeforeUpgrade(at: now.monotonic)
-            directives.append(.observe(observation))
-            if let report { refuseAtOnce(report, for: context) }
-            return report != nil
-        }
         guard let wanted = checks.begin(post, for: context) else { return false }
         carryOut(wanted)
         return true

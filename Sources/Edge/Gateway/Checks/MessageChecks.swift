@@ -96,13 +96,6 @@ struct MessageChecks: Sendable {
         return [.ask(.query(.dryRun(post), chat: post.chat), ticket)]
     }
 
-    /// Leaders of an earlier format know neither dry runs nor changed entries, so each check fails.
-    mutating func failBeforeUpgrade(at now: Instant) -> (GatewayObservation, ErrorReport?) {
-        let cause = "it needs the cluster format 4 (clusterctl upgrade finish)"
-        statistics.noteFailure(cause, at: now)
-        return (.checkFailed(reason: cause), acceptsFailures ? nil : .checkFailed)
-    }
-
     mutating func answered(_ ticket: Ticket, _ response: ClusterResponse, at now: Instant)
         -> [Directive]
     {
@@ -194,9 +187,8 @@ struct MessageChecks: Sendable {
         return runningCount >= all ? ReachedLimit(of: .node, all, unit) : nil
     }
 
-    /// No post joins a queue before format 4.
     private mutating func prepare(_ post: Post, _ ticket: Ticket) -> [Directive] {
-        guard var operation = post.preparation(in: .fourth) else { return markReady(post, ticket) }
+        guard var operation = post.preparation() else { return markReady(post, ticket) }
         let step = operation.start()
         return take(step, of: operation, ticket)
     }

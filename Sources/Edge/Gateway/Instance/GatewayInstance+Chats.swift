@@ -13,15 +13,7 @@ extension GatewayInstance {
     }
 
     mutating func postUnchecked(_ post: Post, for context: RequestContext) {
-        if format < .fourth, post.extras?.limitsSeenToColumn == true {
-            return postUnchecked(post.withOnePosition, for: context)
-        }
-        if format < .fourth, let report = post.refusal(in: format) {
-            return refuseAtOnce(report, for: context)
-        }
-        guard let preparation = post.preparation(in: format) else {
-            return submit(post, for: context)
-        }
+        guard let preparation = post.preparation() else { return submit(post, for: context) }
         // Later requests of its socket wait, to keep their order.
         switch context.form {
         case .frame(let id, _), .call(let id, _): sockets[context.connection]?.requests.barrier = id

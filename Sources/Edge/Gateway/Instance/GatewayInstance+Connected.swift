@@ -8,16 +8,12 @@ import Settings
 // groups stream by this. A session begins when all of them know.
 extension GatewayInstance {
     /// A link to another node has opened: tell it of everybody here, before any subscription.
-    ///
-    /// - Parameter format: what both ends of the link know.
     public mutating func peerLinked(
-        _ peer: NodeID, format: ClusterFormat = .rules, at now: Moment,
-        into directives: inout [GatewayDirective]
+        _ peer: NodeID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
         announceBatch()
         connected.linked(peer)
-        if format >= .third { relay.linked(peer) }
         let users = sessions.users
         tell(
             peer,
@@ -123,7 +119,7 @@ extension GatewayInstance {
         let other = sessions.connections(of: user).first.flatMap { sessions[$0] }
         let change = other?.change ?? announce(user, isHere: true)
         sessions.add(ClientSession(id, of: identity, change: change), as: connection)
-        if other == nil, format >= .fifth { archives.add(user) }
+        if other == nil { archives.add(user) }
         announceSockets(of: user)
         if isPlanted(.welcomedBeforeAcknowledged) { return beginReceiving(connection) }
         if gaps.hasStreams(for: user) && change <= connected.knownThrough {
@@ -162,7 +158,7 @@ extension GatewayInstance {
     private mutating func announce(_ change: SessionChange) {
         let hasManyPeers = connected.linkedNodes.count + 1 >= Limits.batchingNodesMinimum
         // After the loss of a link, a change must not overtake those that were collected.
-        if connected.isLarge || hasManyPeers || !unannounced.changes.isEmpty, format >= .fifth {
+        if connected.isLarge || hasManyPeers || !unannounced.changes.isEmpty {
             unannounced.add(change, peersCount: connected.linkedNodes.count, at: now.monotonic)
             if unannounced.isFull { announceBatch() }
         } else {

@@ -32,7 +32,7 @@ extension GatewayInstance {
             noteMove(of: mark.user, in: mark.chat, to: position)
             gaps.noteMark(of: mark.user, in: mark.chat, of: delivery.group)
             guard let read = mark.read else { return }
-            let threadRead = format >= .fourth && mark.threads == .likeRead ? read : nil
+            let threadRead = mark.threads == .likeRead ? read : nil
             push(.read(mark.chat, through: read, threadRead: threadRead, left: left), to: mark.user)
         case .receipts(let marks, let readers, let membersCount):
             receipts.add(marks, for: readers, membersCount: Int(membersCount), at: now.monotonic)

@@ -159,7 +159,7 @@ extension GatewayInstance {
         case .get(let frame):
             let context = RequestContext(
                 connection: connection, form: .frame(frame.id, weight))
-            let read = OperationFactory.operation(for: frame, of: user, in: format)
+            let read = OperationFactory.operation(for: frame, of: user)
             if let result = start(read, for: context) { answerFrame(context, result) }
         case .sync(let frame):
             let context = RequestContext(
@@ -170,7 +170,7 @@ extension GatewayInstance {
             let mark = Mark(
                 chat: frame.chat, user: user, delivered: frame.delivered, read: frame.read,
                 in: frame.threads)
-            ask(.mark(mark.fitting(format)), .unanswered)
+            ask(.mark(mark), .unanswered)
         case .call(let frame):
             let context = RequestContext(
                 connection: connection, form: .call(frame.id, weight))

@@ -126,12 +126,8 @@ extension GatewayInstance {
         withoutID post: Post, key: Bytes, for context: RequestContext
     ) -> OperationResult? {
         var request = OperationRequest(idempotencyKey: key)
-        (request.time, request.format) = (now.wall, format)
-        do throws(ErrorReport) {
-            return start(try OperationFactory.identifying(post, for: request), for: context)
-        } catch {
-            return .refused(error)
-        }
+        request.time = now.wall
+        return start(OperationFactory.identifying(post, for: request), for: context)
     }
 
     /// Finds the operation, authenticates the user and starts the operation. Without a valid token,

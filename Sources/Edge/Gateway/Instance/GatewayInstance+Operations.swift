@@ -18,9 +18,8 @@ extension GatewayInstance {
                 type.endpoint.access == .user ? RevocationScope(request.user) : .allPartitions
         }
         operations.configure(&request, with: settings)
-        (request.time, request.format) = (now.wall, format)
+        request.time = now.wall
         (request.limits, request.messageGroupsCount) = (limits, gaps.messageGroupsCount)
-        request.sendsResetCodes = notices.sendsResetCodes
         if type.needsLogInTerms {
             request.logInTerms = LogInTerms(
                 ip: clients[context.connection]?.host ?? "",
@@ -52,8 +51,6 @@ extension GatewayInstance {
         _ step: Step, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
         switch step {
-        case .ask(.lookUp(let query)):
-            ask(.lookUp(query.query(in: format)), .operation(operation, context))
         case .ask(let request): ask(request, .operation(operation, context))
         case .tell(let request, let next):
             ask(request, .unanswered)

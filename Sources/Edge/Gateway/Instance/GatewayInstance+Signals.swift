@@ -92,7 +92,7 @@ extension GatewayInstance {
     private mutating func sendUnlessBlocked(_ signal: PendingSignal, to users: [UserID])
         -> OperationResult?
     {
-        guard format >= .third, users.contains(where: { $0 != signal.sender }) else {
+        guard users.contains(where: { $0 != signal.sender }) else {
             send(signal, to: users)
             return .noContent
         }

@@ -18,8 +18,6 @@ public struct GatewayInstance: Sendable {
     var settings: GatewaySettings
     /// The limits in force, which clients are told. The replica groups check them.
     public var limits = MachineLimits()
-    /// The format in force. Calls that need a later one are unknown until then.
-    public var format = ClusterFormat.newest
     /// Whether new messages get `overloaded`. The node sets it.
     public var refusesMessages = false
     var random: SeededRandom

@@ -112,7 +112,7 @@ extension GatewayInstance {
         case .call(let waiting):
             do throws(ErrorReport) {
                 let (key, subject) = try logIns.validKey(in: answer, hash: check.hash)
-                if let (lookup, purpose) = try waiting.lookupOfSubject(for: key, in: format) {
+                if let (lookup, purpose) = try waiting.lookupOfSubject(for: key) {
                     return ask(lookup, .key(KeyCheck(hash: check.hash, purpose: purpose)))
                 }
                 let call = try authorize(waiting, key, subject)
@@ -160,11 +160,11 @@ extension KeyCheck.Call {
     /// Nil unless the user's number is still unknown. The key is checked first, so that nobody else
     /// learns which ids exist.
     fileprivate func lookupOfSubject(
-        for key: ServerKey, in format: ClusterFormat
+        for key: ServerKey
     ) throws(ErrorReport) -> (ClusterRequest, KeyCheck.Purpose)? {
         guard let reference, user == nil else { return nil }
         var request = request
-        (request.serverKey, request.format) = (key, format)
+        request.serverKey = key
         return try reference.lookup(for: request).map { ($0, .reference(reference, of: self)) }
     }
 }

@@ -41,9 +41,6 @@ extension GatewayInstance {
     }
 
     /// Sends the refusal that `holdBack` has kept, or an error that asks for another attempt.
-    ///
-    /// A leader of release 0.7 refuses the query. That counts as an answer, or every such call
-    /// would fail until the upgrade has reached that leader.
     mutating func release(
         _ report: ErrorReport, after answer: ClusterResponse, for context: RequestContext
     ) {

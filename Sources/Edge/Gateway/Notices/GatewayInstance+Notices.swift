@@ -75,7 +75,7 @@ extension GatewayInstance {
             sendCode(.emailConfirmation, to: account)
         case .offerReset(let address): ask(.lookUp(.account(name: address)), .code(.passwordReset))
         case .offerConfirmation(let user):
-            guard format >= .fourth, notices.sendsConfirmationCodes else { return nil }
+            guard notices.sendsConfirmationCodes else { return nil }
             // Each new account could name another stranger's address.
             guard countCodeRequest(on: connection) == nil else { return nil }
             ask(.lookUp(.user(user)), .code(.emailConfirmation))

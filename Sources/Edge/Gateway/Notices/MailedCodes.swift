@@ -67,7 +67,7 @@ struct MailedCodes: Sendable {
             guard let address = access.recovery.unconfirmed else { return nil }
             writer.write(address.text, account.isDisabled)
         }
-        // Codes from before format 4 stay valid.
+        // Leaving out a count of 0 keeps valid the codes of releases that had no such count.
         if access.codesEnded > 0 { writer.write(access.codesEnded) }
         return writer.take()
     }

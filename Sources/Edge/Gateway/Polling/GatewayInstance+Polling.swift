@@ -39,7 +39,7 @@ extension GatewayInstance {
 
     mutating func serve(_ request: PollRequest, for context: RequestContext) -> OperationResult? {
         let home = request.session.node
-        guard relay.reaches(home) else { return serve(request, for: .client(context)) }
+        guard connected.isLinked(home) else { return serve(request, for: .client(context)) }
         do throws(ErrorReport) {
             let id = try relay.add(
                 request, for: context, countMaximum: settings.connectionsMaximum,
@@ -77,7 +77,9 @@ extension GatewayInstance {
             PollTable.owns($0) && connections[$0]?.identity == request.identity
                 && sessions[$0]?.id == request.session
         }
-        guard let connection = found else { return .refused(whereabouts(of: request.session)) }
+        guard let connection = found else {
+            return .refused(ErrorReport(.notFound, "the session has ended: begin a new one"))
+        }
         sockets[connection]?.lastReceivedAt = now.monotonic
         switch request.action {
         case .receive(let ack, let waitMilliseconds):
@@ -117,15 +119,5 @@ extension GatewayInstance {
         }
         for (request, result) in answers { finish(request, result) }
         return true
-    }
-
-    /// Nodes of format 2 take no requests from others, so the client must go there itself.
-    private func whereabouts(of session: ClientSessionID) -> ErrorReport {
-        guard connected.isLinked(session.node), let url = homes.urls[session.node] else {
-            return ErrorReport(.notFound, "the session has ended: begin a new one")
-        }
-        var report = ErrorReport(.wrongNode, "the session is on another node")
-        report.url = url
-        return report
     }
 }

@@ -27,18 +27,12 @@ struct PollRelay: Sendable {
     /// Posted frames on their way to one node. A node that hangs delays no posts to others.
     private static let postedBytesMaximum = 8 << 20
 
-    /// The linked nodes that take requests, with the posted bytes that each has not answered.
+    /// The posted bytes that each node has not answered.
     private var postedBytes: SortedMap<NodeID, Int> = SortedMap()
     private var waiting = HashTable<RequestID, Waiting>()
     private var deadlines = DeadlineQueue<RequestID>()
 
     var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
-
-    func reaches(_ node: NodeID) -> Bool { postedBytes[node] != nil }
-
-    mutating func linked(_ node: NodeID) {
-        if !reaches(node) { postedBytes[node] = 0 }
-    }
 
     /// Returns the id under which to send the request to its session's node.
     ///
@@ -68,7 +62,7 @@ struct PollRelay: Sendable {
         var id = RequestID(random.next())
         while waiting[id] != nil { id = RequestID(random.next()) }
         waiting[id] = Waiting(context: context, node: node, ack: ack, postedBytes: bytes)
-        postedBytes.update(node) { $0 += bytes }
+        postedBytes[node] = postedBytes[node, default: 0] + bytes
         deadlines.set(id, atNanoseconds: deadline.nanoseconds)
         return id
     }

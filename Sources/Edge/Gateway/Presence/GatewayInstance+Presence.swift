@@ -30,14 +30,13 @@ extension GatewayInstance {
             }
         }
         if let (batch, question) = receipts.beginBatch(for: sessions, at: now) {
-            ask(.lookUp(question.query(in: format)), .receipts(batch))
+            ask(.lookUp(question), .receipts(batch))
         }
     }
 
     mutating func receiptRightsFound(_ answer: ClusterResponse, for batch: ReceiptQueue.Batch) {
-        let rights = ReceiptRights(answer, in: format)
-        for var frame in receipts.end(batch, under: rights, for: sessions, at: now.monotonic) {
-            if format < .fourth { (frame.receipt.thread, frame.receipt.threadRead) = (nil, nil) }
+        let rights = ReceiptRights(answer)
+        for frame in receipts.end(batch, under: rights, for: sessions, at: now.monotonic) {
             guard frame.receipt.hasPositions else { continue }
             let text = ServerFrame.receipt(frame.receipt).encoded()
             for connection in frame.connections {

@@ -10,7 +10,7 @@ public enum ConnectedUsersMessage: Hashable, Sendable {
     case everybody(change: UInt64, [UserID], suspended: [UserID] = [])
     /// A user's first session on the sender has begun, or the last one has ended.
     case changed(change: UInt64, UserID, isHere: Bool)
-    /// Several changes in their order, up to this number. In large clusters, from format 5 on.
+    /// Several changes in their order, up to this number. Only in large clusters.
     case batch(change: UInt64, [SessionChange])
     /// The receiver's changes up to this one are known.
     case acknowledged(change: UInt64)
@@ -22,7 +22,7 @@ public enum ConnectedUsersMessage: Hashable, Sendable {
     case probe([UserID])
     /// A device of this user has answered.
     case present(UserID)
-    /// A client's request for a polled session of the receiver. From format 3 on.
+    /// A client's request for a polled session of the receiver.
     case poll(RequestID, PollRequest)
     /// The status and the body of the answer to `poll`.
     case polled(RequestID, status: UInt16, Bytes)

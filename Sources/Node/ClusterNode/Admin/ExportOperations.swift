@@ -17,7 +17,7 @@ struct ShowUserView: AdminOperation {
     }
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [Self.directive(for: view.start(at: moment.wall, in: node.tables.format))]
+        [Self.directive(for: view.start(at: moment.wall))]
     }
 
     mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)

@@ -47,7 +47,6 @@ extension NodeInstance {
         router.follow(tables, replicas: replicas, at: moment.monotonic)
         delivery.leaveRetiredGroups(
             at: moment.monotonic, successorsOfRetired: tables.successors(ofRetired:))
-        gateway.call { [format] gateway, _ in gateway.format = format }
         if knowsFormat != knewFormat { fenceGateway(at: moment) }
         delivery.follow(tables.recoveries, isServing: !isFenced, at: moment.monotonic)
         reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)

@@ -244,16 +244,13 @@ struct AccessTests {
         #expect(try app.call(.delete, "\(path)/\(id)", as: opened).summary == "403")
     }
 
-    @Test(
-        "an account keeps its user when the issuer gets a subjectClaim",
-        arguments: [ClusterFormat.third, .fourth])
-    func subjectClaim(format: ClusterFormat) throws {
-        var app = try AccountRig(format: format)
+    @Test("an account keeps its user when the issuer gets a subjectClaim")
+    func subjectClaim() throws {
+        var app = try AccountRig()
         let first = try app.call(.post, "/v1/sessions", assertion())
         app.rig.gateway.issuers[0].subjectClaim = "oid"
         let second = try app.call(.post, "/v1/sessions", assertion())
         #expect(second.status == 201 && second.body["user"]?.string == first.body["user"]?.string)
-        guard format == .fourth else { return }
         let listed = try app.call(.get, Self.me + "/identities", as: second).body
         #expect(try IdentitiesAnswer(decoding: listed.encoded()).identities.count == 2)
     }
@@ -269,51 +266,6 @@ struct AccessTests {
             let body = #"{"old":"long enough","new":"\#(password)"}"#
             let answer = try copy.call(.put, Self.me + "/password", body, as: own)
             #expect(answer.summary == (isStrict ? "400 new" : "204"))
-        }
-    }
-
-    // MARK: Format 3
-
-    @Test("in format 3, another address needs the password if the node sends reset codes")
-    func earlierAddress() throws {
-        let address = "\u{E9}@home.example"
-        var app = try AccountRig(format: .third, email: address)
-        let own = try app.logIn()
-        let answers = try ["thief@a", "e\u{301}@home.example", address].map {
-            try app.call(.patch, Self.me, #"{"email":"\#($0)"}"#, as: own).summary
-        }
-        #expect(answers == ["403 password", "403 password", "204"])
-        let proven = #"{"email":"a@b","password":"long enough"}"#
-        #expect(try app.call(.patch, Self.me, proven, as: own).status == 204)
-        app.rig.gateway.sendNotices(to: [], mail: nil)
-        #expect(try app.call(.patch, Self.me, #"{"email":"c@d"}"#, as: own).status == 204)
-    }
-
-    @Test(
-        "in format 3, a new password ends all log-ins of a strict account",
-        arguments: [false, true])
-    func earlierPassword(isStrict: Bool) throws {
-        var app = try AccountRig(isStrict: isStrict, format: .third)
-        let own = try app.logIn()
-        let thief = try app.logIn(beside: own)
-        #expect(try app.call(.put, Self.me + "/password", Self.newPassword, as: own).status == 204)
-        #expect(try app.refresh(thief).status == (isStrict ? 401 : 200))
-    }
-
-    @Test("in format 3, the new calls are unknown")
-    func earlierCalls() throws {
-        var app = try AccountRig(format: .third)
-        let own = try app.logIn()
-        let calls: [(HTTPMethod, String)] = [
-            (.get, "sessions"), (.delete, "sessions/others"), (.delete, "sessions/1-0"),
-            (.post, "users/me/email"), (.put, "users/me/email"), (.post, "users/me/totp"),
-            (.put, "users/me/totp"), (.delete, "users/me/totp"), (.get, "users/me/identities"),
-            (.post, "users/me/identities"), (.delete, "users/me/identities/a"),
-            (.delete, "users/me/password"),
-        ]
-        for (method, path) in calls {
-            let answer = try app.call(method, "/v1/" + path, method == .get ? "" : "{}", as: own)
-            #expect(answer.body["code"]?.string == "unknown_op", "\(path)")
         }
     }
 

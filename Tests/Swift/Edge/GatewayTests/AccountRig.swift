@@ -33,14 +33,13 @@ struct AccountRig {
     private var index: UInt64 = 0
 
     init(
-        isStrict: Bool = false, format: ClusterFormat = .fourth, email: String = home,
+        isStrict: Bool = false, email: String = home,
         _ change: (inout GatewaySettings) -> Void = { _ in }
     ) throws {
         rig = Rig {
             $0.isStrict = isStrict
             change(&$0)
         }
-        rig.gateway.format = format
         rig.gateway.sendNotices(
             to: [], mail: MailSettings(url: "smtps://a:465", from: "chat@a.example"))
         rig.gateway.issuers = [
@@ -143,7 +142,7 @@ struct AccountRig {
         case .lookUp(let query):
             return .found(try MembershipAnswer(decoding: machine.answer(query.encoded())))
         case .decide(let command), .record(let command):
-            return .membership(try apply(#require(command.command(in: rig.gateway.format))))
+            return .membership(try apply(command))
         default: throw Unexpected(question: question)
         }
     }

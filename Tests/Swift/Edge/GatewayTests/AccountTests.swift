@@ -44,10 +44,8 @@ import Testing
         #expect(try ErrorReport(decoding: response.body).code == .nameTaken)
     }
 
-    @Test(arguments: [ClusterFormat.third, .fourth])
-    func `a log-in returns a token and the home node`(format: ClusterFormat) throws {
+    @Test func `a log-in returns a token and the home node`() throws {
         var rig = Rig()
-        rig.gateway.format = format
         let client = rig.connect()
         try rig.request(
             .post, "/v1/sessions", body: #"{"name":"ada","password":"long enough"}"#, on: client)
@@ -57,16 +55,11 @@ import Testing
             rig.works.map(\.work) == [.verify(password: "long enough", hash: "$y$hash")])
         rig.finishWork(.verified(true))
         let mark = PasswordMark("$y$hash")
-        if format == .third {
-            #expect(rig.commands == [.account(AccountCommand(account.user, .logIn(nil, mark)))])
-            rig.answer(.membership(.loggedIn(DeviceID(44), generation: 2, revokedAt: nil)))
-        } else {
-            let terms = LogInTerms(ip: "127.0.0.1")
-            #expect(
-                rig.commands == [.access(.logIn(account.user, nil, PasswordProof(mark), terms))])
-            let id = LogInID(device: DeviceID(44), generation: 2)
-            rig.answer(.membership(.opened(OpenedLogIn(of: account.user, id))))
-        }
+        let terms = LogInTerms(ip: "127.0.0.1")
+        #expect(
+            rig.commands == [.access(.logIn(account.user, nil, PasswordProof(mark), terms))])
+        let id = LogInID(device: DeviceID(44), generation: 2)
+        rig.answer(.membership(.opened(OpenedLogIn(of: account.user, id))))
         let response = try #require(try rig.response(on: client))
         #expect(response.status == 201)
         let session = try SessionAnswer(decoding: response.body)

@@ -43,24 +43,6 @@ struct AmendmentTests {
         #expect(posts(in: rig).map(\.body.text) == ["second"])
     }
 
-    @Test func `before format 3 the new fields are refused, and a mention asks nothing`() throws {
-        var rig = Rig()
-        rig.gateway.format = .rules
-        let client = try rig.session(Rig.user(0))
-        for (members, field) in [
-            (#""op":"edit","seq":4,"text":"","mentions":[]"#, "mentions"),
-            (#""op":"react","seq":4,"emoji":"+","on":false,"user":"2""#, "user"),
-        ] {
-            send(members, on: client, in: &rig)
-            guard case .error(_, let report)? = try rig.frames(on: client).last else {
-                throw FrameFailure.notJSON
-            }
-            #expect(report.code == .invalidField && report.field == field)
-        }
-        send(#""op":"send","text":"","mentions":["3"]"#, on: client, in: &rig)
-        #expect(posts(in: rig).map(\.extras) == [nil])
-    }
-
     @Test(arguments: [false, true])
     func `a key moderates only with the right to write, and is audited`(mayWrite: Bool) throws {
         var rig = Rig()

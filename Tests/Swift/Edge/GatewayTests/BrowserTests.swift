@@ -44,7 +44,12 @@ struct BrowserTests {
             headers: [("Content-Type", type)] + (origin.map { [("Origin", $0)] } ?? []), on: client)
         rig.answer(.found(.account(AccountTests().account)))
         rig.finishWork(.verified(true))
-        rig.answer(.membership(.loggedIn(DeviceID(44), generation: 2, revokedAt: nil)))
+        rig.answer(
+            .membership(
+                .opened(
+                    OpenedLogIn(
+                        of: AccountTests().account.user,
+                        LogInID(device: DeviceID(44), generation: 2)))))
         let response = try #require(try rig.response(on: client))
         #expect(response.status == 201)
         #expect((response.headers["Set-Cookie"] != nil) == getsCookie)

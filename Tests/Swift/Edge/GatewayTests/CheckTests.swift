@@ -186,16 +186,6 @@ struct CheckTests {
         #expect(scene.proposedTexts == (onFailure == .wait ? [] : ["hi"]) && scene.problem != nil)
     }
 
-    @Test(arguments: CheckSettings.OnFailure.allCases)
-    func `each check fails before format 4`(onFailure: CheckSettings.OnFailure) throws {
-        var scene = try CheckRig(onFailure)
-        scene.rig.gateway.format = .third
-        scene.send(#""text":"hi""#)
-        #expect(try scene.errors().map(\.code) == (onFailure == .wait ? [.overloaded] : []))
-        #expect(scene.proposed.count == scene.rig.asked.count && scene.rig.works.isEmpty)
-        #expect(scene.proposed.count == (onFailure == .wait ? 0 : 1) && scene.problem != nil)
-    }
-
     @Test func `the problem ends ten seconds after a failure, once the app has answered`() throws {
         var scene = try CheckRig()
         scene.check(#""text":"hi""#, .status(500, body: ""))

@@ -36,23 +36,20 @@ import Testing
         return client
     }
 
-    @Test(arguments: [ClusterFormat.third, .fourth])
-    func `a refresh token is exchanged for the next pair`(format: ClusterFormat) throws {
+    private func refreshed(serial: UInt32, generation: UInt32 = 0) -> ClusterResponse {
+        var opened = OpenedLogIn(of: ada, LogInID(device: DeviceID(5), generation: generation))
+        opened.serial = serial
+        return .membership(.opened(opened))
+    }
+
+    @Test func `a refresh token is exchanged for the next pair`() throws {
         var rig = Rig()
-        rig.gateway.format = format
         let client = try renew(&rig, refresh(serial: 3, generation: 2))
         let use = RefreshUse(
             device: DeviceID(5), generation: 2, logIn: 77, serial: 3,
             issued: WallTime(milliseconds: Rig.wallStart))
-        if format == .third {
-            #expect(rig.commands == [.account(AccountCommand(ada, .refresh(use)))])
-            rig.answer(.membership(.refreshed(serial: 4)))
-        } else {
-            #expect(rig.commands == [.access(.refresh(ada, use, LogInTerms(ip: "127.0.0.1")))])
-            var opened = OpenedLogIn(of: ada, LogInID(device: DeviceID(5), generation: 2))
-            opened.serial = 4
-            rig.answer(.membership(.opened(opened)))
-        }
+        #expect(rig.commands == [.access(.refresh(ada, use, LogInTerms(ip: "127.0.0.1")))])
+        rig.answer(refreshed(serial: 4, generation: 2))
         let response = try #require(try rig.response(on: client))
         #expect(response.status == 200)
         let answer = try RefreshAnswer(decoding: response.body)
@@ -161,7 +158,7 @@ import Testing
         try rig.request(
             .post, "/v1/sessions/refresh", body: "{}", headers: page + [("Cookie", cookie)],
             on: client)
-        rig.answer(.membership(.refreshed(serial: 1)))
+        rig.answer(refreshed(serial: 1))
         let response = try #require(try rig.response(on: client))
         #expect(try RefreshAnswer(decoding: response.body).refresh == nil)
         let set = try #require(response.headers["Set-Cookie"])
@@ -171,7 +168,7 @@ import Testing
         try rig.request(
             .post, "/v1/sessions/refresh", body: "{}",
             headers: page + [("Cookie", String(set.prefix { $0 != ";" }))], on: client)
-        rig.answer(.membership(.refreshed(serial: 2)))
+        rig.answer(refreshed(serial: 2))
         #expect(try rig.response(on: client)?.status == response.status)
         // Pages of other sites cannot use it.
         for headers in [[("Origin", "http://evil.example"), page[1]], [page[1]], [page[0]]] {

@@ -13,8 +13,7 @@ struct DirectoryPageTests {
 
     /// Searches among the users 1 to `count`, who all match. User 7 has exactly the name.
     private func search(
-        _ parameters: String = "", among count: Int, contacts: [UInt64] = [],
-        format: ClusterFormat = .fourth
+        _ parameters: String = "", among count: Int, contacts: [UInt64] = []
     ) throws -> HTTPResponse {
         func profile(_ user: UserID) -> Profile {
             Profile(user: user, name: user.rawValue == 7 ? "Ben" : "ben\(user.rawValue)")
@@ -27,20 +26,18 @@ struct DirectoryPageTests {
                 next: next < count ? next : nil)
         }
         var rig = Rig { $0.hasDirectory = true }
-        rig.gateway.format = format
         let client = rig.connect()
         try rig.request(.get, "/v1/users?q=ben" + parameters, token: Rig.token(anna), on: client)
         while case .lookUp(.privacy(let query))? = rig.asked.first?.question {
-            switch (query, format) {
-            case (.contacts, .fourth): rig.answer(.found(.users(contacts.map { UserID($0) })))
-            case (.directoryMatches(_, let users, _), .fourth): rig.answer(.found(.users(users)))
-            case (.directoryByWords(_, let position, _), .fourth),
-                (.directory(_, let position, _), .third):
+            switch query {
+            case .contacts: rig.answer(.found(.users(contacts.map { UserID($0) })))
+            case .directoryMatches(_, let users, _): rig.answer(.found(.users(users)))
+            case .directoryByWords(_, let position, _):
                 rig.answer(.found(accounts(from: position)))
-            case (.profiles(.profiles(let users), _), .fourth):
+            case .profiles(.profiles(let users), _):
                 rig.answer(.found(.profiles(users.map(profile))))
             default:
-                Issue.record("\(query) in \(format)")
+                Issue.record("unexpected query: \(query)")
                 rig.answer(.found(.refused(.notFound)))
             }
         }
@@ -78,13 +75,5 @@ struct DirectoryPageTests {
     func otherCursor(cursor: String) throws {
         let response = try search("&cursor=\(cursor)", among: 300)
         #expect(response.body.text?.contains("must be that of the previous page") == true)
-    }
-
-    @Test("a cluster of format 3 gets no new query, and answers with one page")
-    func thirdFormat() throws {
-        let body = try search("&cursor=x", among: 60, contacts: [59], format: .third).body
-        let users = try UsersAnswer(decoding: body)
-        #expect(users.users.map(\.user.rawValue) == [7] + (1...20).filter { $0 != 7 })
-        #expect(body == users.encoded())
     }
 }

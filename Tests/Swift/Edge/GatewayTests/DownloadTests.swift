@@ -20,8 +20,6 @@ struct DownloadTests {
     private var machines = SortedMap<ReplicaGroupID, MessageMachine>()
     private var chatsOfUsers = SortedMap<UserID, [ChatID]>()
     private var index: UInt64 = 0
-    /// Whether the groups' leaders are programs of format 2.
-    private var hasOlderLeaders = false
     /// Replaces the answers about the expiry of files.
     private var expiryAnswer: ClusterResponse?
 
@@ -95,9 +93,6 @@ struct DownloadTests {
             return .found(.chatList(list))
         }
         guard case .query(let query, let chat) = request else { return .failed(.timeout) }
-        if hasOlderLeaders, case .attachment(.isShown) = query {
-            return .page(.refused(.undecodable))
-        }
         if let expiryAnswer, case .attachment(.isUnexpired) = query { return expiryAnswer }
         let machine = try #require(machines[Self.partitions.group(of: chat)])
         return .page(try MessageAnswer(decoding: machine.answer(query.encoded())))
@@ -135,11 +130,11 @@ struct DownloadTests {
         }
     }
 
-    @Test mutating func `by the owner need the chat's group, unless that knows no expiry`() throws {
+    @Test mutating func `by the owner need the chat's group`() throws {
         send(to: 1...1)
         expiryAnswer = .failed(.noQuorum)
         #expect(try download(by: Self.owner.rawValue).status == 503)
-        expiryAnswer = .page(.refused(.undecodable))
+        expiryAnswer = nil
         #expect(try download(by: Self.owner.rawValue).status == 200)
     }
 
@@ -211,9 +206,7 @@ struct DownloadTests {
         #expect(found.status == 404 && found.requestsCount <= 2 + 64)
     }
 
-    @Test(arguments: [false, true])
-    mutating func `of a group's picture end with its use`(withOlderLeaders: Bool) throws {
-        hasOlderLeaders = withOlderLeaders
+    @Test mutating func `of a group's picture end with its use`() throws {
         send(to: 1...2)
         let chat = ChatID(2)
         apply(.attachment(.claim(AttachmentClaim(Self.file, for: .groupPicture(chat)))))

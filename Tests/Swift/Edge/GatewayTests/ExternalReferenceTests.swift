@@ -59,25 +59,4 @@ struct ExternalReferenceTests {
         rig.answer(.failed(.noQuorum))
         #expect(try rig.response(on: client)?.status == 503)
     }
-
-    private static let newCalls: [(method: HTTPMethod, path: String, body: String)] = [
-        (.get, "/v1/chats/ext:a", ""),
-        (.post, "/v1/chats", #"{"kind":"direct","user":"ext:a"}"#),
-        (.post, "/v1/chats", #"{"kind":"direct","user":"ext\u003aa"}"#),
-        (.post, "/v1/chats", #"{"kind":"direct","user":"7","data":{}}"#),
-        (.patch, "/v1/chats/7", #"{"data":{}}"#),
-        (.patch, "/v1/users/me", #"{"data":{}}"#),
-        (.post, "/v1/users", #"{"external":"a","data":{}}"#),
-    ]
-
-    @Test("format 3 refuses the new fields, and sends nothing", arguments: newCalls.indices)
-    func earlierFormat(index: Int) throws {
-        var rig = Rig()
-        rig.gateway.format = .third
-        let (client, call) = (rig.connect(), Self.newCalls[index])
-        try rig.request(call.method, call.path, body: call.body, token: Self.token, on: client)
-        rig.answer(Self.key)
-        #expect(try rig.response(on: client)?.body.text?.contains("upgrade is finished") == true)
-        #expect(rig.asked.isEmpty)
-    }
 }

@@ -315,7 +315,7 @@ import Testing
         let positions = MemberPositions(
             user: UserID(9), delivered: SequenceNumber(8), read: SequenceNumber(3))
         rig.answer(.page(.positions([positions])))
-        rig.answer(.found(.privateReaders([])))
+        rig.answer(.found(.withheld([[]], privateReaders: [])))
         let response = try #require(try rig.response(on: client))
         #expect(response.status == 200)
         #expect(response.body == #"{"receipts":[{"user":"9","delivered":8,"read":3}]}"#)
@@ -347,35 +347,21 @@ import Testing
         #expect(page.entries.map(\.digest) == [6, 9])
     }
 
-    @Test(arguments: [ClusterFormat.third, .fourth])
-    func `a chat and the own account are shown, other chats are not found`(format: ClusterFormat)
-        throws
-    {
+    @Test func `a chat and the own account are shown, other chats are not found`() throws {
         var rig = Rig()
-        rig.gateway.format = format
         let client = rig.connect()
         try rig.request(.get, "/v1/chats/4", token: token, on: client)
-        // As a program of format 2 does.
-        rig.answer(.page(.refused(.undecodable)))
-        #expect(
-            rig.asked.first?.question == .query(.row(chat: ChatID(4), user: user), chat: ChatID(4)))
-        // As a program of format 1 does.
-        rig.answer(.page(.refused(.undecodable)))
-        #expect(
-            rig.asked.map(\.question) == [
-                .query(.heads(user: user, chats: [ChatID(4)], since: .zero), chat: ChatID(4))
-            ])
+        let query = MessageQuery.shownRow(chat: ChatID(4), user: user, cleared: .zero)
+        #expect(rig.asked.map(\.question) == [.query(query, chat: ChatID(4))])
         let head = ChatHead(
             chat: ChatID(4), kind: .group, title: "T", head: SequenceNumber(9), ord: 7,
             read: SequenceNumber(3), unread: 2, last: entry(9, from: user, "x"),
             membersVersion: 5)
-        rig.answer(.page(.heads(index: .zero, [head])))
-        let wanted: MembershipQuery =
-            format == .fourth ? .chatList(of: user) : .settings(of: user, ChatID(4))
-        #expect(rig.asked.map(\.question) == [.lookUp(wanted)])
+        rig.answer(.page(.list(index: .zero, [head], isDone: true)))
+        #expect(rig.asked.map(\.question) == [.lookUp(.chatList(of: user))])
         var settings = ChatSettings()
         settings.isPinned = true
-        rig.answer(.found(.settings(settings)))
+        rig.answer(.chatList(with: settings, of: ChatID(4)))
         let shown = try #require(try rig.response(on: client))
         let chat = try ConversationHead(decoding: shown.body)
         #expect(chat.title == "T")
@@ -383,7 +369,7 @@ import Testing
         #expect(chat.last?.text == "x")
         #expect(chat.settings.isPinned)
         try rig.request(.get, "/v1/chats/4", token: token, on: client)
-        rig.answer(.page(.heads(index: .zero, [])))
+        rig.answer(.page(.list(index: .zero, [], isDone: true)))
         #expect(try rig.response(on: client)?.status == 404)
 
         try rig.request(.get, "/v1/users/me", token: token, on: client)
@@ -391,18 +377,12 @@ import Testing
             user: user, name: "ada", displayName: "", email: "a@b", hash: "$y$", devices: [])
         var choices = PrivacyChoices()
         choices.isInDirectory = false
-        if format == .fourth {
-            #expect(rig.asked.map(\.question) == [.lookUp(.ownAccount(user))])
-            rig.answer(.found(.ownAccount(account, choices)))
-        } else {
-            #expect(rig.asked.map(\.question) == [.lookUp(.user(user))])
-            rig.answer(.found(.account(account)))
-            rig.answer(.found(.choices(choices)))
-        }
+        #expect(rig.asked.map(\.question) == [.lookUp(.ownAccount(user))])
+        rig.answer(.found(.ownAccount(account, choices)))
         let own = try #require(try rig.response(on: client))
         var answer = OwnUserAnswer(user: user, name: "ada", email: "a@b")
         answer.privacy = choices
-        if format == .fourth { (answer.recoveryEmail, answer.unconfirmedEmail) = ("a@b", "a@b") }
+        (answer.recoveryEmail, answer.unconfirmedEmail) = ("a@b", "a@b")
         #expect(try OwnUserAnswer(decoding: own.body) == answer)
         #expect(own.body.text?.contains("$y$") == false)
     }

@@ -16,18 +16,14 @@ struct IgnoredFieldTests {
         .membership(.settled(chat: ChatID(4), version: 1, seq: SequenceNumber(1), isNew: isNew))
     }
 
-    @Test(arguments: [(ClusterFormat.fourth, #","ignored":["post"]"#), (.fifth, "")])
-    func `the settings of a new group wait for the upgrade`(format: ClusterFormat, rest: String)
-        throws
-    {
+    @Test func `a new group is created with its settings`() throws {
         var rig = Rig()
-        rig.gateway.format = format
         let client = rig.connect()
         try rig.request(.post, "/v1/chats", body: Self.news, token: Self.token, on: client)
         let creation = try #require(rig.commands[0]?.creation)
-        #expect(creation.settings == (rest.isEmpty ? GroupSettings(posting: .admins) : nil))
+        #expect(creation.settings == GroupSettings(posting: .admins))
         rig.answer(Self.created(isNew: true))
-        #expect(try rig.response(on: client)?.body.text == #"{"chat":"4","seq":1\#(rest)}"#)
+        #expect(try rig.response(on: client)?.body.text == #"{"chat":"4","seq":1}"#)
     }
 
     @Test func `an existing chat that cannot be compared is still returned`() throws {
@@ -62,15 +58,9 @@ struct IgnoredFieldTests {
         #expect(cut.utf8.count < 3_000 && cut.hasSuffix(", ..."))
     }
 
-    @Test(arguments: [
-        (ClusterFormat.fourth, #"true,"archived":true"#), (.fifth, #"true,"archived":false"#),
-        (.fifth, #"1,"archived":true"#),
-    ])
-    func `until_message needs the upgrade, a flag and an archiving`(
-        format: ClusterFormat, rest: String
-    ) throws {
+    @Test(arguments: [#"true,"archived":false"#, #"1,"archived":true"#])
+    func `until_message needs a flag and an archiving`(rest: String) throws {
         var rig = Rig()
-        rig.gateway.format = format
         let (client, body) = (rig.connect(), #"{"until_message":\#(rest)}"#)
         try rig.request(.put, "/v1/chats/4/settings", body: body, token: Self.token, on: client)
         rig.answer(.membership(.recorded))

@@ -156,22 +156,17 @@ struct IssuerTests {
         #expect(try logIn(stranger, at: staff).contains("the claim realm.roles lacks"))
     }
 
-    @Test(
-        "a provider's picture counts only where it cannot replace the user's own",
-        arguments: [ClusterFormat.third, .fourth])
-    func picture(format: ClusterFormat) throws {
+    @Test("a provider's picture goes to the account")
+    func picture() throws {
         var rig = rig()
-        rig.gateway.format = format
         _ = try post(["assertion": .text(token(["picture": "https://id.example/7"]))], to: &rig)
         rig.finishWork(.checked(.signature(.valid)))
-        let user: AppUser? =
-            switch rig.asked.last?.question {
-            case .decide(.access(.assertion(let asserted, _, _)))?: asserted.user
-            case .decide(.app(.logIn(let user, _)))?: user
-            default: nil
-            }
-        #expect(
-            try #require(user).avatar?.text == (format < .fourth ? nil : "https://id.example/7"))
+        guard case .decide(.access(.assertion(let asserted, _, _)))? = rig.asked.last?.question
+        else {
+            Issue.record("no log-in was proposed")
+            return
+        }
+        #expect(asserted.user.avatar?.text == "https://id.example/7")
     }
 
     @Test("the ID token of a code is verified like any other, and must have the nonce")

@@ -10,16 +10,15 @@ struct LargeClusterTests {
     private let ada = Rig.user(0)
     private let ben = Rig.user(1)
 
-    private func linkedRig(in format: ClusterFormat, nodesCount: UInt16 = 17) -> Rig {
+    private func linkedRig(nodesCount: UInt16 = 17) -> Rig {
         var rig = Rig()
-        rig.gateway.format = format
         for node: UInt16 in 2...nodesCount { rig.link(node, isAttentive: false) }
         rig.told = []
         return rig
     }
 
     @Test func `sessions share one message, and begin when all nodes have it`() throws {
-        var rig = linkedRig(in: .fifth)
+        var rig = linkedRig()
         let client = try rig.session(ada)
         _ = try rig.session(ben)
         #expect(rig.told.isEmpty)
@@ -34,13 +33,13 @@ struct LargeClusterTests {
 
     @Test(arguments: [5, 6] as [UInt16])
     func `changes are collected from six nodes on`(nodesCount: UInt16) throws {
-        var rig = linkedRig(in: .fifth, nodesCount: nodesCount)
+        var rig = linkedRig(nodesCount: nodesCount)
         _ = try rig.session(ada)
         #expect(rig.told.isEmpty == (nodesCount == 6))
     }
 
     @Test func `no change overtakes a batch when the sixth node is lost`() throws {
-        var rig = linkedRig(in: .fifth, nodesCount: 6)
+        var rig = linkedRig(nodesCount: 6)
         _ = try rig.session(ada)
         rig.act { $0.peerLost(NodeID(6), at: $1, into: &$2) }
         _ = try rig.session(ben)
@@ -49,15 +48,9 @@ struct LargeClusterTests {
         #expect(rig.told.map(\.message) == Array(repeating: .batch(change: 2, changes), count: 4))
     }
 
-    @Test func `no batch is sent before format 5`() throws {
-        var rig = linkedRig(in: .fourth)
-        _ = try rig.session(ada)
-        #expect(rig.told.first?.message == .changed(change: 1, ada, isHere: true))
-    }
-
     @Test(arguments: [1, 2, 3, 4])
     func `a batch is applied in order, and acknowledged once`(count: Int) {
-        var rig = linkedRig(in: .fifth)
+        var rig = linkedRig()
         let kinds: [SessionChange.Kind] = [.began, .suspended, .resumed, .ended]
         let changes = kinds.prefix(count).map { SessionChange($0, of: ada) }
         rig.act { $0.receive(.batch(change: 7, changes), from: NodeID(2), at: $1, into: &$2) }

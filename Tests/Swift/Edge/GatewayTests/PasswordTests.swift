@@ -41,7 +41,9 @@ private struct LogIns {
         if !rig.asked.isEmpty {
             rig.answer(.found(exists ? .account(Self.account(name)) : .refused(.notFound)))
             rig.finishWork(.verified(isRight))
-            if isRight { rig.answer(.membership(.deviceOpened(DeviceID(4)))) }
+            let id = LogInID(device: DeviceID(4), generation: 0)
+            let opened = OpenedLogIn(of: Self.account(name).user, id)
+            if isRight { rig.answer(.membership(.opened(opened))) }
         }
         let response = try #require(try rig.response(on: client))
         rig.act { $0.clientClosed(client, at: $1, into: &$2) }

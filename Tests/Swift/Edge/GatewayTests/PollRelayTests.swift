@@ -19,8 +19,8 @@ struct PollRelayTests {
         try home.request(.post, path, body: #"{"op":"hello"}"#, token: Rig.token(ada), on: client)
         let welcome = try #require(try home.response(on: client))
         path += "/" + (try #require(JSONValue.parse(welcome.body)["session"]?.string))
-        relay.act { $0.peerLinked(NodeID(1), format: .third, at: $1, into: &$2) }
-        home.act { $0.peerLinked(NodeID(2), format: .third, at: $1, into: &$2) }
+        relay.act { $0.peerLinked(NodeID(1), at: $1, into: &$2) }
+        home.act { $0.peerLinked(NodeID(2), at: $1, into: &$2) }
         try carryMessages()
     }
 
@@ -81,15 +81,6 @@ struct PollRelayTests {
         #expect(try call(.delete, device: 6).status == 404)
         #expect(try call(.delete).status == 204)
         #expect(try call(.get).status == 404)
-    }
-
-    @Test mutating func `a node of format 2 is sent no request`() throws {
-        relay.act { $0.peerLost(NodeID(1), at: $1, into: &$2) }
-        relay.act { $0.peerLinked(NodeID(1), format: .rules, at: $1, into: &$2) }
-        relay.told = []
-        let client = try begin(.get)
-        #expect(try relay.response(on: client)?.status == 421)
-        #expect(relay.told.isEmpty)
     }
 
     enum Interruption: CaseIterable { case lostLink, stop, fence }

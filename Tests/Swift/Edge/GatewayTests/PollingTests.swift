@@ -93,13 +93,6 @@ struct PollingTests {
         #expect(try call(.get)?.status == 401)
     }
 
-    @Test mutating func `another node names the right one`() throws {
-        rig = Rig(node: 2)
-        rig.link(1)
-        let report = try ErrorReport(decoding: try #require(try call(.get)).body)
-        #expect(report.code == .wrongNode && report.url == "http://127.0.0.1:8081")
-    }
-
     @Test mutating func `entries that nobody fetches become a gap`() throws {
         for seq in 1...100 as ClosedRange<UInt64> {
             deliver(seq, String(repeating: "x", count: 10_000))

@@ -158,14 +158,6 @@ struct PostWithoutIDTests {
         #expect(proposed(by: rig).map(\.extras?.blockers) == [[block.by]])
     }
 
-    @Test(arguments: Way.allCases, keys)
-    func `is refused before format 6`(way: Way, key: String?) throws {
-        var rig = Rig()
-        rig.gateway.format = .fifth
-        #expect(try post(way, key: key, to: &rig)?.field == "client_id")
-        #expect(rig.asked.isEmpty)
-    }
-
     @Test func `is refused as a frame send`() throws {
         var rig = Rig()
         let socket = try rig.session(Rig.user(0))
@@ -173,27 +165,5 @@ struct PostWithoutIDTests {
         var fields: [String?] = []
         for case .error(_, let report) in try rig.frames(on: socket) { fields.append(report.field) }
         #expect(fields == ["client_id"] && rig.asked.isEmpty)
-    }
-
-    @Test(arguments: [true, false])
-    func `of a server key asks for the previous id before format 6`(isRepeat: Bool) throws {
-        var rig = Rig()
-        rig.gateway.format = .fifth
-        let token = ServerKeyToken(secret: SHA256.hash("secret"))
-        let socket = try rig.openSocket()
-        rig.text(#"{"op":"hello","id":1,"token":"\#(token.text.text ?? "")"}"#, on: socket)
-        rig.text(call("/v1/chats/4/messages", #"{"text":"hi"}"#, key: "k"), on: socket)
-        let key = ServerKey(
-            id: DeviceID(5), bot: Rig.user(0), name: "shop", rights: [],
-            created: WallTime(milliseconds: 0))
-        rig.answer(.found(.app(.key(key, .active))))
-        let probe = try #require(proposed(by: rig).first)
-        let first = Posted(
-            seq: SequenceNumber(3), ord: 2, time: rig.now.wall, isDuplicate: true, recipients: [])
-        rig.answer(.message(isRepeat ? .posted(first) : .refused(.previousMissing)))
-        let sent = try #require(proposed(by: rig).first)
-        #expect(probe.follows != nil && sent.follows == nil)
-        #expect(sent.clientID == probe.idsOfAttempts[isRepeat ? 1 : 2])
-        #expect([probe, sent].allSatisfy { MessageCommand.post($0).fits(.fifth) })
     }
 }

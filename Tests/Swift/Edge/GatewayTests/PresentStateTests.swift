@@ -150,15 +150,13 @@ struct PresentStateTests {
         #expect(frame.editedFields == [.mentions])
     }
 
-    @Test mutating func `only messages can be asked for, from format 3 on`() throws {
+    @Test mutating func `only messages can be asked for`() throws {
         _ = try call("/v1/chats/4/messages?only=messages&limit=7")
         let query = MessageQuery.filtered(
             chat: chat, user: ada, anchor: .newest, limit: 7, PageFilter(isOnlyMessages: true))
         #expect(rig.asked.map(\.question) == [.query(query, chat: chat)])
         let other = try body(on: try call("/v1/chats/4/messages?only=edits"))
-        rig.gateway.format = .rules
-        let early = try body(on: try call("/v1/chats/4/messages?only=messages"))
-        for refusal in [other, early] { #expect(refusal.text?.contains("invalid_field") == true) }
+        #expect(other.text?.contains("invalid_field") == true)
     }
 
     @Test mutating func `a search leaves out what the user has cleared`() throws {
@@ -212,12 +210,11 @@ struct PresentStateTests {
     }
 
     @Test mutating func `a cleared chat has no newest message and is counted again`() throws {
-        rig.gateway.format = .third
         let client = try call("/v1/chats/4")
         rig.answer(row(unread: 1))
         var settings = ChatSettings()
         settings.hiddenThrough = SequenceNumber(2)
-        rig.answer(.found(.settings(settings)))
+        rig.answer(.chatList(with: settings, of: chat))
         let query = MessageQuery.shownRow(chat: chat, user: ada, cleared: SequenceNumber(2))
         #expect(rig.asked.map(\.question) == [.query(query, chat: chat)])
         rig.answer(row(unread: 0))
@@ -228,12 +225,11 @@ struct PresentStateTests {
 
     @Test(arguments: [false, true])
     mutating func `a request that was answered is accepted again`(hasAnswered: Bool) throws {
-        rig.gateway.format = .third
         let client = try call("/v1/chats/4")
         rig.answer(row(unread: 1, hasAnswered: hasAnswered))
         var settings = ChatSettings()
         settings.request = ChatRequest(from: UserID(9))
-        rig.answer(.found(.settings(settings)))
+        rig.answer(.chatList(with: settings, of: chat))
         let shown = try ConversationHead(decoding: try body(on: client))
         #expect(shown.lastMessage?.text == "new")
         #expect(shown.settings.requestedBy == (hasAnswered ? nil : UserID(9)))

@@ -48,8 +48,6 @@ struct PushOperationTests {
         var (on, off) = (rig(), rig(hasWebPush: false))
         #expect(try get(&on).body == #"{"providers":["webpush"],"webpush_key":"a2V5"}"#)
         #expect(try get(&off).body == #"{"providers":[]}"#)
-        on.gateway.format = .rules
-        #expect(try get(&on).body.text?.contains("unknown_op") == true)
     }
 
     @Test(
@@ -86,21 +84,16 @@ struct PushOperationTests {
         ])
     func refused(fields: String, field: String, cause: String) throws {
         var rig = rig(apns: PushSettings.APNs(keyID: "K", team: "T", topic: "org.example"))
-        rig.gateway.format = .fourth
         let report = try #require(try put(body: #"{"token":"7","provider":\#(fields)}"#, &rig))
         #expect(report["code"]?.string == "invalid_field" && report["field"]?.string == field)
         #expect(report["message"]?.string?.contains(cause) == true)
         #expect(rig.asked.isEmpty)
     }
 
-    @Test func `options need format 4, and without a section for APNs a hook judges them`() throws {
+    @Test func `without a section for APNs a hook judges the options`() throws {
         var rig = rig()
         let options = PushOptions(environment: .sandbox, bundleID: "org.other")
         let body = PushRequest(provider: "apns", token: "7", options: options).encoded().text ?? ""
-        rig.gateway.format = .third
-        let message = try put(body: body, &rig)?["message"]?.string
-        #expect(message == "environment: is not available until the cluster's upgrade is finished")
-        rig.gateway.format = .fourth
         #expect(try put(body: body, &rig) == nil)
         let change = AccountCommand.Change.registerPush(
             DeviceID(6), PushTarget(provider: "apns", token: "7", options: options),
@@ -109,17 +102,14 @@ struct PushOperationTests {
         #expect(rig.asked.map(\.question) == [.decide(.account(command))])
     }
 
-    @Test("the command names the caller's log-in from format 3 on", arguments: [false, true])
-    func accepted(isUpgraded: Bool) throws {
+    @Test("the command names the caller's log-in")
+    func accepted() throws {
         var rig = rig()
-        rig.gateway.format = isUpgraded ? .third : .rules
         let token = Self.subscription("https://a.push.example/1")
         #expect(try put(token, &rig) == nil)
         let target = PushTarget(provider: "webpush", token: token)
         let logIn = LogInID(device: DeviceID(5), generation: 0)
-        let change: AccountCommand.Change =
-            isUpgraded
-            ? .registerPush(DeviceID(6), target, by: logIn) : .setPush(DeviceID(6), target)
+        let change: AccountCommand.Change = .registerPush(DeviceID(6), target, by: logIn)
         let command = AccountCommand(Rig.user(0), change)
         #expect(rig.asked.map(\.question) == [.decide(.account(command))])
     }

@@ -22,9 +22,8 @@ struct ReceiptRig {
     private var index: UInt64 = 0
     private var connected: Set<UserID> = []
 
-    init(format: ClusterFormat = .fourth) {
-        rules = MachineRules(version: MachineRules.newestVersion(in: format))
-        rig.gateway.format = format
+    init() {
+        rules = MachineRules(version: MachineRules.newestVersion(in: .oldestServed))
         rig.link(2)
         machine.follow(rules)
     }
@@ -84,7 +83,6 @@ struct ReceiptRig {
             switch event {
             case .marked(_, _, let others, _): streamedCount += 1 + others.count
             case .receipts(let marks, let readers, _):
-                #expect(rules.format >= .fourth, "nodes of format 3 cannot read this event")
                 streamedCount += marks.count + readers.count
             case .appended, .threadChanged, .deleted: continue
             }

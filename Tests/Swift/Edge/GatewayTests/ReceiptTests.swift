@@ -51,12 +51,6 @@ struct ReceiptTests {
         #expect(group.askedCount <= 8 * 1_000)
     }
 
-    @Test func `a cluster of format 3 makes summaries from the events that its nodes know`() throws
-    {
-        var group = ReceiptRig(format: .third)
-        #expect(try readByAll(40, in: &group) == 2)
-    }
-
     @Test func `a session that has missed a summary gets the position again`() throws {
         var group = ReceiptRig()
         group.create(chat, of: users)
@@ -71,11 +65,8 @@ struct ReceiptTests {
         #expect(try group.receipts(on: connection).contains { $0.read == SequenceNumber(4) })
     }
 
-    @Test(arguments: [ClusterFormat.third, .fourth])
-    func `a session that has not asked for summaries gets each member's receipt`(
-        format: ClusterFormat
-    ) throws {
-        var group = ReceiptRig(format: format)
+    @Test func `a session that has not asked for summaries gets each member's receipt`() throws {
+        var group = ReceiptRig()
         group.create(chat, of: users)
         let (each, summary) = (
             try group.connect(author, .each), try group.connect(author, .summary)

@@ -21,7 +21,6 @@ struct RepeatedRevocationTests {
 
     init() {
         rig.showsWaits = true
-        rig.gateway.format = .fourth
         client = rig.connect()
     }
 
@@ -131,13 +130,6 @@ struct RepeatedRevocationTests {
         try send("DELETE /v1/devices/6")
         rig.answer(Self.notFound)
         #expect(try ErrorReport(decoding: release(with: .failed(failure)).body).code.retry == .same)
-    }
-
-    @Test("is refused without a wait if the leader does not know the query")
-    mutating func earlierLeader() throws {
-        try send("DELETE /v1/devices/6")
-        rig.answer(Self.notFound)
-        #expect(try release(with: .found(.refused(.undecodable))).status == 404)
     }
 
     @Test("lets the connection's next request go on after the wait")

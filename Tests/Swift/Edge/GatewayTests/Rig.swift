@@ -178,15 +178,9 @@ struct Rig {
         clock = max(clock, end)
     }
 
-    /// The open requests as the node sends them in the gateway's format; nil for all but decisions.
+    /// The commands of the open requests; nil for all but decisions.
     var commands: [MembershipCommand?] {
-        asked.map {
-            if case .decide(let command) = $0.question {
-                command.command(in: gateway.format)
-            } else {
-                nil
-            }
-        }
+        asked.map { if case .decide(let command) = $0.question { command } else { nil } }
     }
 
     /// Answers the oldest open request.
@@ -347,3 +341,13 @@ func entry(
 }
 
 let clientID = "01890a5d-ac96-774b-bcce-b302099a8057"
+
+extension ClusterResponse {
+    /// The account of a user who has one chat, with these settings.
+    static func chatList(with settings: ChatSettings, of chat: ChatID) -> ClusterResponse {
+        let list = UserChatList(
+            position: 1, count: 1, partitions: [.of(chat: chat)], settings: [chat],
+            values: [settings], updates: UserUpdateList(through: .zero))
+        return .found(.chatList(list))
+    }
+}

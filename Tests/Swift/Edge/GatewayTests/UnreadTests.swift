@@ -68,26 +68,8 @@ struct UnreadTests {
         #expect(questions == [.mark(mark), .command(.mark([mark]), chat: chat)])
     }
 
-    @Test mutating func `in format 3 a mark has one position, which no thread moves`() throws {
-        rig.gateway.format = .third
-        let client = try session()
-        rig.text(#"{"op":"mark","chat":"4","read":9,"threads":false}"#, on: client)
-        rig.text(#"{"op":"mark","chat":"4","read":9,"delivered":9,"thread":2}"#, on: client)
-        let answer = try refusal("/v1/chats/4/marks", .put, body: #"{"read":9,"thread":2}"#)
-        #expect(answer.contains("invalid_field"))
-        let marks = [
-            Mark(chat: chat, user: ada, read: seq), Mark(chat: chat, user: ada, delivered: seq),
-        ]
-        #expect(questions == marks.map(ClusterRequest.mark))
-    }
-
-    @Test(arguments: [ClusterFormat.third, .fourth], [false, true])
-    mutating func `seen is limited to a column only in format 4`(
-        format: ClusterFormat, isReply: Bool
-    )
-        throws
-    {
-        rig.gateway.format = format
+    @Test(arguments: [false, true])
+    mutating func `seen is limited to a column`(isReply: Bool) throws {
         let members =
             #""client_id":"\#(clientID)","text":"hi","seen":9,"threads":false"#
             + (isReply ? #","thread":2"# : "")
@@ -97,9 +79,8 @@ struct UnreadTests {
         for case .command(.post(let post), _) in questions { posts.append(post) }
         #expect(posts.count == 2)
         for post in posts {
-            #expect(MessageCommand.post(post).fits(format))
-            #expect((post.seenColumns == .everything) == (format == .third))
-            #expect(post.seen == (format == .third && isReply ? nil : seq))
+            #expect(post.seenColumns != .everything)
+            #expect(post.seen == seq)
         }
     }
 
@@ -111,14 +92,12 @@ struct UnreadTests {
         }
     }
 
-    @Test(arguments: [ClusterFormat.third, .fourth])
-    mutating func `a plain mark says that it has read all threads`(format: ClusterFormat) throws {
-        rig.gateway.format = format
+    @Test mutating func `a plain mark says that it has read all threads`() throws {
         let client = try session()
         rig.deliver(.marked(Mark(chat: chat, user: ada, read: seq)))
         let found = try changes(on: client)
         #expect(found.map(\.read) == [seq] && found.map(\.thread) == [nil])
-        #expect(found.map(\.threadRead) == [format == .fourth ? seq : nil])
+        #expect(found.map(\.threadRead) == [seq])
     }
 
     @Test mutating func `a mark of a thread gives one frame, with all counts`() throws {
@@ -158,14 +137,9 @@ struct UnreadTests {
 
     // MARK: Calls
 
-    @Test(arguments: [ClusterFormat.third, .fourth])
-    mutating func `receipts can be asked for a thread`(format: ClusterFormat) throws {
-        rig.gateway.format = format
+    @Test mutating func `receipts can be asked for a thread`() throws {
         _ = try call("/v1/chats/4/receipts?thread=2")
-        let query: MessageQuery =
-            format == .fourth
-            ? .threadPositions(chat: chat, user: ada, thread: first)
-            : .positions(chat: chat, user: ada)
+        let query: MessageQuery = .threadPositions(chat: chat, user: ada, thread: first)
         #expect(questions == [.query(query, chat: chat)])
     }
 
@@ -217,13 +191,6 @@ struct UnreadTests {
         rig.answer(.found(.chatList(list)))
         let shown = ShownChats(CountedChats(user: ada, except: [chat]))
         #expect(questions == [.merged(.threads(ThreadQuery(shown, limit: 50)), partitions: [[]])])
-    }
-
-    @Test mutating func `format 3 knows neither call`() throws {
-        rig.gateway.format = .third
-        #expect(try refusal("/v1/threads").contains("unknown_op"))
-        let answer = try refusal("/v1/chats/4/threads/2", .put, body: #"{"following":true}"#)
-        #expect(answer.contains("unknown_op") && rig.asked.isEmpty)
     }
 
     // MARK: Blocks
