@@ -43,8 +43,3 @@ public struct AttachmentCut: Sendable {
         XXH64.hash(place.encoded(), seed: attachment.rawValue)
     }
 }
-
-extension ClusterFormat {
-    /// From this format on, the hold of every node covers attachments.
-    public static let heldAttachments: ClusterFormat = .seventh
-}

@@ -35,7 +35,7 @@ public struct CutCheck: Sendable {
     /// The parts that the backup's cluster had in a bucket.
     public private(set) var coldParts: [AttachmentPart] = []
     /// The newest format of the states.
-    public private(set) var format = ClusterFormat.first
+    public private(set) var format: ClusterFormat = ClusterFormat.supported.lowerBound
     private var buckets: [String] = []
     private var canUseBucket = true
 
@@ -151,7 +151,7 @@ public struct CutCheck: Sendable {
             return nil
         }
         let messages = try group.machine(MessageMachine.self, in: image)
-        canUseBucket = canUseBucket && image.rules.format >= .fifth
+        canUseBucket = canUseBucket && image.rules.has(.attachmentsInBucket)
         if let address = messages.bucket?.address { buckets.append(address) }
         coldParts += messages.coldParts
         attachments.add(messages)

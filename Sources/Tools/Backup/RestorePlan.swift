@@ -82,7 +82,7 @@ public struct RestorePlan: Sendable {
         of group: BackupManifest.Group, state: Bytes
     ) throws(BackupFailure) -> SnapshotFile {
         var image = try group.image(in: state)
-        if GroupNumbers.storesMessages(group.id), image.rules.format >= .fifth {
+        if GroupNumbers.storesMessages(group.id), image.rules.has(.attachmentsInBucket) {
             // The new cluster must not know the original's bucket, or it could delete there.
             var machine = try group.machine(MessageMachine.self, in: image)
             if machine.replaceBucket(with: files) { image.machine = machine.snapshot.encode() }
@@ -90,7 +90,9 @@ public struct RestorePlan: Sendable {
             coldParts += machine.coldParts
         }
         // A restored group needs timelines. Its leader proposes the newest rules later.
-        image.rules.version = max(image.rules.version, MachineRules.secondVersion)
+        if !image.rules.has(.timelines) {
+            image.rules.version = MachineRules.newestVersion(in: Feature.timelines.format)
+        }
         if image.rules.revision >= rules.revision { rules = image.rules }
         image.rules.timelines.markRestored(at: group.index)
         if group.id != GroupNumbers.membership { shares.append(group.share) }
@@ -185,7 +187,8 @@ public struct RestorePlan: Sendable {
         let identity = LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1))
         // The origin keeps out the nodes from before the restore, whose origin is another or 0.
         return WriteAheadLog.begin(
-            StoredFiles(), identity: identity, settings: settings, format: .fourth,
+            StoredFiles(), identity: identity, settings: settings,
+            format: Feature.clusterIDs.format,
             clusterID: ClusterID(origin: max(1, statesHash)))
     }
 

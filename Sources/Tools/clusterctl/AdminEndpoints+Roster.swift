@@ -1,4 +1,5 @@
 import AdminWire
+import Backup
 import Base
 import Configuration
 import Settings
@@ -45,7 +46,7 @@ extension AdminEndpoints {
 
     /// The nodes that are not gone. The file's entry of a node wins, so that tunnels keep working.
     static func nodes(of roster: RosterStatus?, file: [NodeConfiguration]) -> [NodeConfiguration] {
-        guard let roster, roster.format >= .third else { return file }
+        guard let roster, roster.format.has(.roster) else { return file }
         let present = roster.nodes.filter { $0.state != .gone }.map { row in
             file.first { $0.id == row.node } ?? NodeConfiguration(row, like: file[0])
         }

@@ -143,7 +143,7 @@ struct BackupTransfer {
         (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
         // Most clusters have deleted uploads, which must not cost each backup a second capture.
         hasAttachments =
-            session.wasHeldEverywhere && check.format >= .heldAttachments
+            session.wasHeldEverywhere && check.format.has(.heldAttachments)
             || check.attachments.isComplete(after: attachments)
         attachments = check.attachments
         try target.choosePrevious(for: check)
