@@ -157,8 +157,6 @@ struct AdminEndpoints {
             } catch {
                 // Show the most informative failure. That a node is down says least.
                 if error.weight >= worst.weight { worst = error }
-                // A node of an earlier version does not know these paths.
-                if call.request.access == .pages, case .refused(status: 404, _) = error { continue }
                 let mayContinue =
                     error.canTryAnotherNode
                     || error.isUnreachable && call.request.method == .get

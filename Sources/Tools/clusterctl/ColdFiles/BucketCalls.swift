@@ -56,28 +56,22 @@ struct BucketCalls {
 
     /// Sends all calls to one node at once, and repeats singly those that fail there.
     ///
-    /// - Returns: the answers in the order of the calls; nil if no node knows their route.
+    /// - Returns: the answers in the order of the calls.
     func askAtOnce<Shape: AdminShape>(_ calls: [AdminCall<Shape>]) throws(ControlFailure)
-        -> [Shape]?
+        -> [Shape]
     {
         guard !calls.isEmpty else { return [] }
         try endpoints.requireOneCluster()
-        var isUnknown = false
         for node in endpoints.nodes {
             let answers = try endpoints.ask(node, each: calls).map { answer in
                 Result { () throws(AdminCallFailure) in try answer.shape(Shape.self) }
             }
-            if case .failure(let failure) = answers[0],
-                failure.isUnknownPath || failure.isUnreachable
-            {
-                isUnknown = isUnknown || failure.isUnknownPath
-                continue
-            }
+            if case .failure(let failure) = answers[0], failure.isUnreachable { continue }
             return try zip(calls, answers).map { call, answer throws(ControlFailure) in
                 if case .success(let shape) = answer { shape } else { try ask(call) }
             }
         }
-        return isUnknown ? nil : try calls.map(ask)
+        return try calls.map(ask)
     }
 
     /// Has each node try the bucket, since each has its own server and key.

@@ -159,11 +159,7 @@ struct BucketCheck {
     private mutating func read(_ parts: [AttachmentPart]) throws(ControlFailure) {
         for batch in Self.batches(of: parts) where canRead {
             let queries = batch.map { AdminRoutes.verifyObject(.init($0, at: findings.address)) }
-            guard let verdicts = try calls.askAtOnce(queries) else {
-                let reason = "the nodes run an earlier version, which cannot check contents"
-                if readsAll { throw .bad(reason) }
-                return stopReading(because: reason)
-            }
+            let verdicts = try calls.askAtOnce(queries)
             findings.readCount += batch.count
             findings.readFailure = findings.readFailure ?? verdicts.compactMap(\.cause).first
             expiry = expiry ?? verdicts.compactMap(\.expiry).first
@@ -174,14 +170,10 @@ struct BucketCheck {
             progress.show("\(findings.summary); \(findings.readCount) were read")
             // In an outage, each further read would wait for its timeout.
             if findings.count(of: .unreadable) >= BucketFindings.namesMaximum {
-                stopReading(because: "so many objects are unreadable that no more were tried")
+                canRead = false
+                findings.warnings.append("so many objects are unreadable that no more were tried")
             }
         }
-    }
-
-    private mutating func stopReading(because reason: String) {
-        canRead = false
-        findings.warnings.append(reason)
     }
 
     /// Leaves out the parts that were deleted meanwhile.
@@ -215,8 +207,7 @@ struct BucketCheck {
             let copies = try copies(of: batch.map(\.part))
             let mendable = batch.filter { copies[$0.part] != nil }
             let repairs = mendable.map { PartRepair($0.part, bytes: copies[$0.part]) }
-            guard let outcomes = try calls.askAtOnce(repairs.map { AdminRoutes.repairPart($0) })
-            else { throw .bad("the nodes run an earlier version, which cannot repair objects") }
+            let outcomes = try calls.askAtOnce(repairs.map { AdminRoutes.repairPart($0) })
             for (flaw, outcome) in zip(mendable, outcomes) { record(outcome, of: flaw) }
             for flaw in batch where copies[flaw.part] == nil { try giveUpIfAccepted(flaw) }
             progress.show(findings.summary)

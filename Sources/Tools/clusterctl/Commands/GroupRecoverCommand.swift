@@ -29,11 +29,10 @@ struct GroupRecoverCommand: Command {
             voters from the nodes that are assigned to it.
             Refused while the group has a leader, or voters that can elect one. The coordination
             group comes first: see "chatnode --help".
-            From format 3 on, no id is given twice, clients read their chats again, and the groups
-            repair their lists of members. Membership groups tell each other again what they have
-            decided. In format 2 the command says what is left to you.
-            --backup and --empty need format 4, and are refused while a node that answers has data
-            of the group. The backup must be of this cluster, and from after the group's split.
+            No id is given twice, clients read their chats again, and the groups repair their lists
+            of members. Membership groups tell each other again what they have decided.
+            --backup and --empty are refused while a node that answers has data of the group. The
+            backup must be of this cluster, and from after the group's split.
             If attachments are in a bucket, the command ends with "bucket check".
             JSON: a list of {group, from, committed, last, missing, outcome, unprotected}; outcome
             is null without --accept-loss, and unprotected is a list of sentences. With --backup
@@ -78,8 +77,9 @@ struct GroupRecoverCommand: Command {
             return responses.status
         }
         var recoveries = try plan(endpoints, responses)
-        let format = try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format
-        for index in recoveries.indices { recoveries[index].format = format }
+        if group != GroupNumbers.coordination {
+            try TableResponses(endpoints, AdminRoutes.upgrade()).best?.format.requireServed()
+        }
         let answering: [NodeID] = responses.answered.map(\.node.id)
         for node in Set(recoveries.flatMap(\.gone)).subtracting(answering).sorted() {
             console.writeError(
@@ -211,8 +211,6 @@ private struct PlannedRecovery {
     /// Nodes that answer with a newer log than the one that `--from` has chosen.
     let newer: [NodeID]
     var outcome: GroupChanged.Outcome?
-    /// The one in force; nil if no node has said it.
-    var format: ClusterFormat?
 
     private var unprotected: [String] {
         let unfinished: [String] =
@@ -224,20 +222,10 @@ private struct PlannedRecovery {
 
     /// What the recovery leaves to the operator.
     private var remainingWork: [String] {
-        let isMembership = GroupNumbers.storesAccounts(group)
-        guard let format, format < .third else {
-            let advice =
-                "tokens that were revoked in lost entries are valid again:"
-                + " \"clusterctl token void\" ends all"
-            return isMembership ? [advice] : []
-        }
-        let ids =
-            "in format \(format.digits) the ids of lost accounts and chats are given again, so old"
-            + " tokens would open new accounts: replace the secret tokens before anybody registers"
-        let rest =
-            "in format \(format.digits) clients get no reset, and lists of members may differ"
-            + " between the groups, until \"clusterctl upgrade finish\""
-        return isMembership ? [ids, rest] : [rest]
+        let advice =
+            "tokens that were revoked in lost entries are valid again:"
+            + " \"clusterctl token void\" ends all"
+        return GroupNumbers.storesAccounts(group) ? [advice] : []
     }
 
     var text: String {

@@ -8,8 +8,7 @@ struct NodeListCommand: Command {
         isWatchable: true,
         columns: columns,
         details: """
-            Before format 3 the list has the nodes of the configuration. Exits with 1 if only fenced
-            nodes answer.
+            Exits with 1 if only fenced nodes answer.
             JSON: a list of {node, state, alive, arcs, replicas, leads, waits_for}, with the node's
             addresses. replicas and leads are lists of groups.
             """)

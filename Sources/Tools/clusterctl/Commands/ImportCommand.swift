@@ -85,7 +85,7 @@ struct ImportCommand: Command {
         let purpose: ImportCluster.Purpose = arguments.has("--dry-run") ? .dryRun : .upload
         do throws(ControlFailure) {
             try limits.ask(options)
-            let cluster = try ImportCluster(options, for: purpose, limits.format, progress)
+            let cluster = try ImportCluster(options, for: purpose, progress)
             if purpose == .dryRun { try cluster.createKey() }
             return cluster
         } catch {

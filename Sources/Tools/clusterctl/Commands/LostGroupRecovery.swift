@@ -71,14 +71,13 @@ struct LostGroupRecovery {
     private func lostGroup(
         in roster: RosterStatus?, _ responses: NodeResponses<[GroupStatus]>
     ) throws(ControlFailure) -> RosterGroup {
-        guard let roster, roster.isFenced || roster.format >= .fourth else {
-            throw .bad("\(LostGroup.adviceForFormat) (old_format)")
-        }
+        guard let roster else { throw .bad("no node has listed the cluster's nodes and groups") }
         guard !roster.isFenced else {
             throw .bad(
                 "no node is registered: the coordination group needs its quorum first"
                     + " (not_registered)")
         }
+        try roster.format.requireServed()
         guard let row = roster.groups.first(where: { $0.group == group }) else {
             throw .bad("there is no group \(group)")
         }

@@ -7,7 +7,7 @@ struct TokenVoidCommand: Command {
         details: """
             Ends all access and refresh tokens, whichever secret has signed them, and closes their
             sockets. Server keys, invites and passwords stay valid. The command returns when all
-            running nodes reject the tokens. It needs format 3.
+            running nodes reject the tokens.
             JSON: {index}.
             """)
 

@@ -31,28 +31,18 @@ struct UserExportCommand: Command {
     func run(
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
+        let endpoints = try options.endpoints()
+        try endpoints.read(AdminRoutes.upgrade()).format.requireServed()
         let account = try UserOperand.ask(AdminRoutes.user(operand.user), options)
         do throws(SystemCallFailure) {
             try folder?.create()
         } catch { throw .usage("--files: \(error)") }
-        let devices = try UserOperand.ask(AdminRoutes.userDevices(.id(account.user)), options)
-        let calls = ExportCalls(try options.endpoints(), for: account.user)
-        var export = UserExport(calls, folder: folder)
-        try export.write(devices, try Self.access(of: account, options), to: &console)
+        let user: UserReference = .id(account.user)
+        let devices = try UserOperand.ask(AdminRoutes.userDevices(user), options)
+        let logIns = try UserOperand.ask(AdminRoutes.userLogIns(user), options)
+        let identities = try UserOperand.ask(AdminRoutes.userIdentities(user), options)
+        var export = UserExport(ExportCalls(endpoints, for: account.user), folder: folder)
+        try export.write(devices, (logIns, identities), to: &console)
         return export.hasLosses ? .bad : .good
-    }
-
-    /// Nil before format 4.
-    private static func access(
-        of account: UserStatus, _ options: GlobalOptions
-    ) throws(ControlFailure) -> UserExport.Access? {
-        guard account.access != nil else { return nil }
-        let user = UserReference.id(account.user)
-        switch try options.endpoints().askAny(AdminRoutes.userLogIns(user)) {
-        case .success(let logIns):
-            return (logIns, try UserOperand.ask(AdminRoutes.userIdentities(user), options))
-        case .failure(let failure) where failure.needsUpgrade: return nil
-        case .failure(let failure): throw failure.asControlFailure()
-        }
     }
 }

@@ -41,18 +41,7 @@ struct UserOperand {
     static func ask<Shape: AdminShape>(
         _ call: AdminCall<Shape>, _ options: GlobalOptions
     ) throws(ControlFailure) -> Shape {
-        try options.endpoints().askAny(call).mapError {
-            $0.needsUpgrade ? .bad(LogInStatusList.upgradeAdvice) : $0.asControlFailure()
-        }.get()
-    }
-}
-
-extension AdminCallFailure {
-    /// A node of an earlier release knows neither the path nor the action, and cannot say why.
-    var needsUpgrade: Bool {
-        guard case .refused(_, let error) = self else { return false }
-        return error.message == LogInStatusList.upgradeAdvice || error.message == "unknown path"
-            || error.code == "malformed" && error.message.contains("\"action\"")
+        try options.endpoints().askAny(call).mapError { $0.asControlFailure() }.get()
     }
 }
 

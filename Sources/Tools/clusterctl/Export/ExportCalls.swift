@@ -9,8 +9,6 @@ struct ExportCalls {
         case page(EntriesPage)
         /// These entries follow the cursor, and cannot be read.
         case unreadable(ChatID, ClosedRange<UInt64>)
-        /// The leader of the cursor's group runs an earlier version.
-        case earlierLeader
     }
 
     enum Content {
@@ -62,8 +60,7 @@ struct ExportCalls {
     mutating func entries(from cursor: EntriesCursor?) throws(ControlFailure) -> Entries {
         let answer = try askForEntries(from: cursor)
         if answer.hasUnreadableEntry, let cursor, let chat = cursor.chat,
-            cursor.seq.rawValue < Int64.max / 2,
-            endpoints.roster?.format ?? .first >= .exactExportLosses
+            cursor.seq.rawValue < Int64.max / 2
         {
             hasMetLoss = true
             return .unreadable(chat, try unreadableEntries(after: cursor))
@@ -71,11 +68,6 @@ struct ExportCalls {
         do throws(AdminCallFailure) {
             return .page(try answer.shape(EntriesPage.self))
         } catch {
-            if case .refused(409, let refusal) = error,
-                refusal.code == EntriesPage.earlierLeaderCode
-            {
-                return .earlierLeader
-            }
             throw error.asControlFailure("the entries of \(user): ")
         }
     }
@@ -136,19 +128,14 @@ struct ExportCalls {
         _ call: AdminCall<Answer>, within time: Duration
     ) throws(ControlFailure) -> NodeAnswer {
         let deadline = SystemClock.instant() + time
-        var earlierCount = 0
         while true {
             guard let answer = try endpoints.ask(endpoints.nodes[current], call) else {
                 throw .unreachable("there is no node to ask")
             }
             let status: Int? =
                 if case .success(let response) = answer.outcome { response.status } else { nil }
-            if let status, status != 404, status != 429, status < 500 { return answer }
+            if let status, status != 429, status < 500 { return answer }
             if hasMetLoss, answer.hasUnreadableEntry { return answer }
-            earlierCount = status == 404 ? earlierCount + 1 : 0
-            guard earlierCount < endpoints.nodes.count else {
-                throw .bad("the nodes run an earlier version: export with its clusterctl")
-            }
             guard SystemClock.instant() < deadline else { return answer }
             current = (current + 1) % endpoints.nodes.count
             try pause(.milliseconds(200))
@@ -166,9 +153,4 @@ extension NodeAnswer {
             return refusal.code == EntriesPage.unreadableCode
         }
     }
-}
-
-extension ClusterFormat {
-    /// Earlier leaders refuse a whole page, so their refusal does not say which entry is lost.
-    fileprivate static let exactExportLosses: ClusterFormat = .sixth
 }

@@ -10,8 +10,8 @@ struct UserExport {
     private let folder: Folder?
     private var calls: ExportCalls
     private var attachments = Set<AttachmentID>()
-    /// The chats that have their line, each with the `seq` of the last entry that was written.
-    private var chats: [ChatID: Int64] = [:]
+    /// The chats that have their line.
+    private var chats: Set<ChatID> = []
     private var entriesCount = 0
     private var hasAllChats = true
     /// Whether something could not be read. Standard error names it.
@@ -20,25 +20,15 @@ struct UserExport {
     /// - Parameter folder: for the files; nil to leave them out.
     init(_ calls: ExportCalls, folder: Folder?) { (self.calls, self.folder) = (calls, folder) }
 
-    /// - Parameter access: nil before format 4.
     mutating func write(
-        _ devices: DeviceList, _ access: Access?, to console: inout some Console
+        _ devices: DeviceList, _ access: Access, to console: inout some Console
     ) throws(ControlFailure) {
         try writeAccount(devices, to: &console)
-        if let access {
-            console.write(access.logIns.encoded().line)
-            console.write(access.identities.encoded().line)
-        }
+        console.write(access.logIns.encoded().line)
+        console.write(access.identities.encoded().line)
         try writeUploads(to: &console)
         try writeChats(to: &console)
-        let listed = chats.keys.sorted()
-        let isComplete = try writeEntries(to: &console)
-        if !isComplete {
-            console.writeError(
-                "a message group's leader runs an earlier version, so chats that the user has left"
-                    + " may be missing: export again when all nodes are upgraded")
-            for chat in listed where !console.hasFailed { try writePages(of: chat, to: &console) }
-        }
+        try writeEntries(to: &console)
         for id in attachments.sorted() where !console.hasFailed {
             guard let folder, let count = try save(id, in: folder, &console) else { continue }
             let file: JSONValue = ["attachment": .text(id.text), "bytes": .integer(Int64(count))]
@@ -47,7 +37,7 @@ struct UserExport {
         var totals = JSONObject()
         totals.set("chats", to: .integer(Int64(chats.count)))
         totals.set("entries", to: .integer(Int64(entriesCount)))
-        if !isComplete || hasLosses { totals.set("incomplete", to: .bool(true)) }
+        if hasLosses { totals.set("incomplete", to: .bool(true)) }
         console.write(Self.line("end", JSONValue.object(totals).encoded()))
     }
 
@@ -76,7 +66,7 @@ struct UserExport {
         }
     }
 
-    /// Also those that no message has. A cluster lists none before format 3.
+    /// Also those that no message has.
     private mutating func writeUploads(to console: inout some Console) throws(ControlFailure) {
         var cursor = ""
         while !console.hasFailed, let page = try calls.get("/v1/attachments?cursor=" + cursor) {
@@ -109,8 +99,7 @@ struct UserExport {
                     of: "the details of some chats: a message group cannot list them", &console)
             }
             for row in page["chats"]?.array ?? [] {
-                guard let chat = Self.chat(of: row), chats[chat] == nil else { continue }
-                chats[chat] = 0
+                guard let chat = Self.chat(of: row), chats.insert(chat).inserted else { continue }
                 console.write(Self.line("chat", .chat, of: row))
             }
             guard let next = page["cursor"]?.string,
@@ -121,16 +110,12 @@ struct UserExport {
         }
     }
 
-    /// Returns false if it has stopped at a leader of an earlier version.
-    private mutating func writeEntries(
-        to console: inout some Console
-    ) throws(ControlFailure) -> Bool {
+    private mutating func writeEntries(to console: inout some Console) throws(ControlFailure) {
         var cursor: EntriesCursor?
         repeat {
             let page: EntriesPage
             switch try calls.entries(from: cursor) {
             case .page(let found): page = found
-            case .earlierLeader: return false
             case .unreadable(let chat, let lost):
                 let range = "\(lost.lowerBound) to \(lost.upperBound)"
                 noteLoss(of: "the entries \(range) of \(chat), which no replica can read", &console)
@@ -145,34 +130,15 @@ struct UserExport {
             }
             cursor = page.next
         } while cursor != nil && !console.hasFailed
-        return true
-    }
-
-    /// Reads the rest of a chat as the user can, which leaders of all versions answer. Ends at the
-    /// head of the first page, or when the user leaves.
-    private mutating func writePages(
-        of chat: ChatID, to console: inout some Console
-    ) throws(ControlFailure) {
-        var (after, head) = (chats[chat] ?? 0, Int64.max)
-        while after < head {
-            let target = "/v1/chats/\(chat.digits)/messages?limit=200&after=\(after)"
-            guard let page = try calls.get(target), let entries = page["entries"]?.array,
-                let last = entries.last?["seq"]?.integer, last > after
-            else { break }
-            for entry in entries where entry["from"]?.string == calls.user.digits {
-                try write(entry: entry, to: &console)
-            }
-            (after, head) = (last, min(head, page["head"]?.integer ?? last))
-        }
     }
 
     private mutating func write(
         entry: JSONValue, to console: inout some Console
     ) throws(ControlFailure) {
-        guard let chat = Self.chat(of: entry), let seq = entry["seq"]?.integer else {
+        guard let chat = Self.chat(of: entry), entry["seq"]?.integer != nil else {
             throw .bad("a node has sent an entry without chat or seq")
         }
-        if chats.updateValue(seq, forKey: chat) == nil {
+        if chats.insert(chat).inserted {
             // The title and the members may have changed since, so they are not the user's to see.
             var row: JSONObject = ["chat": .text(chat.digits)]
             if hasAllChats { row.set("left", to: .bool(true)) }

@@ -30,7 +30,6 @@ struct ChatUpload {
         let countBefore = upload.tally[.messages].stored
         var entries = EntryUpload(self, to: found)
         try entries.run()
-        // Before format 4 its changes get today's time, so they come after the old entries.
         var group = GroupUpdate(self, after: entries)
         if !found.isDirect { try group.run() }
         return ChatReport(
@@ -61,7 +60,7 @@ struct ChatUpload {
         guard let creator = members.first(where: { !blocked.contains($0) }),
             !chat.isDirect || blocked.isDisjoint(with: members)
         else { return nil }
-        var planned = StoredChat(id: "", reader: nil)
+        var planned = StoredChat(id: "")
         planned.settings = ["kind": kind, "title": .text((chat.title ?? "").asShownName)]
         for member in members {
             planned.roles[member] = member == creator && !chat.isDirect ? "owner" : "member"

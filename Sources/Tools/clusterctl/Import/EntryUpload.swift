@@ -36,7 +36,7 @@ struct EntryUpload {
 
     mutating func run() throws(ControlFailure) {
         adoptChangedIDs()
-        var (threads, lastTime) = (ThreadPlan(upload.limits.format), Int64(0))
+        var (threads, lastTime) = (ThreadPlan(), Int64(0))
         var storedThreads = StoredThreads(source.chat)
         let headBefore = chat.head
         for number in 0..<source.chat.entriesCount {

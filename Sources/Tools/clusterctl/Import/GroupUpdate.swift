@@ -10,7 +10,6 @@ struct GroupUpdate {
     /// The changes that the export does not undo.
     private let kept: StoredChat.Changes
     private let isOutdated: Bool
-    private var hasAddedEntries = false
 
     init(_ source: ChatUpload, after entries: EntryUpload) {
         (self.source, stored, isOutdated) = (source, entries.chat, entries.isOutdated)
@@ -29,11 +28,6 @@ struct GroupUpdate {
         try changeSettings()
         try removeMembers()
         try changeRoles()
-        if hasAddedEntries, upload.limits.format < .fourth {
-            upload.tally.note(
-                "chats get an entry of today for members or settings, so the messages of a later"
-                    + " import lose their times: run \"clusterctl upgrade finish\" to avoid that")
-        }
     }
 
     private mutating func addMembers() throws(ControlFailure) {
@@ -129,12 +123,10 @@ struct GroupUpdate {
 
     /// For calls that add an entry. Times only rise, so 0 gives it that of the entry before it, and
     /// the messages of a later export can keep theirs.
-    private mutating func change(
+    private func change(
         _ method: HTTPMethod, _ path: String, _ body: JSONValue?, as user: String?
     ) throws(ControlFailure) -> Bool {
-        hasAddedEntries = true
-        let query = upload.limits.format >= .fourth ? "?time=0" : ""
-        return try call(method, path + query, body, as: user)
+        try call(method, path + "?time=0", body, as: user)
     }
 
     /// Returns whether the cluster has agreed.

@@ -41,10 +41,7 @@ struct HistoryCheck {
         guard person.email?.utf8.count ?? 0 <= 254 else {
             throw person.origin.failure("the e-mail address is longer than 254 bytes")
         }
-        guard let password = person.password else {
-            if person.name != nil { try needThirdFormat(at: person.origin) }
-            return
-        }
+        guard let password = person.password else { return }
         do throws(PasswordRefusal) {
             let accepted = try PasswordRules.accept(Bytes(password))
             guard limits.isStrict else { return }
@@ -55,7 +52,6 @@ struct HistoryCheck {
     private mutating func check(_ chat: OldChat) throws(ExportFailure) {
         try check(id: chat.external, at: chat.origin)
         try check(time: chat.time ?? 0, at: chat.origin)
-        if !chat.former.isEmpty { try needThirdFormat(at: chat.origin) }
         let (count, maximum) = (chat.members.count, limits.chats.chatMembersMaximum)
         guard count <= maximum else {
             throw chat.origin.failure(
@@ -95,7 +91,6 @@ struct HistoryCheck {
             throw entry.origin.failure("data: has over \(MessageExtras.dataBytesMaximum) bytes")
         }
         guard !entry.attachments.isEmpty else { return }
-        try needThirdFormat(at: entry.origin)
         let (count, bytes) = (MessageDraft.attachmentsMaximum, MessageDraft.attachmentBytesMaximum)
         guard entry.attachments.count <= count,
             entry.attachments.allSatisfy({ $0.utf8.count <= bytes })
@@ -103,7 +98,6 @@ struct HistoryCheck {
     }
 
     private mutating func check(_ file: OldFile, of entry: OldEntry) throws(ExportFailure) {
-        try needThirdFormat(at: entry.origin)
         let used =
             uploadedBytes[entry.from, default: 0] + max(file.bytesCount, Self.quotaBytesMinimum)
         let setting: String? =
@@ -138,9 +132,5 @@ struct HistoryCheck {
         guard time > limits.now else { return }
         throw origin.failure(
             "time: must lie between 1973 and now, but is \(WallTime(milliseconds: time).iso8601)")
-    }
-
-    private func needThirdFormat(at origin: Origin) throws(ExportFailure) {
-        if limits.format < .third { throw origin.failure(NewAccounts.upgradeAdvice) }
     }
 }

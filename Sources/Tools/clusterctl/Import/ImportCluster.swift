@@ -11,13 +11,10 @@ final class ImportCluster {
     enum Purpose { case dryRun, upload }
 
     private static let bot = "rookery-import"
-    /// Far beyond the ids that a cluster gives out.
-    private static let missingUser: JSONValue = "9007199254740991"
 
     let progress: ProgressLines
     var accounts: NewAccounts
     let purpose: Purpose
-    private let format: ClusterFormat
     private let token = ServerKeyToken(
         secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
     private var calls: UserCalls
@@ -28,10 +25,9 @@ final class ImportCluster {
     private var blockLists: [String: Set<String>] = [:]
 
     init(
-        _ options: GlobalOptions, for purpose: Purpose, _ format: ClusterFormat,
-        _ progress: ProgressLines
+        _ options: GlobalOptions, for purpose: Purpose, _ progress: ProgressLines
     ) throws(ControlFailure) {
-        (self.purpose, self.format, self.progress) = (purpose, format, progress)
+        (self.purpose, self.progress) = (purpose, progress)
         let endpoints = try options.endpoints()
         calls = try UserCalls(endpoints, token: token.text.text ?? "", timeout: options.timeout)
         accounts = NewAccounts(endpoints)
@@ -47,10 +43,8 @@ final class ImportCluster {
                 try revoke(nil)
             }
             rights += [.write, .members, .users, .import]
-        } else if format < .fourth {
-            rights += [.members, .import]
         }
-        if format >= .fourth { rights.append(.chats) }
+        rights.append(.chats)
         let creation = KeyCreation(name: Self.bot, hash: token.hash, rights: rights)
         key = try accounts.ask(AdminRoutes.createKey(creation)).key
     }
@@ -100,16 +94,7 @@ final class ImportCluster {
     }
 
     func chat(_ external: String) throws(ControlFailure) -> String? {
-        // Earlier formats have no look-up. But a creation returns the chat that has the id, and
-        // creates nothing if one of the members does not exist.
-        let creation: JSONValue = [
-            "kind": "group", "external": .text(external), "time": .integer(0),
-            "members": .array([Self.missingUser]),
-        ]
-        let answer =
-            format >= .fourth
-            ? try attempt(.get, "/v1/chats/ext:\(PercentText.encode(external))")
-            : try attempt(.post, "/v1/chats", creation.encoded())
+        let answer = try attempt(.get, "/v1/chats/ext:\(PercentText.encode(external))")
         return answer.status == 404 ? nil : try answer.get()["chat"]?.string
     }
 
@@ -149,16 +134,11 @@ final class ImportCluster {
 
     /// The chat with its members, but without its entries. Nil if none of `users` is a member.
     func open(_ id: String, for users: [String]) throws(ControlFailure) -> StoredChat? {
-        // The key itself also sees the entries that a member has cleared.
-        let readers: [String?] = format >= .fourth ? [nil] : users
-        for reader in readers {
-            var chat = StoredChat(id: id, reader: reader)
-            guard try chat.readMembers(self), users.contains(where: { chat.roles[$0] != nil })
-            else { continue }
-            try chat.readSettings(self)
-            return chat
-        }
-        return nil
+        var chat = StoredChat(id: id)
+        guard try chat.readMembers(self), users.contains(where: { chat.roles[$0] != nil })
+        else { return nil }
+        try chat.readSettings(self)
+        return chat
     }
 
     private func revoke(_ key: DeviceID?) throws(ControlFailure) {

@@ -8,7 +8,6 @@ import SystemIO
 struct ImportLimits {
     private(set) var chats = MachineLimits()
     private(set) var attachments = AttachmentSettings()
-    private(set) var format = ClusterFormat.newest
     /// The setting `accounts.strict`.
     private(set) var isStrict = false
     /// Otherwise such a file stops the import before it begins.
@@ -30,9 +29,9 @@ struct ImportLimits {
         (chats, attachments) = (settings.limits, settings.gateway.attachments)
         isStrict = settings.gateway.isStrict
         let endpoints = try options.endpoints()
+        try endpoints.read(AdminRoutes.upgrade()).format.requireServed()
         for setting in try endpoints.read(AdminRoutes.settings()).settings {
             if let limit = MachineLimit.named(setting.key) { chats[limit] = setting.value }
         }
-        format = try endpoints.read(AdminRoutes.upgrade()).format
     }
 }

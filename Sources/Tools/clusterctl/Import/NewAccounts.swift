@@ -7,12 +7,11 @@ import SystemIO
 /// Creates the accounts of both imports, and links for those without a password.
 struct NewAccounts {
     static let linkDays = 7
-    static let upgradeAdvice = "this needs format 3: run \"clusterctl upgrade finish\" first"
 
     private let endpoints: AdminEndpoints
     /// No password matches it, and a wrong guess takes as long as for any other account.
     private var closedHash: String?
-    private var hasThirdFormat = false
+    private var isFormatChecked: Bool = false
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
 
@@ -20,11 +19,9 @@ struct NewAccounts {
     mutating func create(
         _ account: AccountFile.Account
     ) throws(ControlFailure) -> Result<UserID, AdminCallFailure> {
-        // Older nodes would drop these fields, or could not check the password.
-        let isCrypt = account.hash.map { PBKDF2Hash($0) == nil } ?? false
-        if !hasThirdFormat, !isCrypt || account.email != nil || account.external != nil {
-            hasThirdFormat = try endpoints.read(AdminRoutes.upgrade()).format >= .third
-            guard hasThirdFormat else { throw .bad(Self.upgradeAdvice) }
+        if !isFormatChecked {
+            try endpoints.read(AdminRoutes.upgrade()).format.requireServed()
+            isFormatChecked = true
         }
         var body = UserImport(
             name: account.name, displayName: account.displayName ?? account.name,

@@ -41,8 +41,6 @@ struct StoredChat {
     ]
 
     let id: String
-    /// The member in whose name it is read; nil for the key itself.
-    let reader: String?
     var head: Int64 = 0
     /// Of the newest entry.
     var time: Int64 = 0
@@ -59,11 +57,11 @@ struct StoredChat {
     /// The first message of the imported thread that a message is in, or begins.
     private(set) var threads: [Int64: Int64] = [:]
     private(set) var allChanges = Changes()
-    /// Without those that an import has made in format 4.
+    /// Without those of an import, as far as their times show it.
     private(set) var ownChanges = Changes()
     private var ownChangeTime: Int64?
 
-    init(id: String, reader: String?) { (self.id, self.reader) = (id, reader) }
+    init(id: String) { self.id = id }
 
     var path: String { "/v1/chats/\(id)" }
     var title: String { settings["title"]?.string ?? "" }
@@ -85,9 +83,9 @@ struct StoredChat {
         return nil
     }
 
-    /// Returns false if the reader is no member.
+    /// Returns false if the cluster refuses to list them.
     mutating func readMembers(_ cluster: ImportCluster) throws(ControlFailure) -> Bool {
-        let answer = try cluster.attempt(.get, "\(path)/members", as: reader)
+        let answer = try cluster.attempt(.get, "\(path)/members")
         roles = [:]
         for member in answer.body["members"]?.array ?? [] {
             roles[member["user"]?.string ?? ""] = member["role"]?.string ?? "member"
@@ -96,7 +94,7 @@ struct StoredChat {
     }
 
     mutating func readSettings(_ cluster: ImportCluster) throws(ControlFailure) {
-        settings = try cluster.attempt(.get, path, as: reader).get()
+        settings = try cluster.attempt(.get, path).get()
     }
 
     /// Reads the entries after `head`.
@@ -108,7 +106,7 @@ struct StoredChat {
     mutating func readPage(_ cluster: ImportCluster) throws(ControlFailure) -> Bool {
         cluster.progress.show("found \(Int(head).groupedDigits) stored entries of a chat")
         let target = "\(path)/messages?limit=200&after=\(head)"
-        let page = try cluster.attempt(.get, target, as: reader).get()
+        let page = try cluster.attempt(.get, target).get()
         let entries = page["entries"]?.array ?? []
         for entry in entries { follow(entry) }
         return !entries.isEmpty && head < page["head"]?.integer ?? 0

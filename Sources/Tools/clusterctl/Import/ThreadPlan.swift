@@ -4,12 +4,9 @@ import ChatTypes
 
 /// Decides which replies of one chat go into threads. The others become ordinary replies.
 struct ThreadPlan {
-    private let format: ClusterFormat
     /// Both by `OldEntry.key`.
     private var replies: Set<UInt64> = []
     private var repliesCounts: [UInt64: Int] = [:]
-
-    init(_ format: ClusterFormat) { self.format = format }
 
     static func note(_ reason: String) -> String {
         "replies in threads become ordinary replies: \(reason)"
@@ -23,7 +20,6 @@ struct ThreadPlan {
         let first = OldEntry.key(of: source)
         // The report counts this reply among those that lose their link.
         guard isKnown(first) else { return nil }
-        guard format >= .third else { return Self.note("the cluster's upgrade is not finished") }
         guard !replies.contains(first) else { return Self.note("a reply cannot begin a thread") }
         guard repliesCounts[first, default: 0] < Replies.countMaximum else {
             return Self.note("a thread can have \(Replies.countMaximum.groupedDigits) replies")

@@ -76,19 +76,4 @@ struct AccessCommandTests {
         let words = ["user", "revoke", "anna", "--device", "5", "--login", "5-1"]
         #expect(try TestCluster([nil]).run(words).status == .usage)
     }
-
-    @Test("the refusal of an earlier node names the upgrade")
-    func earlierNode() throws {
-        let action = AdminError(code: "malformed", message: "field \"action\" must be one of erase")
-        let path = AdminError(code: "not_found", message: "unknown path")
-        let script: [String: [AdminResponder.Reply]] = [
-            Self.change: [.init(status: 400, body: action.encoded())],
-            "GET /admin/v1/users/anna/logins": [.init(status: 404, body: path.encoded())],
-        ]
-        let cluster = try TestCluster([script])
-        for command in ["reset-totp", "logins"] {
-            let (status, _, errors) = cluster.run("user", command, "anna")
-            #expect(status == .bad && errors.contains("upgrade is finished"))
-        }
-    }
 }

@@ -12,6 +12,22 @@ struct AccountCommandTests {
         .init(status: 201, body: UserImported(user: UserID(user)).encoded())
     }
 
+    private static func importing(
+        _ replies: [AdminResponder.Reply], in format: ClusterFormat = .oldestServed
+    ) throws -> TestCluster {
+        let status = UpgradeStatus(node: NodeID(1), isFenced: false, format: format, nodes: [])
+        return try TestCluster([
+            [
+                "POST /admin/v1/users": replies,
+                "GET /admin/v1/upgrade": [.init(body: status.encoded())],
+            ]
+        ])
+    }
+
+    private static func posts(to cluster: TestCluster) -> [HTTPRequest] {
+        cluster.responders.first??.requests.filter { $0.method == .post } ?? []
+    }
+
     private static let anna = UserStatus(
         user: UserID(1), name: "anna", displayName: "Anna", devices: [DeviceID(5)], chats: 2,
         home: NodeID(3))
@@ -151,13 +167,9 @@ struct AccountCommandTests {
 
     @Test("an import reports every line, continues after errors, and exits with 1 if any failed")
     func imports() throws {
-        let cluster = try TestCluster([
-            [
-                "POST /admin/v1/users": [
-                    Self.imported(11), Scripts.rejection(409, "name_taken", "the name is taken"),
-                    Self.imported(12),
-                ]
-            ]
+        let cluster = try Self.importing([
+            Self.imported(11), Scripts.rejection(409, "name_taken", "the name is taken"),
+            Self.imported(12),
         ])
         try cluster.write(
             "accounts",
@@ -184,7 +196,7 @@ struct AccountCommandTests {
                 2 imported, 4 failed
 
                 """)
-        let bodies = try (cluster.responders.first??.requests ?? []).map {
+        let bodies = try Self.posts(to: cluster).map {
             try UserImport.decode($0.body)
         }
         #expect(
@@ -197,7 +209,7 @@ struct AccountCommandTests {
 
     @Test("an import leaves out an address with a control character, and says where")
     func importsWithoutAddress() throws {
-        let cluster = try TestCluster([["POST /admin/v1/users": [Self.imported(11)]]])
+        let cluster = try Self.importing([Self.imported(11)])
         try cluster.write(
             "accounts",
             #"{"name":"anna","email":"a@mail.example\r\nBcc: b","hash":"\#(Self.hash)"}"#)
@@ -205,7 +217,7 @@ struct AccountCommandTests {
             "user", "import", cluster.folder.path(of: "accounts"))
         #expect(status == .good && output == "line 1: anna imported as u11\n1 imported, 0 failed\n")
         #expect(errors.contains("line 1: the e-mail address has a control character"))
-        let body = try #require(cluster.responders.first??.requests.first?.body)
+        let body = try #require(Self.posts(to: cluster).first?.body)
         #expect(try UserImport.decode(body).email == nil)
     }
 
@@ -225,9 +237,24 @@ struct AccountCommandTests {
         #expect(errors.contains("line 2: the e-mail address of U2 has a control character"))
     }
 
+    @Test("imports and exports refuse a cluster in an older format, and change nothing")
+    func refusesOlderFormat() throws {
+        let cluster = try Self.importing([Self.imported(11)], in: .fifth)
+        try cluster.write("accounts", "anna:Anna:\(Self.hash)\n")
+        try cluster.write("history.jsonl", #"{"kind":"user","external":"U1"}"#)
+        for words: [String] in [
+            ["user", "import", cluster.folder.path(of: "accounts")],
+            ["import", cluster.folder.path(of: "history.jsonl")], ["user", "export", "anna"],
+        ] {
+            let (status, _, errors) = cluster.run(words)
+            #expect(status == .bad && errors.contains("the cluster writes format 5"), "\(errors)")
+        }
+        #expect(Self.posts(to: cluster).isEmpty)
+    }
+
     @Test("an import prints JSON for each line")
     func importsAsJSON() throws {
-        let cluster = try TestCluster([["POST /admin/v1/users": [Self.imported(11)]]])
+        let cluster = try Self.importing([Self.imported(11)])
         try cluster.write("accounts", "anna:Anna:\(Self.hash)\n")
         let file = cluster.folder.path(of: "accounts")
         let (status, output, _) = cluster.run("user", "import", file, "--json")
@@ -237,13 +264,13 @@ struct AccountCommandTests {
 
     @Test("an import reads a file that an editor on Windows has written")
     func importsFromWindows() throws {
-        let cluster = try TestCluster([["POST /admin/v1/users": [Self.imported(11)]]])
+        let cluster = try Self.importing([Self.imported(11)])
         try cluster.write("accounts", "\u{FEFF}anna\tAnna\t\(Self.hash)\r\n")
         let file = cluster.folder.path(of: "accounts")
         let (status, output, _) = cluster.run("user", "import", file)
         #expect(status == .good)
         #expect(output == "line 1: anna imported as u11\n1 imported, 0 failed\n")
-        let body = try #require(cluster.responders.first??.requests.first?.body)
+        let body = try #require(Self.posts(to: cluster).first?.body)
         #expect(try UserImport.decode(body).name == "anna")
     }
 
@@ -260,13 +287,13 @@ struct AccountCommandTests {
     @Test("an import stops without a quorum, instead of failing line by line")
     func stopsWithoutQuorum() throws {
         let rejection = Scripts.rejection(503, "no_quorum", "no leader")
-        let cluster = try TestCluster([["POST /admin/v1/users": [rejection]]])
+        let cluster = try Self.importing([rejection])
         try cluster.write("accounts", "anna:Anna:\(Self.hash)\nbob:Bob:\(Self.hash)\n")
         let file = cluster.folder.path(of: "accounts")
         let (status, _, errors) = cluster.run("user", "import", file)
         #expect(status == .bad)
         #expect(errors.hasPrefix("stopped at line 1 (anna)"))
-        #expect(cluster.responders.first??.requests.count == 1)
+        #expect(Self.posts(to: cluster).count == 1)
     }
 
     @Test(
@@ -276,7 +303,7 @@ struct AccountCommandTests {
             "*", "$zz$hunter2hunter2$hunter2hunter2",
         ])
     func keepsPasswords(_ password: String) throws {
-        let cluster = try TestCluster([["POST /admin/v1/users": [Self.imported(11)]]])
+        let cluster = try Self.importing([Self.imported(11)])
         try cluster.write("accounts", "anna\tAnna\t\(password)\n")
         let file = cluster.folder.path(of: "accounts")
         let (status, output, errors) = cluster.run("user", "import", file)
