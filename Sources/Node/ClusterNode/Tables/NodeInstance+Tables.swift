@@ -44,7 +44,6 @@ extension NodeInstance {
         router.follow(tables, replicas: replicas, at: moment.monotonic)
         delivery.leaveRetiredGroups(
             at: moment.monotonic, successorsOfRetired: tables.successors(ofRetired:))
-        gateway.call { [format] gateway, _ in gateway.format = format }
         if servesFormat != servedFormat {
             fenceGateway(at: moment)
             reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)
