@@ -39,8 +39,6 @@ public enum MessageQuery: Hashable, Sendable {
     /// Since format 3.
     case survey(ChatSurvey)
 
-    // Leaders of format 2 refuse these as `undecodable`. See `earlierForm`.
-
     /// Like `list`, with whole rows. What the user has cleared does not count as unread.
     case shownList(ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16)
     /// The same for `row`.
@@ -92,22 +90,6 @@ extension MessageQuery {
         case .heads, .counts, .list, .updates, .totals, .backlog, .entries, .unread, .survey: nil
         case .shownList, .shownTotals, .notices, .authored: nil
         }
-    }
-
-    /// What to ask a leader whose program is too old for this query; nil if nothing comes close.
-    public var earlierForm: MessageQuery? {
-        if case .shownList(let chats, let since, let before, let limit) = self {
-            return .list(
-                user: chats.counted.user, since: since, before: before, limit: limit,
-                uncounted: chats.counted.except)
-        }
-        if case .shownRow(let chat, let user, _, _) = self { return .row(chat: chat, user: user) }
-        if case .shownTotals(let users) = self {
-            let unblocked = users.map { ShownChats($0.counted, cleared: $0.cleared) }
-            return unblocked == users ? .totals(users.map(\.counted)) : .shownTotals(unblocked)
-        }
-        guard case .row(let chat, let user) = self else { return nil }
-        return .heads(user: user, chats: [chat], since: .zero)
     }
 }
 

@@ -98,13 +98,6 @@ public enum AttachmentCommand: Hashable, Sendable {
         case .release, .bucket: nil
         }
     }
-
-    var needsThirdFormat: Bool {
-        switch self {
-        case .create, .append, .claim, .release: false
-        case .hold, .withdraw, .delete, .bucket: true
-        }
-    }
 }
 
 extension AttachmentPlace: ByteCodable {

@@ -18,12 +18,6 @@ public struct EntryImport: Hashable, Sendable {
     }
 
     public var hasThreads: Bool { entries.contains { $0.extras.thread != nil } }
-
-    /// Programs of format 2 would not note who may download an upload.
-    public var needsThirdFormat: Bool {
-        !formerMembers.isEmpty || hasThreads
-            || entries.contains { $0.body.attachments.contains { AttachmentID(text: $0) != nil } }
-    }
 }
 
 /// A message, a reaction or a pin.

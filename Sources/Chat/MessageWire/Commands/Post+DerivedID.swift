@@ -19,7 +19,3 @@ extension Post {
         hasDerivedID ? idsOfAttempts.contains(id) : id == clientID
     }
 }
-
-extension ClusterFormat {
-    public static let derivedIDs: ClusterFormat = .sixth
-}

@@ -209,9 +209,8 @@ struct ColdPartTests {
         #expect(listed.sorted() == all && all.count == 2_104)
     }
 
-    @Test func `has commands that keep their bytes, and need format 5`() throws {
+    @Test func `has commands that keep their bytes`() throws {
         let command = MessageCommand.attachment(.bucket(.turnOn(address: "a")))
-        #expect(command.fits(.fifth) && !command.fits(.fourth))
         try CodecCheck.storedBytes(command, "09f0000100000061")
         try CodecCheck.storedBytes(BucketCommand.turnOff, "01")
         try CodecCheck.storedBytes(BucketCommand.step(.cool, epoch: 7), "02020700000000000000")

@@ -61,7 +61,6 @@ struct ImportTests {
         var batch = EntryImport(chat: TestGroup.chat, isDryRun: false, entries: entries)
         batch.formerMembers = [UserID(3)]
         let command = MessageCommand.importEntries(batch)
-        #expect(command.fits(.third) && !command.fits(.rules))
         let results = stored([2, 3]) + [.refused(.invalidField("from"))]
         #expect(try group.apply(command) == .imported(results, head: SequenceNumber(3)))
         group = try group.restored()

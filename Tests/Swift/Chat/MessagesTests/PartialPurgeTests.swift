@@ -25,7 +25,6 @@ struct PartialPurgeTests {
         group.wait(seconds: 60)
         let order = ExpiryOrder(through: WallTime(milliseconds: group.now), graceSeconds: 1)
         let command = MessageCommand.expiry(group.machine.purgeOfExpired(by: order))
-        #expect(command.fits(group.rules.format))
         _ = try group.apply(command)
         try group.restart(isSealed: false)
         #expect(group.machine.wantsSeal && group.machine.firstUnpurgedExpiry == nil)

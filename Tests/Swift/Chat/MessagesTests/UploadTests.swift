@@ -130,15 +130,6 @@ struct UploadTests {
         #expect(try group.restored().machine.unpurgedSince != nil)
         #expect(try apply(.hold(Self.hold(1, for: 7))) == .refused(.attachmentMissing))
     }
-
-    @Test func `the new commands wait for format 3`() {
-        let hold = Self.hold(1, for: 7)
-        let commands: [AttachmentCommand] = [
-            .claim(hold.claim), .hold(hold), .withdraw(hold), .delete(Self.file, by: Self.owner),
-        ]
-        let fits = commands.map { MessageCommand.attachment($0).fits(.rules) }
-        #expect(fits == [true, false, false, false])
-    }
 }
 
 extension TestGroup {
