@@ -28,24 +28,6 @@ public enum AccessChange: Hashable, Sendable {
     case link(external: Bytes, issuer: String, sameAs: Bytes?)
     /// Takes `OutsideIdentity.id`.
     case unlink(id: String)
-
-    func earlier(by caller: Caller) -> AccountCommand.Change? {
-        switch self {
-        case .account(let change): return change
-        case .setPassword(let hash, let mark):
-            // Format 3 cannot tell the log-ins of a device apart, so only ending all is safe.
-            if case .logIn(_, _, isStrict: true) = caller {
-                return .setPassword(hash: hash, replacing: mark, keeping: nil)
-            }
-            return .setPassword(hash: hash, replacing: mark, keeping: caller.logIn?.device)
-        case .resetPassword(let hash, let mark, _):
-            return .setPassword(hash: hash, replacing: mark, keeping: nil)
-        case .setEmail(let text): return .editProfile(ProfileChange(email: text))
-        case .endLogIn, .endOtherLogIns, .removePassword, .confirmEmail, .beginFactor,
-            .enableFactor, .removeFactor, .link, .unlink:
-            return nil
-        }
-    }
 }
 
 extension AccessChange: ByteCodable {

@@ -13,21 +13,6 @@ public enum AccessCommand: Hashable, Sendable {
     case refresh(UserID, RefreshUse, LogInTerms)
     case change(UserID, AccessChange, by: Caller)
 
-    /// What comes closest in format 3; nil if that format has nothing of the kind.
-    var earlier: MembershipCommand? {
-        switch self {
-        case .register(let name, let displayName, let email, let hash):
-            .register(name: name, displayName: displayName, email: email, hash: hash)
-        case .logIn(let user, let device, let proof, _):
-            .account(AccountCommand(user, .logIn(device, proof.mark)))
-        case .issueToken(let user, let mark): .account(AccountCommand(user, .logIn(nil, mark)))
-        case .assertion(let asserted, let device, _): .app(.logIn(asserted.user, device))
-        case .refresh(let user, let use, _): .account(AccountCommand(user, .refresh(use)))
-        case .change(let user, let change, let caller):
-            change.earlier(by: caller).map { .account(AccountCommand(user, $0)) }
-        }
-    }
-
     /// See `MembershipCommand.isRepeatable`.
     var isRepeatable: Bool {
         switch self {

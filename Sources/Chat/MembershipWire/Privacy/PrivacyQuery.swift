@@ -28,19 +28,6 @@ public enum PrivacyQuery: Hashable, Sendable {
     case friendRequest(from: UserID, to: UserID)
     /// Like `bans`, for a key that manages all chats.
     case bansForKey(of: ChatID)
-
-    /// What earlier formats know of it; nil if they know nothing, or would tell too much.
-    var plain: MembershipQuery? {
-        switch self {
-        case .profiles(let query, let viewer): viewer.needsSharedChat ? nil : query.plain
-        case .withheld(let signs):
-            .privateReaders(among: Set(signs.flatMap { $0.audience + [$0.user] }).sorted())
-        case .absencesHidden(let pairs): .blocks(among: pairs)
-        case .choices, .directory, .blockers, .bans, .contacts, .directoryMatches,
-            .directoryByWords, .friendRequest, .bansForKey:
-            nil
-        }
-    }
 }
 
 /// The questions whose answers have profiles.
@@ -99,12 +86,6 @@ extension MembershipQuery {
     /// The profiles for a list that a user sees.
     public static func people(_ users: [UserID], for user: UserID) -> MembershipQuery {
         .privacy(.profiles(.people(users), for: Viewer(user)))
-    }
-
-    /// The query in a format that all nodes read, if there is one that may stand in for it.
-    public func query(in format: ClusterFormat) -> MembershipQuery {
-        guard format < .third, case .privacy(let query) = self else { return self }
-        return query.plain ?? self
     }
 }
 

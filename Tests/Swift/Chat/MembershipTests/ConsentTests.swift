@@ -152,19 +152,6 @@ struct ConsentTests {
         #expect(try registry.askToJoin(1, by: 2, mayAdd: false) == .refused(.notAllowed))
         #expect(try registry.askToJoin(1, by: 2) == pending(1, 2, isNew: true))
     }
-
-    @Test("earlier formats get the same commands without a request, or none")
-    func earlierFormats() {
-        let direct = MembershipCommand.privacy(.createDirect(actor: anna, other: ben))
-        #expect(direct.command(in: .rules) == .createDirect(actor: anna, other: ben))
-        #expect(direct.command(in: .third) == direct)
-        let others: [MembershipCommand] = [
-            .privacy(.accept(first, by: anna)), answered(1),
-            .privacy(.setMember(actor: anna, chat: first, user: ben, role: nil, mayAdd: false)),
-            .group(GroupCommand(.unban(ben), in: first, by: anna)),
-        ]
-        #expect(others.allSatisfy { $0.command(in: .rules) == nil })
-    }
 }
 
 struct MissingAnswer: Error {}

@@ -394,6 +394,5 @@ struct KeyPackageTests {
             by: Viewer(scene.anna), on: DeviceID(0), of: scene.others, needsConsent: true)
         let command = MembershipCommand.keyPackages(.claim(claim))
         #expect(try scene.cluster.decide(command) == .refused(.invalidField("users")))
-        #expect(command.command(in: .rules) == nil)
     }
 }

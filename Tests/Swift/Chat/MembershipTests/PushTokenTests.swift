@@ -186,8 +186,6 @@ struct PushTokenTests {
         #expect(try ringing() == [1])
         #expect(try registry.change(1, .dropPush(DeviceID(1), Self.phone)) == .recorded)
         #expect(try ringing().isEmpty)
-        let command = AccountCommand(UserID(1), .dropPush(DeviceID(1), Self.phone))
-        #expect(MembershipCommand.account(command).command(in: .rules) == nil)
     }
 
     @Test("keep their options, and outlive a removal that names the earlier ones")

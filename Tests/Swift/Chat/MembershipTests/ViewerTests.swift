@@ -97,7 +97,6 @@ struct ViewerTests {
         _ = try registry.direct(1, 2)
         #expect(try registry.privacy(.findDirect(actor: ben, other: anna)) == pending(2, 1))
         #expect(try registry.privacy(.findDirect(actor: ben, other: cleo)) == .refused(.notAllowed))
-        #expect(all.query(in: .rules) == all, "an earlier query would show everybody")
     }
 
     @Test("the directory finds the start of either name, whatever its case and accents")

@@ -86,29 +86,4 @@ struct ProofTests {
         }
         #expect(try scene.account() == before)
     }
-
-    @Test("is left out of the commands of format 3, where a strict new password ends all log-ins")
-    func earlier() {
-        let (user, mark) = (UserID(1), PasswordMark("x"))
-        let id = LogInID(device: DeviceID(2), generation: 0)
-        func sent(_ change: AccessChange, isStrict: Bool = false) -> MembershipCommand? {
-            MembershipCommand.access(.change(user, change, by: .token(id, isStrict: isStrict)))
-                .command(in: .third)
-        }
-        for isStrict in [false, true] {
-            let kept = isStrict ? nil : id.device
-            #expect(
-                sent(.setPassword(hash: "new", replacing: mark), isStrict: isStrict)
-                    == .account(
-                        AccountCommand(
-                            user, .setPassword(hash: "new", replacing: mark, keeping: kept))))
-        }
-        #expect(Self.handovers.dropFirst(2).allSatisfy { sent($0) == nil })
-        var values = RandomValues(seed: 1)
-        for _ in 0..<200 {
-            if case .access? = MembershipCommand.access(values.accessCall()).command(in: .third) {
-                Issue.record("a node of format 3 cannot read that")
-            }
-        }
-    }
 }

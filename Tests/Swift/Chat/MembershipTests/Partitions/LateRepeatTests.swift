@@ -111,15 +111,13 @@ struct LateRepeatTests {
 
     // MARK: Refreshes
 
-    @Test(arguments: [ClusterFormat.third, .fourth])
-    mutating func `ends no log-in that was refreshed again`(format: ClusterFormat) throws {
+    @Test mutating func `ends no log-in that was refreshed again`() throws {
         let (id, issued) = (try logIn().id, WallTime(milliseconds: cluster.now))
-        let refreshes = try (0..<2).map { serial in
+        let refreshes = (0..<2).map { serial in
             let use = RefreshUse(
                 device: id.device, generation: id.generation, logIn: 5, serial: UInt32(serial),
                 issued: issued)
-            let command = MembershipCommand.access(.refresh(users[0], use, LogInTerms()))
-            return try #require(command.command(in: format))
+            return MembershipCommand.access(.refresh(users[0], use, LogInTerms()))
         }
         try call(refreshes[0])
         for refresh in refreshes { try cluster.decide(refresh) }
