@@ -69,13 +69,12 @@ public struct AccountCall: Sendable {
 
     private var kind: Kind
 
-    /// - Parameter format: the one in force. A command needs it for its `LimitReview`.
-    public init(_ request: Request, in format: ClusterFormat = .first) {
+    public init(_ request: Request) {
         kind =
             switch request {
             case .decide(.keyPackages(.claim(let claim))): .claim(ClaimCall(claim))
-            case .decide(let command): .command(CommandCall(command, waits: true, in: format))
-            case .record(let command): .command(CommandCall(command, waits: false, in: format))
+            case .decide(let command): .command(CommandCall(command, waits: true))
+            case .record(let command): .command(CommandCall(command, waits: false))
             case .lookUp(let query): .query(QueryCall(query))
             }
     }

@@ -82,15 +82,12 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
 
     /// - Parameter accounts: the node's map of membership groups.
     public mutating func begin(
-        _ wanted: AccountCall.Request, for purpose: Purpose, in format: ClusterFormat,
-        _ accounts: PartitionMap, at now: Instant
+        _ request: AccountCall.Request, for purpose: Purpose, _ accounts: PartitionMap,
+        at now: Instant
     ) {
         shares.follow(accounts)
-        if shares.all.count == 1, case .lookUp(let query) = wanted {
+        if shares.all.count == 1, case .lookUp(let query) = request {
             return lookUp(query, in: shares.all[0].group, for: purpose, at: now)
-        }
-        guard let request = wanted.request(in: format) else {
-            return directives.append(.answer(.failed(.notReady), for: purpose))
         }
         // With several groups, questions about such a command would go out before it.
         if shares.all.count > 1, case .decide(let command) = request,
@@ -100,7 +97,7 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         }
         lastCall += 1
         var call = Running(
-            call: AccountCall(request, in: format), purpose: purpose, deadline: now + timeout)
+            call: AccountCall(request), purpose: purpose, deadline: now + timeout)
         advance(&call, as: RequestID(lastCall), with: [], isFirst: true, at: now)
     }
 
@@ -243,17 +240,6 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
                 shares.follow(accounts)
                 advance(&open, as: id, with: [], at: now)
             }
-        }
-    }
-}
-
-extension AccountCall.Request {
-    /// The request in a format that all nodes read; nil if they cannot read it.
-    fileprivate func request(in format: ClusterFormat) -> Self? {
-        switch self {
-        case .decide(let command): command.command(in: format).map { .decide($0) }
-        case .record(let command): command.command(in: format).map { .record($0) }
-        case .lookUp: self
         }
     }
 }

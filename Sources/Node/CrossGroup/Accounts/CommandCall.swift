@@ -32,13 +32,12 @@ struct CommandCall: Sendable {
     private var consequences: [Consequence] = []
     private var pause = Duration.milliseconds(1)
     /// Whether a refusal at a limit leads to a review. A call makes only one.
-    private var mayReview: Bool
+    private var mayReview: Bool = true
     private(set) var mayHaveHappened = false
 
-    init(_ command: MembershipCommand, waits: Bool, in format: ClusterFormat) {
+    init(_ command: MembershipCommand, waits: Bool) {
         self.command = command
         self.waits = waits
-        mayReview = format >= .limitsWithoutDeletedAccounts
     }
 
     mutating func advance(

@@ -44,11 +44,11 @@ struct BucketBatch: Sendable {
 
     init(
         _ number: UInt64, _ work: Work, of group: ReplicaGroupID, _ ledger: BucketLedger,
-        owner: Bytes, format: ClusterFormat
+        owner: Bytes
     ) {
         (self.number, self.work, self.group, self.owner) = (number, work, group, owner)
         (address, epoch, copiedCount) = (ledger.address, ledger.epoch, ledger.copied.count)
-        claim = OwnerClaim(of: ledger.address, for: owner, in: format)
+        claim = OwnerClaim(of: ledger.address, for: owner)
     }
 
     var hasSucceeded: Bool { hasEnded && !isStopped }

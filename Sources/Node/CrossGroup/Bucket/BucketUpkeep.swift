@@ -36,7 +36,6 @@ public struct BucketUpkeep: Sendable {
     /// What the rest of the node knows.
     public struct Circumstances: Sendable {
         let owner: Bytes
-        let format: ClusterFormat
         let settings: BucketSettings
         /// False while a backup may still need the objects of ended attachments.
         public var mayDelete = true
@@ -44,8 +43,8 @@ public struct BucketUpkeep: Sendable {
         public var lostPart: AttachmentPart?
 
         /// - Parameter owner: this cluster's `ownerObject`.
-        public init(owner: Bytes, format: ClusterFormat, _ settings: BucketSettings) {
-            (self.owner, self.format, self.settings) = (owner, format, settings)
+        public init(owner: Bytes, _ settings: BucketSettings) {
+            (self.owner, self.settings) = (owner, settings)
         }
     }
 
@@ -87,8 +86,7 @@ public struct BucketUpkeep: Sendable {
             else { continue }
             (batchesCount, lastGroup) = (batchesCount + 1, machine.group)
             let begun = BucketBatch(
-                batchesCount, work, of: machine.group, ledger, owner: given.owner,
-                format: given.format)
+                batchesCount, work, of: machine.group, ledger, owner: given.owner)
             batch = begun
             return directives.append(begun.firstDirective)
         }

@@ -23,13 +23,12 @@ public struct OwnerClaim: Sendable {
 
     private let address: String
     private let owner: Bytes
-    private let format: ClusterFormat
     private var phase = Phase.reading
     private var hasListedOwnMarker = false
 
     /// - Parameter owner: this cluster's `ownerObject`.
-    public init(of address: String, for owner: Bytes, in format: ClusterFormat) {
-        (self.address, self.owner, self.format) = (address, owner, format)
+    public init(of address: String, for owner: Bytes) {
+        (self.address, self.owner) = (address, owner)
     }
 
     /// Whether a claim writes objects with such a key.
@@ -49,10 +48,6 @@ public struct OwnerClaim: Sendable {
         case (_, .bytes): return .refused("\(address)/\(key) names another cluster")
         case (.creatingAgain, .exists): return .claimed
         case (.creatingAgain, .done):
-            guard format >= .claimsByMarker else {
-                return .refused(
-                    "the server lacks If-None-Match: run \"clusterctl upgrade finish\" first")
-            }
             return go(to: .marking, .write(key: "\(Self.markerFolder)/\(marker)", owner))
         case (.marking, .done): return listMarkers(from: nil)
         case (.listing, .page(let markers, let token)):
@@ -77,9 +72,4 @@ public struct OwnerClaim: Sendable {
         phase = .listing
         return .request(ObjectRequest(.list(token: token), at: "\(address)/\(Self.markerFolder)"))
     }
-}
-
-extension ClusterFormat {
-    /// Earlier programs do not know the markers of `OwnerClaim`.
-    fileprivate static let claimsByMarker: ClusterFormat = .sixth
 }

@@ -33,16 +33,14 @@ public struct ChatRequests: Sendable {
         var totals = UnreadTotals()
         /// How many chats each group is asked for at first.
         var share = 0
-        var stream: UInt64 = 0
-        /// What the membership group said; nil in format 1.
+        /// What the membership group said; nil until it has answered.
         var account: UserChatList?
         /// Names the groups that were asked. It follows the node's map only where one has ended.
         var partitions: PartitionMap?
         /// For each group that was asked: whether the user is a member again of a chat that the
         /// updates report as left.
         var hasRejoined: SortedMap<ReplicaGroupID, Bool> = SortedMap()
-        /// In the order in which they were sent.
-        var queries: [(MessageQuery, ReplicaGroupID)] = []
+        var askedGroups: [ReplicaGroupID] = []
         var hasAnswer = false
         var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
         var heads: [ChatHead] = []
@@ -125,11 +123,9 @@ public struct ChatRequests: Sendable {
 
     /// Asks for a page of a chat list.
     ///
-    /// - Parameter format: the one in force. Programs of format 1 list all chats of a user and
-    ///   know no pages.
     /// - Parameter accounts: only for a planted fault.
     public mutating func askList(
-        _ wanted: ListRequest, in format: ClusterFormat, among accounts: PartitionMap? = nil,
+        _ wanted: ListRequest, among accounts: PartitionMap? = nil,
         for request: RequestID, at time: WallTime = WallTime(milliseconds: 0)
     ) {
         var accountsGroup = accountsGroup
@@ -139,10 +135,7 @@ public struct ChatRequests: Sendable {
         pending[request] = PendingList(wanted: wanted, time: time, accountsGroup: accountsGroup)
         // Nothing is told of the time before a list that begins anew.
         let since = accountsGroup.flatMap { wanted.position(of: $0) } ?? LogIndex(.max)
-        let query: MembershipQuery =
-            format > .first
-            ? .chatList(user: wanted.user, since: since) : .chats(user: wanted.user)
-        directives.append(.lookUp(query, for: request))
+        directives.append(.lookUp(.chatList(user: wanted.user, since: since), for: request))
     }
 
     /// Whether the list's `lookUp` may wait to share frames. A `hello` asks for one row, and its
@@ -162,53 +155,28 @@ public struct ChatRequests: Sendable {
         at now: Instant
     ) {
         guard let wanted = pending[request]?.wanted else { return }
-        pending.update(request) { $0.partitions = partitions }
-        let (stream, queries): (UInt64, [(MessageQuery, ReplicaGroupID)])
-        switch answer {
-        case .found(.chatList(let list)):
-            let groups = partitions.groups(of: list.partitions)
-            // Chats are spread evenly, so a group seldom has much more than its share of a page.
-            let share = min(wanted.limit, wanted.limit / max(1, groups.count) + 5)
-            stream = list.position
-            pending.update(request) { ($0.account, $0.share) = (list, share) }
-            queries = pending[request]?.firstQueries(to: groups) ?? []
-        case .found(.chats(let position, let listed)):
-            (stream, queries) = (
-                position, Self.queries(for: listed.map(\.chat), wanted, partitions)
-            )
-        default:
+        guard case .found(.chatList(let list)) = answer else {
             pending.removeValue(forKey: request)
             return directives.append(.answer(request, answer))
         }
-        pending.update(request) { $0.stream = stream }
+        let groups: [ReplicaGroupID] = partitions.groups(of: list.partitions)
+        // Chats are spread evenly, so a group seldom has much more than its share of a page.
+        let share: Int = min(wanted.limit, wanted.limit / max(1, groups.count) + 5)
+        pending.update(request) {
+            ($0.account, $0.partitions, $0.share) = (list, partitions, share)
+        }
         let end = now + groupTimeout
         deadlines.append(ListDeadline(request: request, at: max(end, deadlines.last?.at ?? end)))
-        ask(queries, for: request)
+        ask(pending[request]?.firstQueries(to: groups) ?? [], for: request)
     }
 
     private mutating func ask(_ queries: [(MessageQuery, ReplicaGroupID)], for request: RequestID) {
         pending.update(request) {
             for index in queries.indices { $0.unanswered[queries[index].1, default: 0] += 1 }
-            $0.queries = $0.queries.isEmpty ? queries : $0.queries + queries
+            $0.askedGroups += queries.indices.map { queries[$0].1 }
         }
         for (query, group) in queries { directives.append(.query(query, group, for: request)) }
         finishIfComplete(request)
-    }
-
-    /// All chats of a user, as programs of format 1 are asked.
-    private static func queries(
-        for chats: [ChatID], _ wanted: ListRequest, _ partitions: PartitionMap
-    ) -> [(MessageQuery, ReplicaGroupID)] {
-        var byGroup: SortedMap<ReplicaGroupID, [ChatID]> = SortedMap()
-        for chat in chats { byGroup[partitions.group(of: chat), default: []].append(chat) }
-        return byGroup.flatMap { group, chats in
-            stride(from: 0, to: chats.count, by: queryChatsMaximum).map { start in
-                let some = Array(chats[start..<min(start + queryChatsMaximum, chats.count)])
-                return (
-                    .heads(user: wanted.user, chats: some, since: wanted.since(group)), group
-                )
-            }
-        }
     }
 
     public mutating func received(
@@ -221,14 +189,8 @@ public struct ChatRequests: Sendable {
         {
             return ask(queries, for: request)
         }
-        if case .page(.refused(.undecodable)) = answer,
-            let earlier = pending[request]?.lastQuery(to: group)?.earlierForm
-        {
-            pending.update(request) { $0.queries.append((earlier, group)) }
-            return directives.append(.query(earlier, group, for: request))
-        }
-        // Only format 1, which has no `account`, gets its rows as `heads`.
-        if case .page(.heads(_, let heads)) = answer, pending[request]?.account != nil {
+        // Only a `rejoinQuery` is answered with `heads`.
+        if case .page(.heads(_, let heads)) = answer {
             pending.update(request) {
                 $0.hasRejoined[group] = !heads.isEmpty
                 $0.unanswered[group] = nil
@@ -236,19 +198,17 @@ public struct ChatRequests: Sendable {
             return ask(pending[request]?.firstQueries(to: [group]) ?? [], for: request)
         }
         pending.update(request) { list in
-            switch answer {
-            case .page(.list(let index, let heads, let isDone, let totals)):
-                list.add(heads, isDone, totals, at: HeadsPosition(group: group, index: index))
-            case .page(.listIn(let timeline, let index, let heads, let isDone, let totals)):
-                let position = HeadsPosition(group: group, index: index, timeline: timeline)
-                list.add(heads, isDone, totals, at: position)
-            case .page(.heads(let index, let heads)):
-                list.add(heads, at: HeadsPosition(group: group, index: index))
-            // The group remains unanswered.
-            case .page, .failed, .membership, .found, .message, .list, .treeIndex:
+            guard
+                case .page(.listIn(let timeline, let index, let heads, let isDone, let totals)) =
+                    answer
+            else {
+                // The group remains unanswered.
                 list.failed.insert(group)
                 return
             }
+            let position: HeadsPosition = HeadsPosition(
+                group: group, index: index, timeline: timeline)
+            list.add(heads, isDone, totals, at: position)
             let left = (list.unanswered[group] ?? 1) - 1
             list.unanswered[group] = left > 0 ? left : nil
         }
@@ -373,7 +333,7 @@ extension ChatRequests.PendingList {
         return wanted.since.map(\.group).filter { group in
             guard group != accountsGroup, positions[group] == nil else { return false }
             return !serving.contains(group)
-                || (lastQuery(to: group) == nil && !leftChats(in: group).isEmpty)
+                || (!askedGroups.contains(group) && !leftChats(in: group).isEmpty)
         }
     }
 
@@ -382,12 +342,8 @@ extension ChatRequests.PendingList {
     ) {
         let isFirst = positions[position.group] == nil
         if isFirst { totals = totals + counted }
-        add(some, at: position)
         ends[position.group] =
             isDone ? nil : some.last.map { ($0.place, isFirst && some.count == share) }
-    }
-
-    fileprivate mutating func add(_ some: [ChatHead], at position: HeadsPosition) {
         // The answers of a group may be of different log indexes. The lowest holds for all, and
         // so does the first timeline.
         let first = positions[position.group] ?? position
@@ -409,10 +365,6 @@ extension ChatRequests.PendingList {
             let known = wanted.since.first { $0.group == position.group }
             return known.map { $0.timeline != position.timeline } ?? isBeforeRecovery
         }
-    }
-
-    fileprivate func lastQuery(to group: ReplicaGroupID) -> MessageQuery? {
-        queries.last { $0.1 == group }?.0
     }
 
     /// Whether no further answer can come.
@@ -437,7 +389,7 @@ extension ChatRequests.PendingList {
     /// The newest chats of all answers, as far as none can be missing between them.
     fileprivate func page() -> ListedChats {
         var page = ListedChats(
-            user: wanted.user, stream: stream,
+            user: wanted.user, stream: account?.position ?? 0,
             positions: positions.values.filter { unanswered[$0.group] == nil },
             heads: [], isDone: false)
         page.missing = unanswered.keys.map { HeadsPosition(group: $0, index: since($0)) }

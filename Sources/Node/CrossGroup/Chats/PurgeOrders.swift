@@ -39,7 +39,7 @@ struct PurgeOrders {
         guard hasDeleted || first <= reached.earlier(by: delay) else { return nil }
         let grace = UInt32(clamping: delay.components.seconds)
         let order = ExpiryOrder(through: reached, graceSeconds: grace)
-        return .expiry(hasDeleted ? .purge(order) : machine.purgeOfExpired(by: order))
+        return .expiry(hasDeleted ? .purge(order) : .purgeExpired(order))
     }
 }
 

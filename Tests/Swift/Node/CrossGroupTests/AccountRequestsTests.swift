@@ -18,11 +18,10 @@ private struct Scene {
     private(set) var answers: [ClusterResponse] = []
 
     init(
-        _ request: AccountCall.Request, among accounts: PartitionMap = .firstAccounts,
-        in format: ClusterFormat = .newest
+        _ request: AccountCall.Request, among accounts: PartitionMap = .firstAccounts
     ) {
         self.accounts = accounts
-        requests.begin(request, for: 1, in: format, accounts, at: Self.start)
+        requests.begin(request, for: 1, accounts, at: Self.start)
         collect()
     }
 
@@ -94,10 +93,8 @@ struct AccountRequestsTests {
         #expect(scene.answers == [response])
     }
 
-    @Test("a command that is too new or too long is not sent")
+    @Test("a command that is too long is not sent")
     func notSent() {
-        let early = Scene(.decide(.timeline(.voidTokens)), in: .rules)
-        #expect(early.sent.isEmpty && early.answers == [.failed(.notReady)])
         let members = (1...UInt64(Limits.commandBytesMaximum / 8 + 1)).map { UserID($0) }
         let creation = CreateGroup(actor: UserID(1), title: "a", members: members)
         for accounts in [PartitionMap.firstAccounts, .twoAccountGroups] {

@@ -42,7 +42,7 @@ struct BucketUpkeepTests {
     }
 
     private var given: BucketUpkeep.Circumstances {
-        var given = BucketUpkeep.Circumstances(owner: "us", format: .sixth, settings)
+        var given = BucketUpkeep.Circumstances(owner: "us", settings)
         (given.mayDelete, given.lostPart) = (mayDelete, lostPart)
         return given
     }

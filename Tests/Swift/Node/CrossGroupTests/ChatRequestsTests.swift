@@ -38,11 +38,11 @@ struct ChatRequestsTests {
             read: .zero, unread: 0, last: last, membersVersion: 1)
     }
 
-    /// Chats in both groups, asked for in the newest format.
+    /// Chats in both groups.
     private static func asked(limit: Int = 3) -> ChatRequests {
         var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
         let wanted = ListRequest(user: UserID(1), since: [], before: nil, limit: limit)
-        requests.askList(wanted, in: .newest, for: request)
+        requests.askList(wanted, for: request)
         _ = requests.takeDirectives()
         requests.found(
             account(4, 9, [3, 900]),
@@ -53,7 +53,9 @@ struct ChatRequestsTests {
     private static func list(
         _ heads: [ChatHead], through index: UInt64, isDone: Bool = true
     ) -> ClusterResponse {
-        .page(.list(index: LogIndex(index), heads, isDone: isDone))
+        .page(
+            .listIn(.unnamed, index: LogIndex(index), heads, isDone: isDone, totals: UnreadTotals())
+        )
     }
 
     @Test func `thousands of lists that time out together are answered once, in their order`() {
@@ -61,7 +63,7 @@ struct ChatRequestsTests {
         let wanted = ListRequest(user: UserID(1), since: [], before: nil, limit: 3)
         let numbers = (1...2_000 as ClosedRange<UInt64>).map { RequestID($0) }
         for number in numbers {
-            requests.askList(wanted, in: .newest, for: number)
+            requests.askList(wanted, for: number)
             requests.found(Self.account(4, 9, [3]), Self.partitions, for: number, at: Self.start)
         }
         requests.timeDidAdvance(to: Self.start + .seconds(1))
@@ -75,7 +77,7 @@ struct ChatRequestsTests {
         var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
         requests.queryDeferral = .milliseconds(325)
         let wanted = ListRequest(user: UserID(1), since: [], before: nil, limit: limit)
-        requests.askList(wanted, in: .newest, for: Self.request)
+        requests.askList(wanted, for: Self.request)
         var flags = [requests.mayDeferLookUp(for: Self.request)]
         requests.found(
             Self.account(4, 9, [3, 900]), Self.partitions, for: Self.request, at: Self.start)
@@ -132,34 +134,6 @@ struct ChatRequestsTests {
         #expect(!found.isDone)
     }
 
-    @Test("programs of format 1 are asked for all chats, in parts")
-    func olderPrograms() throws {
-        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
-        let before = Self.head(40, at: 40).place
-        let wanted = ListRequest(user: UserID(1), since: [], before: before, limit: 2)
-        requests.askList(wanted, in: .first, for: Self.request)
-        guard case .lookUp(.chats(UserID(1)), _)? = requests.takeDirectives().first else {
-            Issue.record("another query")
-            return
-        }
-        let listed = (1...100).map {
-            ListedChat(chat: ChatID($0), kind: .group, title: "", peer: nil)
-        }
-        requests.found(
-            .found(.chats(position: 7, listed)), Self.partitions, for: Self.request,
-            at: Self.start)
-        for case .query(.heads(_, let chats, _), let group, _) in requests.takeDirectives() {
-            #expect(chats.count <= 32)
-            let heads = chats.map { Self.head($0.rawValue, at: Int64($0.rawValue)) }
-            requests.received(
-                .page(.heads(index: LogIndex(3), heads)), from: group, Self.partitions,
-                for: Self.request)
-        }
-        let found = try #require(Self.answer(&requests))
-        #expect(found.heads.map(\.chat.rawValue) == [39, 38])
-        #expect(!found.isDone)
-    }
-
     @Test("a list without chats is answered at once, and a refusal is passed on")
     func endsEarly() {
         for (answer, isList) in [
@@ -169,7 +143,7 @@ struct ChatRequestsTests {
             var requests = ChatRequests(
                 markInterval: .milliseconds(100), accountsGroup: Self.accounts)
             let wanted = ListRequest(user: UserID(1), since: [], before: nil, limit: 2)
-            requests.askList(wanted, in: .newest, for: Self.request)
+            requests.askList(wanted, for: Self.request)
             _ = requests.takeDirectives()
             requests.found(answer, Self.partitions, for: Self.request, at: Self.start)
             #expect((Self.answer(&requests)?.isDone == true) == isList)
@@ -181,7 +155,7 @@ struct ChatRequestsTests {
         var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
         let since = HeadsPosition(group: Self.groups[0], index: LogIndex(3))
         let wanted = ListRequest(user: UserID(1), since: [since], before: nil, limit: 3)
-        requests.askList(wanted, in: .newest, for: Self.request)
+        requests.askList(wanted, for: Self.request)
         requests.found(
             Self.account(4, 9, [3, 900]), Self.partitions, for: Self.request, at: Self.start)
         _ = requests.takeDirectives()
@@ -223,7 +197,7 @@ struct ChatRequestsTests {
             HeadsPosition(group: $0, index: .init(3))
         }
         let wanted = ListRequest(user: UserID(1), since: since, before: nil, limit: 3)
-        requests.askList(wanted, in: .newest, for: Self.request)
+        requests.askList(wanted, for: Self.request)
         requests.found(
             Self.account(4, 9, [3, 300, 900]), Self.partitions, for: Self.request, at: Self.start)
         _ = requests.takeDirectives()
@@ -263,7 +237,7 @@ struct ChatRequestsTests {
             HeadsPosition(group: $0, index: .init(3))
         }
         let wanted = ListRequest(user: UserID(1), since: since, before: nil, limit: 3)
-        requests.askList(wanted, in: .newest, for: Self.request)
+        requests.askList(wanted, for: Self.request)
         var account = UserChatList(
             position: 1, count: 1, partitions: [PartitionID(3)],
             updates: UserUpdateList(through: LogIndex(77)))
@@ -334,7 +308,7 @@ struct ChatRequestsTests {
         let successor = GroupShare(ReplicaGroupID(100_000), partitions: .allPartitions)
         let since = [HeadsPosition(group: first, index: LogIndex(70))]
         requests.askList(
-            ListRequest(user: UserID(1), since: since, before: nil, limit: 3), in: .newest,
+            ListRequest(user: UserID(1), since: since, before: nil, limit: 3),
             among: PartitionMap(epoch: 2, shares: [successor]), for: Self.request)
         requests.found(Self.account(1, 0, []), Self.partitions, for: Self.request, at: Self.start)
         let taken = requests.takeDirectives()

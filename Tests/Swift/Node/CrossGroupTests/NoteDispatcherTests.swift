@@ -108,7 +108,7 @@ private struct Accounts {
     /// Commits the command, and leaves its notes in the queue.
     mutating func record(_ command: MembershipCommand) throws {
         var requests = AccountRequests<Int>(timeout: .seconds(10))
-        requests.begin(.record(command), for: 0, in: .newest, map, at: now)
+        requests.begin(.record(command), for: 0, map, at: now)
         let response = try serve(&requests)
         #expect(response == .membership(.recorded))
     }
@@ -148,7 +148,7 @@ struct NoteDispatcherTests {
         var accounts = try Accounts()
         var requests = AccountRequests<Int>(timeout: .seconds(10))
         let block = try accounts.block()
-        requests.begin(.decide(block), for: 0, in: .newest, accounts.map, at: accounts.now)
+        requests.begin(.decide(block), for: 0, accounts.map, at: accounts.now)
         let early = try accounts.serve(&requests)
         #expect(early == nil && accounts.waitingCount > 0)
         var stuck = requests

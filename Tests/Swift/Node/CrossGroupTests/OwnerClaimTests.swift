@@ -24,10 +24,10 @@ struct OwnerClaimTests {
     }
 
     /// Each bit of `order` says which of two clusters makes the next request.
-    private mutating func race(order: Int, in format: ClusterFormat) -> [OwnerClaim.Step] {
+    private mutating func race(order: Int) -> [OwnerClaim.Step] {
         objects = SortedMap()
         var claims = (["a\n", "b\n"] as [Bytes]).map {
-            OwnerClaim(of: Self.address, for: $0, in: format)
+            OwnerClaim(of: Self.address, for: $0)
         }
         let first = OwnerClaim.Step.request(ObjectRequest(.read(key: "owner"), at: Self.address))
         var steps = [first, first]
@@ -40,12 +40,7 @@ struct OwnerClaimTests {
 
     @Test mutating func `at most one of two clusters succeeds, in any order of requests`() {
         let orders = (0..<4_096).filter { $0.nonzeroBitCount == 6 }
-        let winnersCounts = orders.map { race(order: $0, in: .sixth).count { $0 == .claimed } }
+        let winnersCounts = orders.map { race(order: $0).count { $0 == .claimed } }
         #expect(winnersCounts.max() == 1)
-    }
-
-    @Test mutating func `format 5 asks for the upgrade, and writes no marker`() {
-        let step = race(order: 0, in: .fifth)[0]
-        #expect("\(step)".contains("upgrade finish") && objects.count == 1)
     }
 }

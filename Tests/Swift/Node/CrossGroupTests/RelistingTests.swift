@@ -33,7 +33,7 @@ struct RelistingTests {
         ) {
             let cursor = [accounts, own, other].map { HeadsPosition(group: $0, index: known) }
             let wanted = ListRequest(user: UserID(1), since: cursor, before: nil, limit: 3)
-            requests.askList(wanted, in: .newest, for: request)
+            requests.askList(wanted, for: request)
             let listed = [PartitionID(3), PartitionID(900)].filter {
                 groups.contains(partitions.group(of: $0))
             }
@@ -62,7 +62,9 @@ struct RelistingTests {
         ) -> ClusterResponse {
             if case .shownList(_, let index, _, _) = query {
                 since[group] = index
-                return .page(.list(index: LogIndex(40), [], isDone: true))
+                return .page(
+                    .listIn(.unnamed, index: LogIndex(40), [], isDone: true, totals: UnreadTotals())
+                )
             }
             #expect(query == .heads(user: UserID(1), chats: [chat], since: .zero) && group == own)
             let head = ChatHead(

@@ -24,7 +24,7 @@ struct UnreadRequestsTests {
             HeadsPosition(group: $0, index: LogIndex(3))
         }
         let wanted = ListRequest(user: user, since: positions, before: nil, limit: 3)
-        requests.askList(wanted, in: .fourth, for: RequestID(1))
+        requests.askList(wanted, for: RequestID(1))
         let updates = change.map { [UserUpdate.friend(UserID(8), $0)] } ?? []
         var account = UserChatList(
             position: 1, count: 1, partitions: [PartitionID(3)],

@@ -202,7 +202,7 @@ struct SplitRegistry {
 
     /// Runs a call alone. Notes travel only while it pauses.
     mutating func run(_ request: AccountCall.Request) throws -> AccountCall.Outcome {
-        var call = RunningCall(request, among: shares, in: groups[0].registry.rules.format)
+        var call = RunningCall(request, among: shares)
         for _ in 0..<1_000 {
             if let outcome = try call.proceed(in: &self) { return outcome }
             if call.isPaused { try settle() }
@@ -262,10 +262,9 @@ struct RunningCall {
     private var held: AccountCall.Outcome?
 
     init(
-        _ request: AccountCall.Request, among shares: [GroupShare],
-        in format: ClusterFormat = .third
+        _ request: AccountCall.Request, among shares: [GroupShare]
     ) {
-        (self.request, self.shares, call) = (request, shares, AccountCall(request, in: format))
+        (self.request, self.shares, call) = (request, shares, AccountCall(request))
     }
 
     /// Takes one step; nil until the call has finished.
