@@ -9,7 +9,7 @@ struct SealStampsTests {
         group.rules.version = MachineRules.fifthVersion
         group.seal()
         #expect(group.machine.stamps.isEmpty)
-        group.rules.version = MachineRules.newestVersion(in: .recordedStamps)
+        group.rules.version = MachineRules.newestVersion(in: Feature.recordedStamps.format)
         var expected: [UInt64?] = [nil]
         for _ in 2...3 {
             group.seal()
