@@ -38,8 +38,8 @@ extension MessageCommand {
 }
 
 extension MessageCommand: ByteCodable {
-    public static let postTag: UInt8 = 0
-    public static let followingPostTag: UInt8 = 3
+    private static let postTag: UInt8 = 0
+    private static let followingPostTag: UInt8 = 3
     private static let attachmentTag: UInt8 = 9
     /// This tag stands before the tag of a post with `limitsSeenToColumn`.
     private static let seenInColumnTag: UInt8 = 128
@@ -58,8 +58,8 @@ extension MessageCommand: ByteCodable {
             if post.hasDerivedID { writer.write(Self.derivedIDTag) }
             if let extras = post.extras {
                 if extras.limitsSeenToColumn { writer.write(Self.seenInColumnTag) }
-                writer.write(tag: extras.needsThirdFormat ? 96 : 7, post, post.follows, extras)
-                guard extras.needsThirdFormat else { return }
+                writer.write(tag: extras.hasExtendedFields ? 96 : 7, post, post.follows, extras)
+                guard extras.hasExtendedFields else { return }
                 return writer.write(
                     extras.editedFields, extras.reactor, extras.key, extras.blockers,
                     extras.ciphertext)
@@ -139,7 +139,7 @@ extension MessageCommand: ByteCodable {
             (extras.editedFields, extras.reactor, extras.key, extras.blockers) =
                 try reader.readFields()
             extras.ciphertext = try reader.readOptional()
-            try reader.expect(extras.needsThirdFormat, "a post without fields of format 3")
+            try reader.expect(extras.hasExtendedFields, "a post without fields of format 3")
         }
         post.extras = extras
         return post

@@ -33,13 +33,10 @@ public enum MessageQuery: Hashable, Sendable {
     /// What a reader of a hook has not done yet, beginning with the chats after this one.
     case backlog(reader: Bytes, after: ChatID, except: [ChatID])
     case entries([ChatSpan])
-    /// With a reader, it leaves out what that reader's `Postponement`s call done. Since format 5.
+    /// With a reader, it leaves out what that reader's `Postponement`s call done.
     case unread([ChatSpan], reader: Bytes? = nil)
     case attachment(AttachmentQuery)
-    /// Since format 3.
     case survey(ChatSurvey)
-
-    // Leaders of format 2 refuse these as `undecodable`. See `earlierForm`.
 
     /// Like `list`, with whole rows. What the user has cleared does not count as unread.
     case shownList(ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16)
@@ -54,8 +51,6 @@ public enum MessageQuery: Hashable, Sendable {
     indirect case filtered(
         chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
     case welcomes(chat: ChatID, for: CommitWelcome.Recipient)
-
-    // Since format 4.
 
     indirect case threads(ThreadQuery)
     /// Like `positions`, with `read` in the thread of this first message.
@@ -93,30 +88,13 @@ extension MessageQuery {
         case .shownList, .shownTotals, .notices, .authored: nil
         }
     }
-
-    /// What to ask a leader whose program is too old for this query; nil if nothing comes close.
-    public var earlierForm: MessageQuery? {
-        if case .shownList(let chats, let since, let before, let limit) = self {
-            return .list(
-                user: chats.counted.user, since: since, before: before, limit: limit,
-                uncounted: chats.counted.except)
-        }
-        if case .shownRow(let chat, let user, _, _) = self { return .row(chat: chat, user: user) }
-        if case .shownTotals(let users) = self {
-            let unblocked = users.map { ShownChats($0.counted, cleared: $0.cleared) }
-            return unblocked == users ? .totals(users.map(\.counted)) : .shownTotals(unblocked)
-        }
-        guard case .row(let chat, let user) = self else { return nil }
-        return .heads(user: user, chats: [chat], since: .zero)
-    }
 }
 
 /// Which entries a page leaves out.
 public struct PageFilter: Hashable, Sendable, ByteCodable {
     public var isOnlyMessages: Bool
     public var threads: ThreadFilter
-    /// What the unread counts of threads leave out. The page still has these messages. Since
-    /// format 4.
+    /// What the unread counts of threads leave out. The page still has these messages.
     public var uncounted = HiddenMessages()
 
     public init(isOnlyMessages: Bool = false, threads: ThreadFilter = .everything) {

@@ -55,7 +55,9 @@ extension ChatState {
         if post.body.hasMentions {
             let blockers = post.extras?.blockers ?? []
             noteMentions(in: post.body, of: message, except: blockers, under: rules)
-            if rules.isThirdFormat || !blockers.isEmpty { authors.note(head, by: post.sender) }
+            if rules.has(.mentionAuthors) || !blockers.isEmpty {
+                authors.note(head, by: post.sender)
+            }
             note(lifetime, of: head, rules.expiry)
         }
         noteUnread(message, under: rules)
@@ -97,49 +99,11 @@ extension ChatState {
             return nil
         }
         var entry = message
-        let seconds = groupRules.first?.settings.expireSeconds
+        let seconds = groupRules?.read { $0.settings.expireSeconds }
         let lifetime = expiry.lifetime(ofMessageAt: entry.time, lasting: seconds)
         if lifetime != Lifetime(start: entry.time) { entry.setLifetime(lifetime) }
         if let thread { append(entry, to: thread) } else { append(entry) }
         return lifetime
-    }
-
-    /// Adds a plain message that is new, breaks no rule and is stored as it is. Otherwise it
-    /// returns nil and changes nothing.
-    mutating func post(
-        _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
-        into effects: inout [AppliedChange]
-    ) -> MessageOutcome? {
-        let (key, hash) = (post.key, MessageIndex.hash(of: post.key, amongCount: entries.count))
-        guard post.text.count <= rules.limits.textScalarsMaximum,
-            groupRules.isEmpty || groupRules[0].takesPlainMessages,
-            recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 2 > 1,
-            let member = memberIndex(of: key.sender),
-            case nil = key.id.refusal(at: position.time),
-            case nil = refusalToWrite(by: member, at: position.time, isMessage: true),
-            index.position(of: key, hash: hash, in: entries) == nil
-        else { return nil }
-        if let id = post.follows,
-            index.position(of: MessageKey(sender: key.sender, id: id), in: entries) == nil
-        {
-            return nil
-        }
-        noteID(key, of: member, rules, into: &effects)
-        let seen = post.seen.flatMap {
-            let mark = Mark(chat: chat, user: key.sender, read: $0)
-            return raise(member, to: mark, at: position.index, under: rules, knowing: Findings())
-        }
-        let time = entryTime(at: position.time)
-        entries.append(post, at: time)
-        aheadMilliseconds = max(aheadMilliseconds, key.id.time.milliseconds &- time.milliseconds)
-        index.noteLast(of: entries, key: key, hash: hash)
-        noteMessage(by: key.sender)
-        let message = RecentMessage(
-            seq: head, author: key.sender, lifetime: Lifetime(start: time), thread: nil)
-        recent?.append(message)
-        changedAt = position.index
-        return announceMessage(
-            by: key.sender, as: member, seen: seen, at: position.index, rules, into: &effects)
     }
 
     /// The effects and the reply of the newest entry, which is a message of this sender.
@@ -209,7 +173,7 @@ extension ChatState {
         _ key: MessageKey, of member: Int, _ rules: MessageRules,
         into effects: inout [AppliedChange]
     ) {
-        if rules.isThirdFormat, members[member].newestID == .zero {
+        if rules.has(.acceptanceByAnswer), members[member].newestID == .zero {
             effects.append(.answered(chat: chat, user: key.sender, membersVersion: membersVersion))
         }
         members[member].newestID = max(members[member].newestID, key.id.time)
@@ -253,19 +217,6 @@ extension ChatState {
             return .invalidField("reply_to")
         }
         return nil
-    }
-
-    /// Before format 4, own messages can move `read`.
-    @inline(__always)
-    private mutating func noteOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
-        -> Mark?
-    {
-        guard recent == nil, let read = members[member].noteOwnMessage(at: head, ord: entries.ord)
-        else {
-            return nil
-        }
-        let mark = Mark(chat: chat, user: members[member].user, read: read)
-        return raise(member, to: mark, at: index, under: rules, knowing: Findings())
     }
 }
 

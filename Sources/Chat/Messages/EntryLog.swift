@@ -40,8 +40,8 @@ struct EntryLog: Sendable {
     private(set) var bytesCount = 0
     /// Of these entries, the oldest first.
     private(set) var amendments = ChunkedArray<AmendmentRecord>()
-    /// One element or none, so that a log without amendments stays small.
-    private var trees: [AmendmentTree] = []
+    /// Boxed, so that a log without amendments stays small.
+    private var boxedTree: Boxed<AmendmentTree>?
     /// About what it takes.
     private var treeBytes = 0
     /// Before the first entry.
@@ -80,19 +80,6 @@ struct EntryLog: Sendable {
         noteContent(from: start, in: piece)
     }
 
-    /// The same for the entry of a plain message.
-    mutating func append(_ post: PlainPost, at time: WallTime) {
-        (end.head, end.ord, end.time) = (end.head.next, end.ord + 1, time)
-        let fields = EntryDigest.Fields(
-            time: time, from: post.key.sender, kind: .message, id: post.key.id, target: 0,
-            body: XXH64.hash(post.text))
-        end.digest = EntryDigest.digest(of: fields, at: end.head, ord: end.ord, after: end.digest)
-        let piece = openPiece(for: post.contentBytes)
-        let start = pieces[piece].content.count
-        post.encodeContent(at: time, into: &pieces[piece].content)
-        noteContent(from: start, in: piece)
-    }
-
     /// The bytes of the piece from `start` on are the entry at `end`.
     @inline(__always) private mutating func noteContent(from start: Int, in piece: Int) {
         let stop = pieces[piece].content.count
@@ -124,7 +111,7 @@ struct EntryLog: Sendable {
     // MARK: The index of amendments
 
     /// The nodes of the chat's index that these entries have changed.
-    var tree: AmendmentTree? { trees.first }
+    var tree: AmendmentTree? { boxedTree?.read { $0 } }
 
     /// Of the chat's tree at `end`; nil if it has none.
     var root: AmendmentTree? {
@@ -138,9 +125,10 @@ struct EntryLog: Sendable {
     mutating func index(
         _ summary: AmendmentSummary, of target: SequenceNumber, knowing sealed: SealedAmendments?
     ) {
-        if trees.isEmpty { trees = [root ?? AmendmentTree(number: 0)] }
+        if boxedTree == nil { boxedTree = Boxed(root ?? AmendmentTree(number: 0)) }
         let place = NodePlace(number: end.amendments.count, level: AmendmentTree.rootLevel)
-        treeBytes += trees[0].set(summary, of: target, at: place, knowing: sealed)
+        treeBytes +=
+            boxedTree?.call { $0.set(summary, of: target, at: place, knowing: sealed) } ?? 0
     }
 
     /// Notes what the last entry has made of a thread. That gets a number like an amendment, since
@@ -184,7 +172,7 @@ struct EntryLog: Sendable {
         let tree = try AmendmentTree(
             at: NodePlace(number: end.amendments.count, level: AmendmentTree.rootLevel),
             above: base.amendments.count, from: &reader)
-        trees = [tree]
+        boxedTree = Boxed(tree)
         let first = tree.loadedNodes.first?.place.number ?? 0
         try reader.expect(first > stored.recordedCount, "a node in the place of a record")
     }

@@ -125,13 +125,8 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     private mutating func follow(_ format: ClusterFormat) {
-        if rules.format != format {
-            (rules.format, rules.isThirdFormat) = (format, format >= .third)
-            (rules.isFourthFormat, rules.isFifthFormat) = (format >= .fourth, format >= .fifth)
-        }
-        guard chats.beginsRecentMessages != rules.isFourthFormat else { return }
-        // Kept rows lack the fields of format 4.
-        (chats.beginsRecentMessages, chats.lists) = (rules.isFourthFormat, KeptLists())
+        rules.format = format
+        chats.beginsRecentMessages = rules.has(.threadReadPositions)
     }
 
     /// Whether the chat belongs to one of this group's partitions, whether or not it exists.
@@ -234,7 +229,7 @@ public struct MessageMachine: ReplicatedMachine {
         chats.erasures.seal(seal.number, expiringFrom: expired)
         var changes = attachments.seal(seal.number)
         changes.removedParts = takeRemovedPartsIfDue()
-        if rules.format >= .recordedStamps || !stamps.isEmpty { stamps.append(seal) }
+        if rules.has(.recordedStamps) || !stamps.isEmpty { stamps.append(seal) }
         (changes.purge, changes.stamps) = (purge, stamps)
         sealBucket(seal.number, into: &changes)
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
@@ -248,41 +243,8 @@ public struct MessageMachine: ReplicatedMachine {
     private mutating func outcome(
         of command: Bytes, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
-        let start = effects.count
-        let plain = command.withUnsafeBytes { bytes in
-            PlainPost(bytes).flatMap { carryOut($0, into: &effects) }
-        }
-        // The only effect of most messages is their entry.
-        if let plain, effects.count == start + 1 { return plain }
+        let start: Int = effects.count
         defer { effects.addReceipts(from: start) }
-        return plain ?? outcome(decoding: command, into: &effects)
-    }
-
-    /// Nil unless the message is added: repeats and refusals take the general path.
-    private mutating func carryOut(
-        _ post: PlainPost, into effects: inout [AppliedChange]
-    ) -> MessageOutcome? {
-        let number = PartitionID.of(chat: post.chat).rawValue
-        let partition = Int(number)
-        let now = applied.time
-        guard ownPartitions.contains(number),
-            chats.erasures.schedule.horizons.allSatisfy({ $0.sentThrough < now }),
-            let slot = chats.openSlot(of: post.chat, in: partition)
-        else { return nil }
-        if post.seen != nil || !rules.isFourthFormat { followExpiry() }
-        let before = chats.open[partition].chats[slot].entries.memoryBytes
-        let outcome = chats.open[partition].chats[slot].post(
-            post, at: applied, under: rules, into: &effects)
-        if noteGrowth(from: before, partition, slot) {
-            totals.openMessages += 1
-            recentIDs.insert(post.key.id, at: now)
-        }
-        return outcome
-    }
-
-    @inline(never) private mutating func outcome(
-        decoding command: Bytes, into effects: inout [AppliedChange]
-    ) -> MessageOutcome {
         let decoded: MessageCommand
         var findings = Findings()
         do throws(DecodeFailure) {
@@ -426,10 +388,10 @@ public struct MessageMachine: ReplicatedMachine {
         }
         var change = change
         let before = chats.open[partition].chats[slot].entries.memoryBytes
-        if rules.isFourthFormat {
+        if rules.has(.endedMemberships) {
             chats.open[partition].chats[slot].noteMembership(endedBy: change)
         }
-        let avatar = chats.open[partition].chats[slot].groupRules.first?.settings.avatar
+        let avatar = chats.open[partition].chats[slot].groupRules?.read { $0.settings.avatar }
         let earlier = effects.count
         let reply = chats.open[partition].chats[slot].change(
             change, at: applied, under: rules, into: &effects)
@@ -471,7 +433,7 @@ public struct MessageMachine: ReplicatedMachine {
         }
         var chat = ChatState(chat: change.chat, kind: kind, history: history, title: title)
         let reply = chat.change(change, at: applied, under: rules, into: &effects)
-        if rules.isFourthFormat { chat.beginRecentMessages() }
+        if rules.has(.threadReadPositions) { chat.beginRecentMessages() }
         let slot = chats.insert(chat, in: partition)
         list(change, in: partition, slot)
         totals.chats += 1
@@ -510,11 +472,6 @@ public struct MessageMachine: ReplicatedMachine {
             chats: UInt64(totals.chats), entries: UInt64(clamping: totals.entries),
             remembered: UInt64(totals.openMessages))
     }
-}
-
-extension ClusterFormat {
-    /// A message group keeps the stamp of each seal, and a purged run names that of its purge.
-    public static let recordedStamps: ClusterFormat = .seventh
 }
 
 extension MembershipChange.Action {

@@ -33,20 +33,20 @@ public struct Ciphertext: Hashable, Sendable, ByteCodable {
     /// needs all of them to read on, so they are never changed or removed.
     public var isHandshake: Bool { epoch != nil || isProposal }
 
-    public var needsFourthFormat: Bool { inEpoch != nil || isProposal || groupInfo != nil }
+    private var hasAdditions: Bool { inEpoch != nil || isProposal || groupInfo != nil }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(try reader.readCounted())
         if try reader.skipAdditionTag() {
             (inEpoch, isProposal, groupInfo) = try reader.readFields()
-            try reader.expect(needsFourthFormat, "a ciphertext without fields of format 4")
+            try reader.expect(hasAdditions, "a ciphertext without fields of format 4")
         }
         (epoch, welcomes) = try reader.readFields()
     }
 
     public func encode(into writer: inout ByteWriter) {
         writer.writeCounted(bytes)
-        if needsFourthFormat {
+        if hasAdditions {
             writer.write(tag: ByteWriter.additionTag, inEpoch, isProposal, groupInfo)
         }
         writer.write(epoch, welcomes)
@@ -100,7 +100,7 @@ public struct ReceivedWelcome: Hashable, Sendable, ByteCodable {
     /// Of the commit.
     public var epoch: UInt64
     public var bytes: Bytes
-    /// The commit's files, such as the ratchet tree. Since format 4; `MessageAnswer` encodes them.
+    /// The commit's files, such as the ratchet tree. `MessageAnswer` encodes them.
     public var attachments: [String] = []
 
     public init(seq: SequenceNumber, epoch: UInt64, bytes: Bytes, attachments: [String] = []) {

@@ -24,8 +24,8 @@ public struct GroupSettings: Hashable, Sendable {
     public var isSealed = false
 
     /// In a `GroupEdit` it has the fields to merge, and everywhere else the whole object. A direct
-    /// chat can have it too. Since format 4.
-    @Indirect public var data: AppData?
+    /// chat can have it too.
+    @OnHeap public var data: AppData?
 
     public init(
         avatar: String? = nil, about: String? = nil, posting: Posting? = nil,

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MembershipWire
 
 extension MembershipMachine {
@@ -8,8 +9,8 @@ extension MembershipMachine {
                 return nil
             }
             var filtering = FilteringRecipient(recipient, users[index])
-            if isFourthFormat { filtering.requests = RequestedChats(to: users[index], at: now) }
-            if isFifthFormat { filtering.partitions = PartitionID.all(of: users[index].chats) }
+            filtering.requests = RequestedChats(to: users[index], at: now)
+            filtering.partitions = PartitionID.all(of: users[index].chats)
             return filtering
         }
     }
@@ -19,7 +20,8 @@ extension MembershipMachine {
         _ subject: CountingChange.Subject, for index: Int, into effects: inout [MembershipEffect]
     ) {
         let (own, now) = (users[index].devices, applied.time)
-        guard isFourthFormat, own.all.contains(where: { push(of: $0, among: own, at: now) != nil })
+        guard format.has(.badgeCorrections),
+            own.all.contains(where: { push(of: $0, among: own, at: now) != nil })
         else { return }
         effects.append(.countingChanged(CountingChange(of: subject, by: user(at: index), at: now)))
     }
@@ -32,7 +34,6 @@ extension MembershipMachine {
             push(of: device, among: own, at: now).map { PushDevice(device: device.id, target: $0) }
         }
         guard !devices.isEmpty else { return nil }
-        return PushRecipient(
-            user, users[index], devices: devices, mutesDeclined: isFourthFormat, at: now)
+        return PushRecipient(user, users[index], devices: devices, at: now)
     }
 }

@@ -1,12 +1,11 @@
 public import Base
 
-/// A question about what one user may learn of others. Since format 3.
+/// A question about what one user may learn of others.
 public enum PrivacyQuery: Hashable, Sendable {
     case choices(of: UserID)
     /// Answered like the plain query, with what the viewer may see.
     case profiles(ProfileQuery, for: Viewer)
-    /// Users with a name that begins with the text, among some accounts from `position` on. Only a
-    /// cluster of format 3 asks it.
+    /// Leaders refuse it. The case keeps its tag from being used again.
     case directory(String, position: UInt64, for: Viewer)
     /// From whom each sign is withheld.
     case withheld([SignOfLife])
@@ -16,31 +15,17 @@ public enum PrivacyQuery: Hashable, Sendable {
     case blockers(of: UserID, in: ChatID)
     case bans(of: ChatID, for: UserID)
 
-    // Since format 4.
-
     /// The user's friends, then the partners of her direct chats: `peopleMaximum` at most.
     case contacts(of: UserID)
     /// Those of the users whom `directoryByWords` finds, in the same order.
     case directoryMatches(String, among: [UserID], for: Viewer)
-    /// Like `directory`, but each word of the text must begin some word of either name.
+    /// Searches some accounts from `position` on. Each word of the text must begin some word of
+    /// either name.
     case directoryByWords(String, position: UInt64, for: Viewer)
     /// Answered with the sender if this request is open, and otherwise with no user.
     case friendRequest(from: UserID, to: UserID)
     /// Like `bans`, for a key that manages all chats.
     case bansForKey(of: ChatID)
-
-    /// What earlier formats know of it; nil if they know nothing, or would tell too much.
-    var plain: MembershipQuery? {
-        switch self {
-        case .profiles(let query, let viewer): viewer.needsSharedChat ? nil : query.plain
-        case .withheld(let signs):
-            .privateReaders(among: Set(signs.flatMap { $0.audience + [$0.user] }).sorted())
-        case .absencesHidden(let pairs): .blocks(among: pairs)
-        case .choices, .directory, .blockers, .bans, .contacts, .directoryMatches,
-            .directoryByWords, .friendRequest, .bansForKey:
-            nil
-        }
-    }
 }
 
 /// The questions whose answers have profiles.
@@ -99,12 +84,6 @@ extension MembershipQuery {
     /// The profiles for a list that a user sees.
     public static func people(_ users: [UserID], for user: UserID) -> MembershipQuery {
         .privacy(.profiles(.people(users), for: Viewer(user)))
-    }
-
-    /// The query in a format that all nodes read, if there is one that may stand in for it.
-    public func query(in format: ClusterFormat) -> MembershipQuery {
-        guard format < .third, case .privacy(let query) = self else { return self }
-        return query.plain ?? self
     }
 }
 

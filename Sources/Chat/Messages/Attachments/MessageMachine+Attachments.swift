@@ -64,7 +64,7 @@ extension MessageMachine {
         switch command {
         case .create(let id, let upload, let quotaBytes):
             return attachments.create(
-                id, upload, quotaBytes: quotaBytes, at: time, isDated: rules.isThirdFormat)
+                id, upload, quotaBytes: quotaBytes, at: time, isDated: rules.has(.attachmentTimes))
         case .append(let id, let user, let offset, let bytes, let chunkEnd):
             return attachments.append(
                 bytes, to: id, by: user, chunk: (offset, chunkEnd), seal: (group, seal), at: time)
@@ -172,7 +172,9 @@ extension MessageMachine {
     }
 
     private func isPicture(_ id: AttachmentID, of chat: ChatID) -> Bool {
-        let avatar = chats.withChat(chat) { state, _ in state.groupRules.first?.settings.avatar }
+        let avatar = chats.withChat(chat) { state, _ in
+            state.groupRules?.read { $0.settings.avatar }
+        }
         return avatar == id.text
     }
 }

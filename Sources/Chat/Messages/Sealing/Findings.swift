@@ -10,7 +10,7 @@ struct Findings: Sendable {
     struct Original: Sendable {
         enum Match: UInt8, ByteCodable {
             case different = 0, same = 1
-            /// The app's check has changed the entry. Since format 4.
+            /// The app's check has changed the entry.
             case changed = 2
         }
 
@@ -29,15 +29,15 @@ struct Findings: Sendable {
 
     /// A command that begins with it has findings, and then the bytes of a `MessageCommand`.
     static let commandTag: UInt8 = 6
-    /// The same with `amendments` after the other findings. Since format 3.
+    /// The same with `amendments` after the other findings.
     static let amendmentsTag: UInt8 = 97
 
     var original: Original?
     /// Whether the message that a post follows is sealed.
     var hasPrevious = false
     /// The message of an amendment, or the first one of a thread, if it is sealed.
-    @Indirect var target: TargetState?
-    @Indirect var amendments: SealedAmendments?
+    @OnHeap var target: TargetState?
+    @OnHeap var amendments: SealedAmendments?
     /// For each entry of an import, or none.
     var imported: [Imported] = []
     /// Ascending.

@@ -8,8 +8,7 @@ internal import MessageWire
 /// open ones itself.
 extension MessageMachine {
     public func chat(keepingOrderOf command: Bytes) -> ChatID? {
-        if let chat = command.withUnsafeBytes({ PlainPost($0)?.chat }) { return chat }
-        return switch Self.decode(command) {
+        switch Self.decode(command) {
         case .post(let post): post.chat
         case .importEntries(let batch): batch.chat
         case .follow(let following): following.chat
@@ -17,34 +16,16 @@ extension MessageMachine {
         }
     }
 
-    public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
-        guard chats.lastSeal.number > 0 else { return nil }
-        let plain: (ChatID, MessageKey, ClientMessageID?)? = command.withUnsafeBytes {
-            guard let post = PlainPost($0), post.seen == nil else { return nil }
-            return (post.chat, post.key, post.follows)
-        }
-        if let (chat, key, follows) = plain {
-            if min(key.id.time, (follows ?? key.id).time) > newestSealedID { return nil }
-            if !mayBeSealed(key.id, of: key.sender, in: chat),
-                !mayBeSealed(follows, of: key.sender, in: chat)
-            {
-                return nil
-            }
-        }
-        return lookUp(decoding: command, at: now)
-    }
-
     /// False for nearly all ids: they are newer than their sender's sealed ones, or in no filter.
     @inline(never) private func mayBeSealed(
-        _ id: ClientMessageID?, of sender: UserID, in chat: ChatID
+        _ id: ClientMessageID, of sender: UserID, in chat: ChatID
     ) -> Bool {
-        guard let id, id.time <= newestSealedID, recentIDs.mayContain(id) else { return false }
+        guard id.time <= newestSealedID, recentIDs.mayContain(id) else { return false }
         return chats.withChat(chat) { id.time <= $0.newestSealedID(of: sender, isOpen: $1) } == true
     }
 
-    @inline(never) private func lookUp(decoding command: Bytes, at now: WallTime)
-        -> MachineResponse?
-    {
+    public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
+        guard chats.lastSeal.number > 0 else { return nil }
         var lookup = Lookup(command: command)
         switch Self.decode(command) {
         case .post(let post): plan(post, at: now, in: &lookup)
@@ -120,17 +101,17 @@ extension MessageMachine {
             guard !state.isDeleted else { return () }
             let history = chats.history(of: state)
             let sealed = isOpen ? state.entries.base : state.entries.end
-            let hasTree = state.isThirdFormat(under: rules) || batch.hasThreads
+            let hasTree = state.usesTree(under: rules) || batch.hasThreads
             let search = ImportLookup(
                 entries: batch.entries, history: history, sealed: sealed,
                 amendments: hasTree ? nil : sealed.amendments)
             if search.isNeeded { lookup.imported = search }
             let targets = batch.entries.compactMap(\.extras.target)
             let paths = AmendmentLookup(of: targets, in: history, isOpen: isOpen)
-            if hasTree, paths.isNeeded { lookup.amendments = [paths] }
+            if hasTree, paths.isNeeded { lookup.amendments = paths }
             return ()
         }
-        lookup.isNeeded = lookup.imported != nil || !lookup.amendments.isEmpty
+        lookup.isNeeded = lookup.imported != nil || lookup.amendments != nil
     }
 
     /// - Parameter post: the reply or the amendment; nil if the user follows the target's thread.
@@ -149,24 +130,25 @@ extension MessageMachine {
                 target <= sealed.head || sealed.amendments.hasTree || needsRoom
             else { return () }
             let history = chats.history(of: state)
-            let hasTree = state.isThirdFormat(under: rules) || extras?.needsThirdFormat == true
+            let hasTree = state.usesTree(under: rules) || extras?.hasExtendedFields == true
             if target <= sealed.head {
                 lookup.target = SealedTarget(
                     seq: target, user: user, history: history,
-                    end: hasTree ? nil : sealed.amendments, tellsImports: rules.isFourthFormat)
+                    end: hasTree ? nil : sealed.amendments,
+                    tellsImports: rules.has(.importedTargets))
             }
             var path = AmendmentLookup(of: [target], in: history, isOpen: isOpen)
             let given = extras?.editedFields.intersection(.anyMentions) ?? []
             path.needsMentions = !given.isEmpty && given != .anyMentions
             path.mayBeginThread =
-                rules.isFifthFormat && extras?.thread != nil && target <= sealed.head
+                rules.has(.followersByMention) && extras?.thread != nil && target <= sealed.head
             let hasThreads = state.rare.lastReply != nil
             path.needsThreads = hasThreads && extras?.amendment?.action == .delete
             if needsRoom { path.pins = state.pins }
-            if hasTree, path.isNeeded { lookup.amendments = [path] }
+            if hasTree, path.isNeeded { lookup.amendments = path }
             return ()
         }
-        if lookup.target != nil || !lookup.amendments.isEmpty { lookup.isNeeded = true }
+        if lookup.target != nil || lookup.amendments != nil { lookup.isNeeded = true }
     }
 
     private func plan(
@@ -242,8 +224,8 @@ struct Lookup: HistoryReading {
     var findings = Findings()
     var searches: [IDSearch] = []
     var target: SealedTarget?
-    /// One or none. A list keeps the lookup of a plain message small.
-    var amendments: [AmendmentLookup] = []
+    /// On the heap, so that the lookup of a plain message stays small.
+    @OnHeap var amendments: AmendmentLookup?
     var imported: ImportLookup?
     var positions: [(history: ChatHistory, seq: SequenceNumber)] = []
 
@@ -259,7 +241,7 @@ struct Lookup: HistoryReading {
             if let entry = try search.find(load) { search.note(entry, in: &findings) }
         }
         findings.target = try target?.state(load)
-        findings.amendments = try amendments.first?.run(load)
+        findings.amendments = try amendments?.run(load)
         findings.imported = try imported?.run(load) ?? []
         for (history, seq) in positions {
             var cursor = EntryCursor(history)
