@@ -50,7 +50,7 @@ public struct LogInStatus: AdminShape {
     public var device: DeviceID
     /// The name and the version of the app; empty if it has not told them.
     public var client: String
-    /// Nil for the row that stands for a device's log-ins from before format 4.
+    /// Nil for the row that stands for a device's log-ins from before an upgrade.
     public var began: WallTime?
     public var refreshed: WallTime?
     /// From where it began or was refreshed last.

@@ -14,7 +14,7 @@ public struct BackupRequest: AdminShape {
         /// The runs that a captured state needs.
         case runs(ReplicaGroupID)
         /// All runs that the node's replica of the group reads now, also damaged ones and those of
-        /// ancestors. Nodes of format 2 take it for `runs`.
+        /// ancestors. Early releases take it for `runs`.
         case allRuns(ReplicaGroupID)
         /// A piece of a run or of an attachment, by the name of its file.
         case run(String, offset: Int)

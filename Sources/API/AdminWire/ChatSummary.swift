@@ -11,7 +11,7 @@ public struct ChatSummary: AdminShape {
     public var head = SequenceNumber.zero
     public var membersCount: UInt64 = 0
     public var owner: UserID?
-    /// The app's id for the chat. Always nil before format 4.
+    /// The app's id for the chat.
     public var external: String?
 
     public init(chat: ChatID, kind: ChatKind, group: ReplicaGroupID) {

@@ -95,8 +95,7 @@ public struct EntriesQuery: AdminShape, AdminInput {
 public struct EntriesPage: AdminShape {
     /// The code of the refusal while the group's leader runs an earlier version.
     public static let earlierLeaderCode = "unknown_op"
-    /// The code of the 503 if no replica can read an entry. From format 6 on, that is the entry
-    /// right after the cursor.
+    /// The code of the 503 if no replica can read the entry right after the cursor.
     public static let unreadableCode = "internal"
 
     /// JSON objects of the client protocol. They are texts here, because the `data` of many entries

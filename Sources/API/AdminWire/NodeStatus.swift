@@ -52,7 +52,7 @@ public struct NodeStatus: AdminShape {
     public var problems: [String] = []
     /// Why the node takes no part, or not in all groups, until an operator acts, as sentences.
     public var obstacles: [String] = []
-    /// Nil before format 4.
+    /// Nil until the cluster has drawn an id.
     public var clusterID: ClusterID?
 
     public init(node: NodeID, pid: Int32, url: String, state: State, incarnation: Incarnation) {

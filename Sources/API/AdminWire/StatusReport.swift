@@ -7,7 +7,7 @@ public struct StatusReport: AdminShape {
     public var groups: [GroupStatus]
     /// Nil from nodes of an earlier version.
     public var health: NodeHealth?
-    /// Nil before format 3.
+    /// Nil in a format without a roster.
     public var holdings: NodeHoldings?
 
     public init(cluster: String, node: NodeStatus, groups: [GroupStatus]) {

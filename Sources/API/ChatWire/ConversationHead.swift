@@ -28,7 +28,7 @@ public struct ConversationHead: Hashable, Sendable {
     public var hasMoreUnread = false
     /// When the first counted message expires.
     public var recount: WallTime?
-    /// The list is ordered by it. Nil until the cluster has finished its upgrade to format 4.
+    /// The list is ordered by it. Nil from earlier releases.
     public var active: WallTime?
     public var preview = RowPreview.newest
     /// The other user of a direct chat, or up to four other members of a group without a title.

@@ -6,7 +6,7 @@ public struct RosterStatus: AdminShape {
     public var node: NodeID
     /// That node rejects clients, so its answer may be out of date.
     public var isFenced: Bool
-    /// Before the third, `nodes` are those of the node's configuration file.
+    /// In a format without a roster, `nodes` are those of the node's configuration file.
     public var format: ClusterFormat
     /// Ascending, with those that are gone.
     public var nodes: [RosterNode] = []

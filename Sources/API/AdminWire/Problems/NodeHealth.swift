@@ -16,7 +16,7 @@ public struct NodeHealth: AdminShape {
     public var groupsLackingHistory: [ReplicaGroupID] = []
     /// Empty from version 0.4.
     public var secrets: [SecretPrints] = []
-    /// The groups that should serve, as the node's tables say. Empty before format 3.
+    /// The groups that should serve, as the node's tables say. Empty if they have no roster.
     public var planned: [PlannedGroup] = []
     /// The hooks in the node's configuration file. Empty from earlier releases.
     public var hooks: [HookStatus] = []

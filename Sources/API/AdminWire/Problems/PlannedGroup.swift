@@ -1,7 +1,7 @@
 public import Base
 public import Settings
 
-/// A group that should serve, as the tables say, or before format 3 the configuration file.
+/// A group that should serve, as the tables or a configuration file say.
 public struct PlannedGroup: AdminShape {
     public var group: ReplicaGroupID
     public var kind: GroupStatus.Kind
@@ -10,7 +10,7 @@ public struct PlannedGroup: AdminShape {
     /// The voters that its leader has last written down. Empty for a group that has never had a
     /// leader, and from nodes of an earlier version.
     public var lastVoters: [NodeID] = []
-    /// Other nodes that vote if a change has ended unreported. Empty before format 7.
+    /// Other nodes that vote if a change has ended unreported. Empty from earlier releases.
     public var possibleVoters: [NodeID] = []
 
     public init(_ plan: GroupPlan, replicasCount: Int) {

@@ -30,8 +30,8 @@ extension EntryFrame {
         }
         json.member("edited", ifAny: edited)
         json.member("deleted", ifTrue: isDeleted)
-        writeMembersOfThirdFormat(into: &json)
-        writeMembersOfFourthFormat(into: &json)
+        writeExpirySealingAndThread(into: &json)
+        writeFlagsAndDevices(into: &json)
         json.member("emoji", ifAny: emoji)
         if let isOn { json.member("on", isOn) }
         if let moderator { json.member("by", moderator) }
@@ -52,7 +52,7 @@ extension EntryFrame {
         }
     }
 
-    private func writeMembersOfThirdFormat(into json: inout JSONWriter) {
+    private func writeExpirySealingAndThread(into json: inout JSONWriter) {
         json.member("expired", ifTrue: isExpired)
         if let expires { json.member("expires", expires) }
         if let sealed { json.member("sealed", Base64.encode(sealed)) }
@@ -63,7 +63,7 @@ extension EntryFrame {
         replies.write(into: &json)
     }
 
-    private mutating func readMembersOfThirdFormat(from fields: Fields) throws(ErrorReport) {
+    private mutating func readExpirySealingAndThread(from fields: Fields) throws(ErrorReport) {
         isExpired = try fields.optionalFlag("expired") ?? false
         expires = try fields.optionalTime("expires")
         sealed = try fields.optionalBase64("sealed")
@@ -72,7 +72,7 @@ extension EntryFrame {
         if let shown = try fields.optionalFields("replies") { replies = try Replies(shown) }
     }
 
-    private func writeMembersOfFourthFormat(into json: inout JSONWriter) {
+    private func writeFlagsAndDevices(into json: inout JSONWriter) {
         json.member("proposal", ifTrue: isProposal)
         json.member("changed", ifTrue: isChanged && !isDeleted)
         guard let devices else { return }
@@ -83,7 +83,7 @@ extension EntryFrame {
         json.endObject()
     }
 
-    private mutating func readMembersOfFourthFormat(from fields: Fields) throws(ErrorReport) {
+    private mutating func readFlagsAndDevices(from fields: Fields) throws(ErrorReport) {
         isProposal = try fields.optionalFlag("proposal") ?? false
         isChanged = try fields.optionalFlag("changed") ?? false
         guard let change = try fields.optionalFields("devices") else { return }
@@ -91,7 +91,7 @@ extension EntryFrame {
             added: try change.identifiers("added"), removed: try change.identifiers("removed"))
     }
 
-    /// Whether the digest covers a field that clients of format 2 do not know.
+    /// Whether the digest covers a field that clients of early releases do not know.
     public var hasNewerFields: Bool {
         !editedFields.isEmpty || moderator != nil || thread != nil || sealed != nil
             || devices != nil
@@ -159,8 +159,8 @@ extension EntryFrame {
         isBanned = try fields.optionalFlag("banned") ?? false
         isChatDeleted = try fields.optionalFlag("chat_deleted") ?? false
         silencedUntil = try fields.optionalTime("silenced_until")
-        try readMembersOfThirdFormat(from: fields)
-        try readMembersOfFourthFormat(from: fields)
+        try readExpirySealingAndThread(from: fields)
+        try readFlagsAndDevices(from: fields)
     }
 }
 
