@@ -67,7 +67,7 @@ extension ReplicaInstance {
         guard appliedTerm == term, !isBeginningTimeline,
             proposedRules?.term != term || proposedRules?.rules != next
         else { return }
-        if awaitsTimeline, !isNew, term.era == .first, loggedRules?.format ?? .first < .third {
+        if awaitsTimeline, !isNew, term.era == .first, loggedRules?.has(.timelines) != true {
             // An upgrade does not wait for a request: the seals of format 1 are due, and later on
             // a group without commands would look like a new one.
             let clock = GroupClock(time: stamped, majority: nil)

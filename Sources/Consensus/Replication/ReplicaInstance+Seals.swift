@@ -48,7 +48,7 @@ extension ReplicaInstance {
         return applied < (Machine.keepsHistory ? seals.barrier : seals.proposedEnd) && isLeader
     }
 
-    /// Seals belong to format 2, so they wait for the first rules.
+    /// A seal waits for the rules, like any other command.
     mutating func proposeSealIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
         guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsSeal,
             isLeader, applied >= seals.barrier, loggedRules != nil, end == nil, !awaitsTimeline,

@@ -21,7 +21,7 @@ extension ReplicaInstance {
         into directives: inout [ReplicaDirective]
     ) {
         guard isLeader, hasAppliedOwnTerm, applied >= seals.barrier, var next = loggedRules,
-            next.end == nil, next.format >= .third, !raft.configuration.isJoint,
+            next.end == nil, next.has(.splits), !raft.configuration.isJoint,
             raft.configurationIndex <= raft.commitIndex
         else { return }
         guard !awaitsTimeline else {

@@ -12,12 +12,12 @@ extension ReplicaInstance {
     var awaitsTimeline: Bool {
         guard Machine.followsTimelines, isLeader, !isCurrent(loggedRules), loggedRules?.end == nil
         else { return false }
-        return (newerRules ?? loggedRules)?.format ?? .first >= .third
+        return (newerRules ?? loggedRules)?.has(.timelines) == true
     }
 
     /// Whether the group has no past in an older format. Only commands move log time, so a log time
     /// of 0 means that it has had none.
-    var isNew: Bool { logTime.milliseconds == 0 && loggedRules?.format != .rules }
+    var isNew: Bool { logTime.milliseconds == 0 && loggedRules?.has(.timelines) != false }
 
     /// Whether this leader has proposed a timeline and not applied it yet.
     var isBeginningTimeline: Bool {

@@ -40,8 +40,8 @@ struct BalanceWatch: Sendable {
             }
             guard let epoch = assignment.orderedEpoch else { continue }
             if let order = known[id], order.epoch == epoch {
-                // `set replicas` ends orders itself, but not on a node of an earlier release, and
-                // any client of the tree with the right to do so can write the settings.
+                // `set replicas` ends orders itself, but any client of the tree with the right to
+                // do so can write the settings.
                 let isCountNew = picture.settings?.replicas != earlier?.settings?.replicas
                 orders[id] = isCountNew ? (epoch, now) : order
             } else {

@@ -203,6 +203,8 @@ public struct ControllerInstance: Sendable {
         _ picture: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
     ) -> ControllerChange? {
         guard let state = leading, let watch else { return nil }
+        // While the cluster waits for its upgrade, no leader could carry a change out.
+        guard picture.format ?? picture.facts.formatInUse >= .oldestServed else { return nil }
         let due = state.groupChangedAt + settings.groupChangeInterval
         guard now >= due else {
             deadlines.append(due)

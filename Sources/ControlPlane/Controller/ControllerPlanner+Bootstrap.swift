@@ -29,7 +29,7 @@ extension ControllerPlanner {
             found(RookeryPaths.partitions, derived.encoded(), picture, into: &operations)
             map = derived
         }
-        if format >= .third { foundRoster(picture, into: &operations) }
+        if format.has(.roster) { foundRoster(picture, into: &operations) }
         found(RookeryPaths.groups, nil, picture, into: &operations)
         foundGroups(picture, by: map, in: format, into: &operations)
         guard !operations.isEmpty else { return nil }
@@ -42,9 +42,9 @@ extension ControllerPlanner {
     /// The groups never go back to older rules, so the tree must catch up.
     func identification(_ picture: DecodedTables) -> ControllerChange? {
         guard let written = picture.formatTable, let id = picture.facts.clusterID,
-            written.format >= .fourth || picture.facts.isClusterIDInUse
+            written.format.has(.clusterID) || picture.facts.isClusterIDInUse
         else { return nil }
-        let format = max(written.format, picture.facts.formatInUse, .fourth)
+        let format = max(written.format, picture.facts.formatInUse, Feature.clusterID.format)
         guard written != FormatTable(format, clusterID: id) else { return nil }
         return ControllerChange(
             reason: written.clusterID == id ? .format(format) : .clusterID(id),
@@ -52,14 +52,15 @@ extension ControllerPlanner {
     }
 
     private func table(of format: ClusterFormat, _ picture: DecodedTables) -> Bytes {
-        FormatTable(format, clusterID: format >= .fourth ? picture.facts.clusterID : nil).encoded()
+        FormatTable(format, clusterID: format.has(.clusterID) ? picture.facts.clusterID : nil)
+            .encoded()
     }
 
     /// A missing table gets the limits in the log, or before the first ones those of the file.
     private func foundSettings(
         _ picture: DecodedTables, in format: ClusterFormat, into operations: inout [MultiOperation]
     ) {
-        guard format >= .rules else { return }
+        guard format.has(.loggedRules) else { return }
         let rules = picture.facts.rules
         var table = SettingsTable(
             revision: (rules?.revision ?? 0) + 1, limits: rules?.limits ?? foundation.limits)
@@ -69,12 +70,12 @@ extension ControllerPlanner {
             table.limits.retentionSeconds = 0
         }
         if !picture.isVacant(RookeryPaths.settings) {
-            guard let old = picture.settings, old.replicas == nil, format >= .third,
+            guard let old = picture.settings, old.replicas == nil, format.has(.roster),
                 old.revision < UInt64(Int64.max)
             else { return }
             table = SettingsTable(revision: old.revision + 1, limits: old.limits)
         }
-        if format >= .third { table.replicas = firstReplicas(picture) }
+        if format.has(.roster) { table.replicas = firstReplicas(picture) }
         operations.append(picture.writing(table.encoded(), to: RookeryPaths.settings))
     }
 
@@ -113,7 +114,7 @@ extension ControllerPlanner {
         for share in Self.servingAccounts(picture) { ranges[share.group] = share.partitions }
         for id in [GroupNumbers.coordination] + ranges.keys
         where operations.count < settings.creationsPerChangeMaximum {
-            let range = format >= .third && id != GroupNumbers.membership ? ranges[id] : nil
+            let range = format.has(.splits) && id != GroupNumbers.membership ? ranges[id] : nil
             var assignment: GroupAssignment?
             if picture.isVacant(RookeryPaths.group(id)) {
                 assignment = firstAssignment(of: id, picture, in: format)
@@ -139,7 +140,7 @@ extension ControllerPlanner {
     private func firstAssignment(
         of id: ReplicaGroupID, _ picture: DecodedTables, in format: ClusterFormat
     ) -> GroupAssignment? {
-        guard format >= .third else { return foundation.groups[id] }
+        guard format.has(.roster) else { return foundation.groups[id] }
         if let voters = picture.facts.votersInForce[id], voters.count <= Limits.votersMaximum,
             let first = voters.first
         {

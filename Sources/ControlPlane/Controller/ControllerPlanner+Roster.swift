@@ -6,7 +6,7 @@ import ZooKeeperWire
 extension ControllerPlanner {
     /// Writes what a registered node says of itself into its record. The state stays.
     func record(_ picture: DecodedTables) -> ControllerChange? {
-        guard picture.format ?? .first >= .third, picture.version(of: RookeryPaths.roster) != nil
+        guard picture.format?.has(.roster) == true, picture.version(of: RookeryPaths.roster) != nil
         else { return nil }
         for (id, member) in picture.members where picture.state(of: id) != .gone {
             let path = RookeryPaths.record(of: id)

@@ -48,7 +48,7 @@ extension ControllerPlanner {
                 !picture.groups.values.contains(where: { $0.parent == id })
             else { continue }
             var operations = heirs.compactMap { picture.checking(RookeryPaths.group($0)) }
-            if picture.format ?? .first < .successorsStoreRecoveries,
+            if picture.format?.has(.successorsStoreRecoveries) != true,
                 let recovery = Self.recovery(of: id, picture)
             {
                 operations += heirs.filter {
@@ -79,11 +79,4 @@ extension ControllerPlanner {
         picture.facts.znodes.filter { $0.key == root || $0.key.isDescendant(of: root) }.reversed()
             .map { .delete(DeleteRequest(path: $0.key, version: $0.value.version)) }
     }
-}
-
-extension ClusterFormat {
-    /// The leader of a successor stores a recovery that it has inherited from its parent. Leaders
-    /// of earlier programs do not, so in their formats the controller copies it to all successors.
-    /// That also hits a successor which has left its parent before, and has lost no majority.
-    fileprivate static let successorsStoreRecoveries: ClusterFormat = .seventh
 }

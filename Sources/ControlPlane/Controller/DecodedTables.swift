@@ -19,7 +19,7 @@ struct DecodedTables: Sendable {
     private(set) var accounts: PartitionMap?
     private(set) var formatTable: FormatTable?
     private(set) var settings: SettingsTable?
-    /// Empty before format 3.
+    /// Empty in a format without `Feature.roster`.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
     private(set) var members = SortedMap<NodeID, Member>()
     private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()

@@ -15,10 +15,8 @@ extension GroupPlanner {
     /// It may even have ended already, unreported, so its targets stay in `formerVoters`.
     func wayBack(of group: ReplicaGroupID) -> ControllerChange? {
         let voters = inForce(group)
-        // Before format 3, nothing would bring a group back to its number of voters.
         guard let assignment = groups[group], voters != assignment.voters,
-            voters.count <= Limits.votersMaximum,
-            voters.count >= assignment.voters.count || picture.settings?.replicas != nil
+            voters.count <= Limits.votersMaximum
         else { return nil }
         let failed = assignment.voters.filter { !voters.contains($0) }.compactMap { node in
             obstacle(on: node, asTargetOf: group).map { (node: node, obstacle: $0) }
@@ -28,8 +26,7 @@ extension GroupPlanner {
         guard let cause = failed.first ?? (lacksMajority ? (away[0], .away) : nil) else {
             return nil
         }
-        let isThird = picture.format ?? .first >= .third
-        var next = assignment.goingBack(to: voters, avoiding: isThird ? failed.map(\.node) : [])
+        var next = assignment.goingBack(to: voters, avoiding: failed.map(\.node))
         // An order keeps the number of voters, but no operator has chosen this number.
         if voters.count != assignment.voters.count { next.orderedEpoch = nil }
         let stall = RookeryPaths.stalled(group)
@@ -75,7 +72,7 @@ extension GroupPlanner {
     /// The coordination group exists, or there would be no controller, and a successor begins with
     /// its parent's state.
     private func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
-        picture.format ?? .first >= .fourth && picture.facts.votersInForce[group] == nil
+        picture.facts.votersInForce[group] == nil
             && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
     }
 
@@ -102,7 +99,7 @@ extension GroupPlanner {
     func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
         let leaving = assigned(group).filter {
             picture.isLeaving($0)
-                || mendsPlacement && picture.roster[$0]?.has(NodeRole(votingIn: group)) == false
+                || picture.roster[$0]?.has(NodeRole(votingIn: group)) == false
         }
         let away = leaving.first { !watch.isPresent($0) }
         guard let node = away ?? (mayBeUncreated(group) ? nil : leaving.first) else { return nil }
@@ -129,7 +126,6 @@ extension GroupPlanner {
     /// since that may be enough. Only a full disk, on which the voter is of no use, is worth a
     /// more crowded zone or host.
     func relief(among free: [ReplicaGroupID]) -> ControllerChange? {
-        guard mendsPlacement else { return nil }
         return balance.lowDisks(at: now).firstResult { node in
             let isGiving = moving.contains {
                 inForce($0).contains(node) && !assigned($0).contains(node)
@@ -206,14 +202,13 @@ extension GroupPlanner {
             ].compactMap(\.self))
     }
 
-    /// Nil before format 3, when groups keep the number that they have.
+    /// Nil while the settings are unreadable. Groups then keep the number that they have.
     private func wantedCount(of group: ReplicaGroupID) -> Int? {
         guard let replicas = picture.settings?.replicas else { return nil }
         guard group == GroupNumbers.coordination else { return replicas }
         let able = assigned(group) + receivers(for: group)
         let count = VoterSpread.coordinationVotersCount(
-            among: picture.roster.staying(with: .coordination), replicas: replicas,
-            in: picture.format ?? .first
+            among: picture.roster.staying(with: .coordination), replicas: replicas
         ) { node in
             // Once the group has left three voters, a short absence must not send it back there.
             able.contains(node)

@@ -110,7 +110,7 @@ struct GroupPlanner {
     /// Plans what `clusterctl group split` would, if nothing speaks against it that would refuse
     /// that order. The leader vouches for the voters' logs with `GroupSize.isRipe`.
     private func split(of group: ReplicaGroupID) -> ControllerChange? {
-        guard picture.format ?? .first >= .third, groups.count == picture.groups.count,
+        guard groups.count == picture.groups.count,
             balance.isCalm(at: now), let assignment = groups[group], assignment.parent == nil,
             picture.facts.votersInForce[group] == assignment.voters,
             assignment.formerVoters.isEmpty, assignment.voters.allSatisfy(canSplit),
@@ -176,7 +176,6 @@ struct GroupPlanner {
     /// Moves a voter out of a zone or host that has too many of its group.
     private func spreadingMove() -> ControllerChange? {
         if isPlanted(.crowdingNotMended) { return nil }
-        guard mendsPlacement else { return nil }
         return movable.firstResult { group in
             guard moves.crowding(of: group) > (0, 0) else { return nil }
             let receivers = preferredReceivers(for: group).filter(budget.isFree)
@@ -198,9 +197,6 @@ struct GroupPlanner {
     }
 
     // MARK: Nodes
-
-    /// A controller of an earlier program would undo the moves that mend placement.
-    var mendsPlacement: Bool { picture.format ?? .first >= .fourth }
 
     func assigned(_ group: ReplicaGroupID) -> [NodeID] { groups[group]?.voters ?? [] }
 

@@ -6,7 +6,7 @@ public enum RookeryPaths {
     public static let root: ZnodePath = "/rookery"
     /// Below it an ephemeral for each node that is there: a `NodeRegistration`.
     public static let nodes: ZnodePath = "/rookery/nodes"
-    /// Below it a `NodeRecord` for each node, also for removed ones; missing before format 3.
+    /// Below it a `NodeRecord` for each node, also for removed ones.
     public static let roster: ZnodePath = "/rookery/roster"
     /// A `Ring`.
     public static let ring: ZnodePath = "/rookery/ring"
@@ -42,7 +42,7 @@ public enum RookeryPaths {
         self.group(group).child(named: "voters")
     }
 
-    /// A `GroupSize`; missing before format 3, and while the group is small.
+    /// A `GroupSize`; missing while the group is small.
     public static func size(of group: ReplicaGroupID) -> ZnodePath {
         self.group(group).child(named: "size")
     }
@@ -62,7 +62,7 @@ public enum RookeryPaths {
         self.group(group).child(named: "stalled")
     }
 
-    /// A `NodeSpace`; missing before format 4.
+    /// A `NodeSpace`.
     public static func space(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "space")
     }
@@ -77,12 +77,12 @@ public enum RookeryPaths {
         record(of: node).child(named: "lacks-history")
     }
 
-    /// Exists while the node has any run or part; missing before format 5.
+    /// Exists while the node has any run or part.
     public static func hasHistory(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "has-history")
     }
 
-    /// Exists while the node needs a run or a part that no other supplies; missing before format 5.
+    /// Exists while the node needs a run or a part that no other supplies.
     public static func lostHistory(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "lost-history")
     }

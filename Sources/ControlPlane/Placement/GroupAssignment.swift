@@ -11,7 +11,7 @@ public struct GroupAssignment: Hashable, Sendable {
     public let voters: [NodeID]
     /// One of `voters`.
     public let preferredLeader: NodeID
-    /// From format 3 on. They never change. `g1` has all, and says so only when it splits.
+    /// They never change. `g1` has all, and says so only when it splits.
     public var partitions: PartitionRange?
     /// The group from which this one goes on, until all its voters have begun it.
     public var parent: ReplicaGroupID?
@@ -71,7 +71,7 @@ public struct GroupAssignment: Hashable, Sendable {
     public func superseding(
         _ earlier: GroupAssignment?, in format: ClusterFormat
     ) -> GroupAssignment {
-        guard format >= .formerVoters, let earlier else { return self }
+        guard format.has(.formerVoters), let earlier else { return self }
         var stored = self
         stored.formerVoters = Set(earlier.possibleVoters).subtracting(voters).sorted()
         return stored
@@ -87,12 +87,6 @@ public struct GroupAssignment: Hashable, Sendable {
         next.avoided = Set(next.avoided + failed).sorted()
         return next
     }
-}
-
-extension ClusterFormat {
-    /// Assignments list their former voters. A leader of an earlier program would never empty that
-    /// list, and a controller of such a program would lose it.
-    public static let formerVoters: ClusterFormat = .seventh
 }
 
 /// Encoded as JSON, so that people can read it: `{"epoch":3,"voters":[1,2,3],"leader":2}`.

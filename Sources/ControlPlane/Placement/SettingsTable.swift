@@ -23,7 +23,9 @@ public struct SettingsTable: Hashable, Sendable {
         json.member("revision", revision)
         for limit in MachineLimits.all {
             // So a table of an earlier format keeps its bytes.
-            if limit.format > .rules, limits[limit] == MachineLimits()[limit] { continue }
+            if limit.format > Feature.loggedRules.format, limits[limit] == MachineLimits()[limit] {
+                continue
+            }
             json.key(limit.key)
             json.value(limits[limit])
         }

@@ -37,12 +37,10 @@ public struct VoterSpread: Sendable {
     ///
     /// - Parameter nodes: those that may coordinate and are not being removed.
     public static func coordinationVotersCount(
-        among nodes: [PlacementNode], replicas: Int, in format: ClusterFormat
+        among nodes: [PlacementNode], replicas: Int
     ) -> Int {
         let usual = nodes.count >= 5 ? 5 : min(3, nodes.count)
         if isPlanted(.coordinationCountsNodes) { return usual }
-        // A controller of an earlier program would undo any other choice.
-        guard format >= .fourth else { return usual }
         guard usual == 5 else { return usual == 2 ? min(2, replicas) : usual }
         let three = VoterSpread(ReplicaPlacement.spread(3, over: nodes))
         let five = VoterSpread(ReplicaPlacement.spread(5, over: nodes))
@@ -59,13 +57,13 @@ public struct VoterSpread: Sendable {
     ///
     /// - Parameter canVote: whether the node is a voter, or could become one now.
     public static func coordinationVotersCount(
-        among nodes: [PlacementNode], replicas: Int, in format: ClusterFormat,
+        among nodes: [PlacementNode], replicas: Int,
         where canVote: (NodeID) -> Bool
     ) -> Int {
-        let count = coordinationVotersCount(among: nodes, replicas: replicas, in: format)
+        let count = coordinationVotersCount(among: nodes, replicas: replicas)
         guard count == 5 else { return count }
         let able = nodes.filter { canVote($0.id) }
-        return max(3, coordinationVotersCount(among: able, replicas: replicas, in: format))
+        return max(3, coordinationVotersCount(among: able, replicas: replicas))
     }
 }
 

@@ -158,10 +158,7 @@ extension NodeInstance {
     ) {
         let open = replicas.removeBlockers(
             of: sender, from: &posted.recipients, in: tables.accounts)
-        guard
-            open.isEmpty || tables.format < .rules
-                || gateway.read({ open.allSatisfy($0.connected.isConnected) })
-        else {
+        guard open.isEmpty || gateway.read({ open.allSatisfy($0.connected.isConnected) }) else {
             return blockChecks.hold(
                 posted, of: sender, for: request, unchecked: open, tables.accounts,
                 at: moment.monotonic)

@@ -10,9 +10,9 @@ import Replication
 
 /// What the readers of hooks want from the rest of the node.
 extension NodeInstance {
-    /// A leader comes here with each heartbeat. Format 1 has no positions for hooks.
+    /// A leader comes here with each heartbeat.
     mutating func advanceHooks(to moment: Moment) {
-        guard !hooks.isEmpty, tables.format >= .rules else { return }
+        guard !hooks.isEmpty, servesFormat else { return }
         let led = stopping == nil ? replicas.servedGroups : []
         hooks.format = tables.format
         hooks.timeDidAdvance(to: agreed(moment), leading: led, accounts: tables.accounts)
@@ -21,9 +21,7 @@ extension NodeInstance {
     /// Call it before the leader proposes a command. A new hook begins at the end of all chats, and
     /// its reader's first move comes later than the commands that have waited for this leader.
     mutating func proposeNewHooks(in group: ReplicaGroupID) {
-        guard hooks.preparedGroups[group] == nil, GroupNumbers.storesMessages(group),
-            tables.format >= .rules
-        else { return }
+        guard hooks.preparedGroups[group] == nil, GroupNumbers.storesMessages(group) else { return }
         let unknown = hooks.entryReaders(of: group).filter {
             let query = MessageQuery.backlog(reader: $0, after: ChatID(0), except: [])
             return replicas.answer(query, of: group) == .refused(.notFound)
@@ -52,7 +50,6 @@ extension NodeInstance {
                 hooks.probe(connected, at: agreed(moment))
             case .ping(let users): gateway.call { $0.probe(users, at: moment, into: &$1) }
             case .removeToken(let command):
-                guard tables.format >= .third else { continue }
                 submit(.record(.account(command)), for: .unawaited, at: moment)
             }
         }

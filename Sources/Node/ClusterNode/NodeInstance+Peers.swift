@@ -31,24 +31,20 @@ extension NodeInstance {
         case .close(let connection): directives.append(.closePeer(connection))
         case .opened(let node, .bulk):
             router.peerConnected(node)
-            // Programs of format 1 know nothing of connected users, and stream by the ring.
-            if let format = peers.format(of: node), format > .first {
+            if let format = peers.format(of: node) {
                 gateway.call { $0.peerLinked(node, format: format, at: moment, into: &$1) }
             }
             // A piece of a snapshot that was due while there was no connection is lost.
             driveAll(.bulkLinkLost(node), at: moment)
-        case .opened(let node, .consensus):
-            peers.noteGreeting(of: node)
-            peerConnected(node, at: moment)
+        case .opened(let node, .consensus): peerConnected(node, at: moment)
         case .lost(let node, .bulk): bulkLost(to: node, at: moment)
         case .lost(let node, .consensus):
             followDelays(at: moment.monotonic, isCorrection: true)
             driveAll(.peerUnreachable(node), at: moment)
         case .refused(let node):
             rollback.peerIsSilent(node)
-            processSeemsGone(on: node, at: moment)
-        // This precedes `opened`, so the last greeting is still that of the replaced process.
-        case .replaced(let node): processSeemsGone(on: node, at: moment)
+            driveAll(.peerRefused(node), at: moment)
+        case .replaced(let node): driveAll(.peerRefused(node), at: moment)
         case .received(let node, _, let sections, let progress):
             if peers.reported(progress.wall, by: node, at: moment) { followClocks(at: moment) }
             if let frame = progress.durableFrame {
@@ -76,15 +72,6 @@ extension NodeInstance {
         coordinationPeerLost(node, at: moment)
         delivery.peerLost(node, at: moment.monotonic)
         driveAll(.bulkLinkLost(node), at: moment)
-    }
-
-    /// The process may live on behind a firewall or a dead proxy. If it has read leases, a quick
-    /// election would make its answers stale, so its followers wait for their election timeout.
-    private mutating func processSeemsGone(on node: NodeID, at moment: Moment) {
-        let mayHaveLeases: Bool = peers.mayHaveReadLeases(node)
-        for group in replicas.groups where !mayHaveLeases || replicas.leader(of: group) != node {
-            drive(group, .peerRefused(node), at: moment)
-        }
     }
 
     private mutating func driveAll(_ event: ReplicaEvent, at moment: Moment) {
@@ -154,9 +141,6 @@ extension NodeInstance {
         case .reply:
             let (request, result) = try RequestResult.decode(section.body)
             router.received(result, for: request, to: group, from: node, at: moment.monotonic)
-        case .subscribe where peers.format(of: node) == .first,
-            .connectedUsers where peers.format(of: node) == .first:
-            break
         case .subscribe, .delivery, .streamEnd:
             try delivery.receive(section, from: node, replicas: replicas, at: moment.monotonic)
         case .revocationsKnown:
@@ -220,7 +204,7 @@ extension NodeInstance {
     }
 
     mutating func readRoster() {
-        guard tables.format >= .third else { return }
+        guard format.has(.roster) else { return }
         roster.call { [isCurrent] in $0.learn(tables.roster, isCurrent: isCurrent) }
     }
 

@@ -150,9 +150,7 @@ extension NodeInstance {
                     .notLeader(leader: nil), for: request.request, to: request.group,
                     from: node, at: moment.monotonic)
             }
-        case .reply(var result, let requester, let group):
-            // Programs that write the first format do not know it.
-            if case .diskFull = result, storage.format < .rules { result = .overloaded }
+        case .reply(let result, let requester, let group):
             peers.send(result, to: requester, of: group)
         case .handedOver(_, let successors):
             tables.route(to: successors)

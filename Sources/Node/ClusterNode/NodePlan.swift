@@ -20,11 +20,10 @@ public struct NodePlan: Sendable {
     public var ring: Ring
     public var partitions: PartitionMap
     public var secrets: NodeSecrets {
-        get { storedSecrets[0] }
-        set { storedSecrets[0] = newValue }
+        get { storedSecrets.read { $0 } }
+        set { storedSecrets = Boxed(newValue) }
     }
-    /// One element. The array keeps it on the heap, so that the node stays small.
-    private var storedSecrets: [NodeSecrets]
+    private var storedSecrets: Boxed<NodeSecrets>
     public var settings: NodeSettings
     /// The cluster formats that the node reads. Tests narrow them, to run older programs.
     public var formats = ClusterFormat.supported
@@ -56,7 +55,7 @@ public struct NodePlan: Sendable {
         self.groups = groups
         self.ring = ring
         self.partitions = partitions
-        storedSecrets = [secrets]
+        storedSecrets = Boxed(secrets)
         self.settings = settings
     }
 

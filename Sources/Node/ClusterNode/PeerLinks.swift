@@ -14,8 +14,6 @@ package struct PeerLinks: Sendable {
     /// All nodes of the cluster.
     private(set) var nodes: [NodeID]
     private var instance: PeeringInstance
-    /// The peers whose last consensus greeting offered `withoutReadLeases`. Only for look-ups.
-    private var peersWithoutReadLeases: Set<NodeID> = []
     private var clocks = Boxed(PeerClocks())
     private var watch: Boxed<DelayWatch>
     private var outgoing: OutgoingFrames
@@ -58,16 +56,11 @@ package struct PeerLinks: Sendable {
         instance.isOpen(node, channel)
     }
 
-    /// Whether a connection to the node is open and both ends know `format`.
-    package func speaks(_ format: ClusterFormat, with node: NodeID) -> Bool {
-        isOpen(node, .consensus) && instance.format(of: node).map { $0 >= format } == true
-    }
-
     /// The format that both ends of an open connection know; nil without one.
     func format(of node: NodeID) -> ClusterFormat? { instance.format(of: node) }
 
     /// How long the node has sent nothing; nil if it is connected and lively. The connections to a
-    /// process that hangs stay open, but from format 2 on a node sends something every second.
+    /// process that hangs stay open, but a node sends something every second.
     func silence(of node: NodeID, at now: Instant) -> Duration? {
         guard isOpen(node, .consensus), isOpen(node, .bulk) else { return .zero }
         let silence = now - (clocks.read { $0.lastReceived(from: node) } ?? now)
@@ -124,18 +117,6 @@ package struct PeerLinks: Sendable {
     func runningProcesses(at moment: Moment) -> SortedMap<NodeID, Incarnation> {
         instance.runningProcesses(at: moment.monotonic)
     }
-
-    /// Call it when a consensus connection has opened. The link forgets its format when it closes.
-    mutating func noteGreeting(of node: NodeID) {
-        if speaks(.withoutReadLeases, with: node) {
-            peersWithoutReadLeases.insert(node)
-        } else {
-            peersWithoutReadLeases.remove(node)
-        }
-    }
-
-    /// Whether the node's last process may answer reads under a lease; true if none has greeted.
-    func mayHaveReadLeases(_ node: NodeID) -> Bool { !peersWithoutReadLeases.contains(node) }
 
     /// The node's present process takes part: no other one takes its place while it lives.
     mutating func confirm(_ node: NodeID, at moment: Moment) {
@@ -321,11 +302,6 @@ package struct PeerLinks: Sendable {
             DroppedCount(reason: "disk_full", count: dropped.diskFull),
         ]
     }
-}
-
-extension ClusterFormat {
-    /// A program that offers this format confirms every read with a quorum, in any format in force.
-    fileprivate static let withoutReadLeases: ClusterFormat = .sixth
 }
 
 /// Messages of peers that this node could not use.

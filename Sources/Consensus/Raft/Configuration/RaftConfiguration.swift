@@ -19,8 +19,8 @@ public struct RaftConfiguration: Hashable, Sendable {
     /// Each node of a cluster is at least a learner of the coordination group. The encoding counts
     /// learners in one byte.
     public static let learnersMaximum = Limits.nodesMaximum - 1
-    /// Programs that only know the first format cannot read a configuration with more.
-    public static let learnersMaximumInFirstFormat = 7
+    /// The limit in a format without `Feature.learnersOnAllNodes`.
+    public static let legacyLearnersMaximum = 7
 
     /// The configuration of a replica that has not joined a group yet.
     public static let empty = RaftConfiguration(voters: [])

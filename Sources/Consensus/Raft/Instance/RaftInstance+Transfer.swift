@@ -75,9 +75,8 @@ extension RaftInstance {
         _ order: RaftMessage.TimeoutNow, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]
     ) {
-        // Ignore a request that is older than a round confirmed here: the leader has cancelled it,
-        // and a leader of release 0.7 may hold a read lease again. After a restart, this node does
-        // not know which rounds it confirmed.
+        // Ignore a request that is older than a round confirmed here: the leader has cancelled it.
+        // After a restart, this node does not know which rounds it confirmed.
         guard order.term == term, role == .follower, leaderMember == sender,
             order.round >= leaderRound, electorate.isOwnVoter, canCampaign,
             now >= votesWithheldUntil

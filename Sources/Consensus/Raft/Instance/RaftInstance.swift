@@ -73,8 +73,8 @@ public struct RaftInstance: Sendable {
     /// The term in which it has yielded since it last heard from a leader.
     var yieldedTerm: Term?
     /// Until this time the node votes for no candidate but `leader`. That protects a working leader
-    /// from disruption, and the read leases of release 0.7 rely on it. The vote lease outlives the
-    /// term in which it was given. Nil if the leader has refused a connection.
+    /// from disruption. The vote lease outlives the term in which it was given. Nil if the leader
+    /// has refused a connection.
     var voteLease: (leader: RaftMember, until: Instant)?
     /// Whether this replica knows its group only from its disk, which may be an old copy.
     var mayBeRestored: Bool

@@ -16,7 +16,7 @@ public enum RequestResult: Hashable, Sendable {
     /// The request was accepted, and nobody could say in time what became of it.
     case unknown
     /// The group has ended, and did not carry out the request. The list is empty if this node does
-    /// not know the group. Since format 3.
+    /// not know the group.
     case ended(successors: [GroupShare])
 
     /// The body of a reply section.

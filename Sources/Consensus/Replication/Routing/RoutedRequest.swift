@@ -26,7 +26,7 @@ public struct RoutedRequest: Hashable, Sendable {
     public var payload: Bytes
     /// The result may be a little late. On a busy node the request and its result therefore travel
     /// with the next frame, a command joins the next append, and a query may join the next round
-    /// of confirmations. Since format 4.
+    /// of confirmations.
     public var isDeferrable: Bool
 
     public init(

@@ -30,7 +30,7 @@ extension CoordinationServiceInstance {
     /// Numbers a command. All unanswered commands of a connection name the same term, or none.
     private mutating func nextSequence(_ slot: Int) -> Int32 {
         if table[slot].queue.proposedCount == 0 {
-            table[slot].proposalTerm = format >= .rules ? leadership.term : nil
+            table[slot].proposalTerm = format.has(.checkedTreeWrites) ? leadership.term : nil
         }
         return table[slot].nextSequence()
     }
@@ -41,7 +41,7 @@ extension CoordinationServiceInstance {
     ) {
         var write = CoordinationWrite(
             operation, by: requester(slot, sequence: sequence), as: table[slot].identities)
-        write.obeysQuotas = format >= .rules
+        write.obeysQuotas = format.has(.checkedTreeWrites)
         propose(
             .write(write), slot, reserving: Self.estimatedBytes(of: operation), into: &directives)
     }

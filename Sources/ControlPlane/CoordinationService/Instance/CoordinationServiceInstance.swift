@@ -23,7 +23,7 @@ public struct CoordinationServiceInstance: Sendable {
     var origins = SessionOrigins()
     /// Sessions that were silent throughout the term in which this node has just led.
     var silentSessions: SilentSessions?
-    /// The format that all nodes read. From format 2 on, writes name their term and obey quotas.
+    /// The format that all nodes read.
     public var format = ClusterFormat.first
     /// The term of the last leader that this node has known.
     var lastTerm: Term?

@@ -14,8 +14,6 @@ struct ListLogIns: AdminOperation {
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         now = node.clientTime(at: moment)
-        let isTooEarly = node.tables.format < .fourth
-        if isTooEarly { return [.oldFormat(.refusing(LogInStatusList.upgradeAdvice))] }
         return [.lookUp(input)]
     }
 

@@ -40,9 +40,6 @@ enum AdminDirective: Sendable {
     case auditResult(AuditedChange.Result)
     /// Responds with the error. The audit log says that the operation's `change` has failed.
     case refuse(Int, AdminError)
-    /// Carries out this refusal, which says that the cluster's format is too old. A node that does
-    /// not know the format yet, as after the loss of its disk, responds with 503 instead.
-    indirect case oldFormat(AdminDirective)
     /// Other steps take the request over.
     case run(any AdminSteps)
     /// The same a moment later, when a follower has learned of the latest commits.
@@ -80,12 +77,6 @@ enum AdminDirective: Sendable {
     init(failing response: ClusterResponse) {
         let (status, code, message) = AdminAnswer.describe(response)
         self = .refuse(status, AdminError(code: code, message: message))
-    }
-
-    /// Responds that the cluster's format is too old for what was asked.
-    static func requireUpgrade(to format: ClusterFormat, for subject: String) -> Self {
-        let message = "\(subject) needs format \(format.digits): run \"clusterctl upgrade finish\""
-        return .oldFormat(.respond(.refusal(409, "old_format", message)))
     }
 
     var isAudited: Bool {

@@ -41,9 +41,6 @@ struct CreateKey: AdminOperation {
     }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fourth || !input.rights.contains(.chats) else {
-            return [.requireUpgrade(to: .fourth, for: "the right chats")]
-        }
         return [.ask(.decide(command))]
     }
 
@@ -112,9 +109,6 @@ struct CloseReport: AdminOperation {
     var change: AuditedChange.Request? { .reportClosing(input) }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fourth else {
-            return [.requireUpgrade(to: .fourth, for: "closing a report")]
-        }
         return [.ask(.decide(.app(.closeReport(input))))]
     }
 

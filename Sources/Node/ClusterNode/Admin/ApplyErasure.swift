@@ -76,7 +76,7 @@ private struct RemoveAccount: AdminSteps {
 }
 
 /// Deletes in the name of the author, and like a server key, so the author need not be a member.
-/// In format 2 only members can delete, so it then tries the chat's admins as well.
+/// If the chat refuses that, it tries the chat's admins as well.
 private struct DeleteMessage: AdminSteps {
     let chat: ChatID
     let seq: SequenceNumber
@@ -101,12 +101,12 @@ private struct DeleteMessage: AdminSteps {
         case .page(.description(let description)):
             let admins = description.members.filter { $0.role != .member }
             deleters += admins.map(\.user).filter { !deleters.contains($0) }
-            return [tryNextDeleter(in: node.tables.format)]
+            return [tryNextDeleter()]
         case .message(.posted): return [.audit, .result(.applied)]
         // This user has left, or has joined after the message and cannot see it.
         case .message(.refused(.notFound)), .message(.refused(.notAllowed)),
             .message(.refused(.targetMissing)):
-            return [tryNextDeleter(in: node.tables.format)]
+            return [tryNextDeleter()]
         case .page(.refused(.unreadable)), .message(.refused(.unreadable)):
             return [.result(.failed, "no replica has an intact run with this message")]
         default: return nil
@@ -123,17 +123,15 @@ private struct DeleteMessage: AdminSteps {
         return isDryRun ? .result(.pending) : .ask(.query(.describe(chat: chat), chat: chat))
     }
 
-    private mutating func tryNextDeleter(in format: ClusterFormat) -> AdminDirective {
+    private mutating func tryNextDeleter() -> AdminDirective {
         guard !deleters.isEmpty else {
-            let hasLeft = "its author has left, and no admin of the chat can see it"
-            return .result(
-                .failed, format >= .third ? "the chat has refused the deletion" : hasLeft)
+            return .result(.failed, "the chat has refused the deletion")
         }
         var post = Post(
             chat: chat, sender: deleters.removeFirst(), clientID: id,
             body: MessageBody(text: Bytes()))
         post.extras = MessageExtras(amendment: Amendment(.delete, of: seq))
-        if format >= .third { post.extras?.key = "erasures" }
+        post.extras?.key = "erasures"
         return .ask(.command(.post(post), chat: chat))
     }
 }

@@ -15,7 +15,6 @@ struct AwaitRevocations: AdminSteps {
     }
 
     func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
-        // The refusal by a leader of release 0.7 counts too, as it does in the gateway.
         if case .found = response { then } else { nil }
     }
 }

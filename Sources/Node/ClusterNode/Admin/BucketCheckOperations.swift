@@ -14,7 +14,6 @@ struct ListColdParts: AdminOperation {
     init(input: ColdPartsQuery) { self.input = input }
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         let share = node.tables.partitions.shares(in: input.partition..<Limits.partitionsCount)[0]
         lastPartition = share.partitions.upperBound - 1
         let cursor = PartCursor(attachment: input.attachment, offset: input.offset)
@@ -40,7 +39,6 @@ struct ListObjects: AdminOperation, ResumedSteps {
     init(input: ObjectsQuery) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         guard case .object(let found, _) = result else {
             let address = input.address + (input.partition.map { "/\($0)" } ?? "")
             return [.request(.list(token: input.token), at: address, self)]
@@ -68,7 +66,6 @@ struct FindStandings: AdminOperation {
     }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         return [input.subjects[0].ask(.standings(input.subjects))]
     }
 
@@ -112,7 +109,6 @@ struct VerifyObject: AdminOperation, ResumedSteps {
     init(input: ContentQuery) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         guard case .object(let found, let lifecycle) = result else {
             return [.request(.read(key: input.part.objectKey), at: input.address, self)]
         }
@@ -151,7 +147,6 @@ struct RepairPart: AdminOperation, ResumedSteps {
     }
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         guard let bucket, case .object(let found, _) = result else {
             return [part.ask(.summary(dueBy: WallTime(milliseconds: 0)))]
         }

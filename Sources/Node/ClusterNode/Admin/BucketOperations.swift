@@ -60,7 +60,6 @@ struct TestBucket: AdminOperation, ResumedSteps {
     init(input: BucketOrder) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         guard case .object(let found, let lifecycle) = result else {
             return [.request(.read(key: ObjectRequest.ownerKey), at: input.address, self)]
         }
@@ -105,7 +104,6 @@ private struct SurveyBucket: AdminSteps {
     }
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         let age = node.plan.settings.bucket.after.components.seconds
         let due = node.agreed(moment).wall.milliseconds - age * 1_000
         dueBy = dueBy ?? WallTime(milliseconds: max(0, due))
@@ -169,8 +167,6 @@ private struct SurveyBucket: AdminSteps {
 }
 
 extension AdminDirective {
-    static var bucketNeedsUpgrade: Self { .requireUpgrade(to: .fifth, for: "a bucket") }
-
     /// All orders go through the groups in the same sequence. So of two that name different
     /// addresses, the later one fails at the first group.
     static func tellGroups(_ command: BucketCommand, as action: String) -> Self {

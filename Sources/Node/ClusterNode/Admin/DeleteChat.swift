@@ -24,9 +24,6 @@ struct DeleteChat: AdminOperation {
     var change: AuditedChange.Request? { isDryRun ? nil : .chatDeletion(chat) }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fourth else {
-            return [.oldFormat(.result(.failed, "this needs format 4: see \"clusterctl upgrade\""))]
-        }
         return [.ask(.query(.describe(chat: chat), chat: chat))]
     }
 

@@ -16,12 +16,9 @@ struct FindChat: AdminOperation {
     init(input: ChatQuery) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        switch (input, node.tables.format >= .fourth) {
-        case (.id(let chat), true): [.ask(ExternalIDs.lookUp(chats: [chat]))]
-        case (.id(let chat), false): [describe(chat)]
-        case (.external(let id), true):
-            [.ask(.lookUp(.app(.owners(users: [], chats: [Bytes(id)]))))]
-        case (.external, false): [.requireUpgrade(to: .fourth, for: "a search by external id")]
+        switch input {
+        case .id(let chat): [.ask(ExternalIDs.lookUp(chats: [chat]))]
+        case .external(let id): [.ask(.lookUp(.app(.owners(users: [], chats: [Bytes(id)]))))]
         }
     }
 

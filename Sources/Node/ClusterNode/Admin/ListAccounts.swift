@@ -9,16 +9,10 @@ struct ListAccounts: AdminOperation {
     let input: AccountsQuery
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .third else {
-            return [.requireUpgrade(to: .third, for: "the list of accounts")]
-        }
         switch input {
         case .only(let user): return [.lookUp(user)]
         case .external(let id): return [.ask(.lookUp(.app(.user(external: Bytes(id)))))]
         case .search(let text, let page):
-            guard node.tables.format >= .fourth else {
-                return [.requireUpgrade(to: .fourth, for: "a search by the start of a name")]
-            }
             let end = UserID(page.before)
             return [.ask(.lookUp(.app(.matchingAccounts(text, before: end, limit: page.limit))))]
         // One more row tells whether another page follows.

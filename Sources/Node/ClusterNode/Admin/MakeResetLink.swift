@@ -18,9 +18,6 @@ struct MakeResetLink: AdminOperation {
     var change: AuditedChange.Request? { user.map { .account($0, action: "reset-link") } }
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .third else {
-            return [.oldFormat(.refusing("links work once the cluster's upgrade is finished"))]
-        }
         let now = node.clientTime(at: moment)
         expires = WallTime(milliseconds: now.milliseconds + Int64(input.body.minutes) * 60_000)
         return [.lookUp(input.subject)]

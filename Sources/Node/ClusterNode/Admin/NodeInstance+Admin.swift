@@ -84,11 +84,6 @@ extension NodeInstance {
             case .refuse(let status, let error):
                 note(steps.change, .failed(error.message))
                 respond(AdminAnswer(status: status, body: error.encoded()), toOperator: connection)
-            case .oldFormat(let refusal) where tables.areComplete:
-                carryOut([refusal], of: steps, for: connection, at: moment)
-            case .oldFormat:
-                let message = "this node has not read all tables yet"
-                respond(.refusal(503, "not_ready", message), toOperator: connection)
             case .run(let other): start(other, for: connection, at: moment)
             case .runSoon(let other): admin.call { $0.postpone(other, of: connection, at: now) }
             case .beginScrub: history.beginScrub(at: now)
@@ -159,9 +154,7 @@ extension NodeInstance {
     private mutating func serve(
         _ request: BackupRequest, for connection: ConnectionID, at moment: Moment
     ) {
-        let facts = BackupSource.Facts(
-            isRegistered: isReady && !isFenced, format: tables.format,
-            led: ledGroups)
+        let facts = BackupSource.Facts(isRegistered: isReady && !isFenced, led: ledGroups)
         backup.serve(request, for: connection, facts, history, replicas, at: moment.monotonic)
         history.isMergingPaused = backup.isOpen
     }

@@ -103,9 +103,6 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             let message = "\(own) is not registered: the coordination group needs its quorum first"
             return refuse(409, "not_registered", message)
         }
-        guard tables.format >= .fourth else {
-            return refuse(409, "old_format", LostGroup.adviceForFormat)
-        }
         guard let assignment = tables.assignments[group] else {
             return refuse(404, "not_found", "there is no group \(group)")
         }

@@ -97,14 +97,12 @@ struct Purge: AdminOperation {
     init(input: NoInput) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        if let group = Self.groupWithOldRetention(on: node) { return [wait(for: group)] }
         var (command, last) = (MessageCommand.purge, ShowStorage(input: input))
-        if node.tables.format >= .third {
-            if let group = Self.groupWithOldRetention(on: node) { return [wait(for: group)] }
-            if let time = node.peers.reachedTime(at: moment) {
-                command = .expiry(.purge(ExpiryOrder(through: time, graceSeconds: nil)))
-            } else {
-                last.lacksClocks = true
-            }
+        if let time = node.peers.reachedTime(at: moment) {
+            command = .expiry(.purge(ExpiryOrder(through: time, graceSeconds: nil)))
+        } else {
+            last.lacksClocks = true
         }
         return [.run(TellEveryGroup(command, as: .purge, then: last))]
     }
@@ -134,8 +132,6 @@ struct AcceptTime: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         let last = ShowStorage(input: input)
-        // Before format 3 nothing expires, so no purge waits.
-        guard node.tables.format >= .third else { return [.run(last)] }
         return [.run(TellEveryGroup(.expiry(.acceptTime), as: .acceptTime, then: last))]
     }
 }

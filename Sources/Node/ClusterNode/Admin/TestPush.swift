@@ -43,8 +43,7 @@ struct ReportPushTest: AdminSteps {
     let test: PushTest
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let canRemove = node.tables.format >= .third
-        let dead = test.trials.filter { canRemove && $0.answer?.outcome == .dead }
+        let dead = test.trials.filter { $0.answer?.outcome == .dead }
         let removals = dead.map { trial -> AdminDirective in
             let change = AccountCommand.Change.dropPush(trial.device.device, trial.device.target)
             return .tell(.record(.account(AccountCommand(test.user, change))))

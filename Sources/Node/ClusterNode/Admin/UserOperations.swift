@@ -93,8 +93,6 @@ struct ChangeUser: AdminOperation {
     }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let isTooEarly = node.tables.format < .fourth && input.body.action.needsFourthFormat
-        if isTooEarly { return [.oldFormat(.refusing(LogInStatusList.upgradeAdvice))] }
         return [.lookUp(input.subject)]
     }
 

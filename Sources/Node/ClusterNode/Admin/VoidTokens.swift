@@ -11,12 +11,6 @@ struct VoidTokens: AdminOperation {
     var change: AuditedChange.Request? { .voidTokens }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .third else {
-            let message =
-                "the cluster writes format \(node.tables.format.digits), and voiding tokens needs"
-                + " format 3: run \"clusterctl upgrade finish\", or replace the secret tokens"
-            return [.oldFormat(.refuse(409, AdminError(code: "old_format", message: message)))]
-        }
         return [.ask(.decide(.timeline(.voidTokens)))]
     }
 

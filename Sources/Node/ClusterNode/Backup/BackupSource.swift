@@ -132,7 +132,6 @@ package struct BackupSource: Sendable {
     /// What a step needs to know of the node.
     struct Facts: Sendable {
         let isRegistered: Bool
-        let format: ClusterFormat
         /// The groups that the node leads.
         let led: [ReplicaGroupID]
     }
@@ -149,9 +148,6 @@ package struct BackupSource: Sendable {
         switch request.step {
         case .begin where !facts.isRegistered:
             return answer(.refusal(503, "not_ready", "this node is not registered"))
-        case .begin where facts.format < .rules:
-            let message = "the cluster still writes format 1: see \"clusterctl upgrade\""
-            return answer(.refusal(409, "not_supported", message))
         case .begin:
             begin(request.backup, at: now)
             directives.append(.began)
@@ -456,8 +452,7 @@ extension AdminAnswer {
 }
 
 extension AttachmentCommand {
-    /// Whether a call may wait for it before it uses the attachment. Before format 3 there are no
-    /// holds, and calls wait for their claims.
+    /// Whether a call may wait for it before it uses the attachment.
     var precedesUse: Bool {
         switch self {
         case .hold, .claim: true

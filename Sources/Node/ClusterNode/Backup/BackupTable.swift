@@ -2,7 +2,7 @@ import Base
 import Settings
 
 /// What `/rookery/backup` holds: when the last backup was completed, as `{"completed":…}` in
-/// milliseconds since 1970. Nodes of format 2 ignore this znode.
+/// milliseconds since 1970.
 package struct BackupTable: Hashable, Sendable {
     package let completed: WallTime
 

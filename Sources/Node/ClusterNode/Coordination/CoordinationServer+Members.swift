@@ -54,7 +54,7 @@ extension CoordinationServer {
                 return refuseReconfiguration(wanted.requester, error, machine: machine)
             }
         }
-        if case .other(let leader, _) = leadership, peers.format(of: leader) != .first {
+        if case .other(let leader, _) = leadership {
             return .send(.reconfiguration(wanted.request, for: wanted.requester), to: leader)
         }
         return reconfigure(wanted.request, for: wanted.requester, nodes: nodes, replicas: replicas)
@@ -123,8 +123,8 @@ extension CoordinationServer {
     }
 
     static func learnersMaximum(in format: ClusterFormat) -> Int {
-        format < .rules
-            ? RaftConfiguration.learnersMaximumInFirstFormat : RaftConfiguration.learnersMaximum
+        format.has(.learnersOnAllNodes)
+            ? RaftConfiguration.learnersMaximum : RaftConfiguration.legacyLearnersMaximum
     }
 }
 

@@ -18,8 +18,7 @@ struct CoordinationServer: Sendable {
     /// What the replica has applied, and the service does not know yet.
     enum Lag: Sendable { case nothing, entries, snapshot }
 
-    /// Has one element. The array keeps it on the heap, so that the node stays small.
-    private var service: [CoordinationServiceInstance]
+    private var service: Boxed<CoordinationServiceInstance>
     let ownNode: NodeID
     private(set) var session: ClusterSession
     private(set) var leadership = CoordinationLeadership.unknown {
@@ -41,12 +40,12 @@ struct CoordinationServer: Sendable {
     private var directives = DirectiveQueue<CoordinationServiceDirective>()
 
     init(service: CoordinationServiceInstance, session: ClusterSession) {
-        (self.service, ownNode) = ([service], service.node)
+        (self.service, ownNode) = (Boxed(service), service.node)
         self.session = session
         proposals = ProposalRouter(own: ownNode)
     }
 
-    var nextDeadline: Instant? { service.read(at: 0) { $0.nextDeadline } }
+    var nextDeadline: Instant? { service.read { $0.nextDeadline } }
     /// Mutating, so that asking an optional server does not copy it.
     var hasDirectives: Bool { mutating get { !directives.isEmpty } }
     mutating func takeDirectives() -> [CoordinationServiceDirective] { directives.take() }
@@ -56,10 +55,10 @@ struct CoordinationServer: Sendable {
 
     mutating func timeDidAdvance(to moment: Moment, machine: CoordinationMachine?) {
         guard let machine else { return }
-        service[0].timeDidAdvance(to: moment, machine: machine, into: &directives.waiting)
+        service.value.timeDidAdvance(to: moment, machine: machine, into: &directives.waiting)
     }
 
-    mutating func endTurn() { service[0].endTurn(into: &directives.waiting) }
+    mutating func endTurn() { service.value.endTurn(into: &directives.waiting) }
 
     // MARK: Clients
 
@@ -67,7 +66,7 @@ struct CoordinationServer: Sendable {
 
     mutating func accept(_ connection: ConnectionID, from address: Bytes, at moment: Moment) {
         connections.insert(connection)
-        service[0].connected(connection, address: address, at: moment, into: &directives.waiting)
+        service.value.connected(connection, address: address, at: moment, into: &directives.waiting)
     }
 
     mutating func reject(_ connection: ConnectionID) {
@@ -80,7 +79,7 @@ struct CoordinationServer: Sendable {
         at moment: Moment
     ) {
         guard let machine else { return }
-        service[0].received(
+        service.value.received(
             bytes, on: connection, machine: machine, at: moment, into: &directives.waiting)
     }
 
@@ -88,7 +87,7 @@ struct CoordinationServer: Sendable {
         _ connection: ConnectionID, bytes: Int, machine: CoordinationMachine?, at moment: Moment
     ) {
         guard let machine else { return }
-        service[0].backlogChanged(
+        service.value.backlogChanged(
             connection, bytes: bytes, machine: machine, at: moment, into: &directives.waiting)
     }
 
@@ -97,14 +96,14 @@ struct CoordinationServer: Sendable {
         machine: CoordinationMachine?
     ) {
         guard let machine else { return }
-        service[0].answer(
+        service.value.answer(
             word, on: connection, vitals: vitals, machine: machine, into: &directives.waiting)
     }
 
     /// The client has closed the connection.
     mutating func closed(_ connection: ConnectionID) {
         connections.remove(connection)
-        service[0].closed(connection)
+        service.value.closed(connection)
     }
 
     /// The service has closed the connection.
@@ -119,7 +118,7 @@ struct CoordinationServer: Sendable {
 
     // MARK: Reads
 
-    mutating func takeBarrier() -> CoordinationBarrier? { service[0].takeBarrier() }
+    mutating func takeBarrier() -> CoordinationBarrier? { service.value.takeBarrier() }
 
     /// - Parameter index: what the reads have to wait for; nil if no leader named it.
     mutating func barrierEnded(
@@ -128,9 +127,9 @@ struct CoordinationServer: Sendable {
     ) {
         guard let machine else { return }
         guard let index else {
-            return service[0].readFailed(barrier, at: moment, into: &directives.waiting)
+            return service.value.readFailed(barrier, at: moment, into: &directives.waiting)
         }
-        service[0].readReached(
+        service.value.readReached(
             barrier, at: index, machine: machine, at: moment, into: &directives.waiting)
     }
 
@@ -141,7 +140,7 @@ struct CoordinationServer: Sendable {
     }
 
     mutating func connectSession(_ connection: ConnectionID, at moment: Moment) {
-        service[0].connected(
+        service.value.connected(
             connection, address: "127.0.0.1:0", identities: [ClusterSession.identity], at: moment,
             into: &directives.waiting)
     }
@@ -156,7 +155,7 @@ struct CoordinationServer: Sendable {
     /// Tells the leader at once that this node's session is active.
     mutating func touch(_ id: CoordinationSessionID, at moment: Moment) -> CoordinationDirective? {
         if case .other(let leader, _) = leadership { return .send(.touches([id]), to: leader) }
-        service[0].touched([id], at: moment, into: &directives.waiting)
+        service.value.touched([id], at: moment, into: &directives.waiting)
         return nil
     }
 
@@ -201,7 +200,7 @@ struct CoordinationServer: Sendable {
     mutating func restored(_ replicas: ReplicaSet, at moment: Moment) {
         noteProgress(of: replicas)
         guard let machine = replicas.tree else { return }
-        service[0].restored(
+        service.value.restored(
             through: appliedThrough, machine: machine, at: moment, into: &directives.waiting)
     }
 
@@ -221,7 +220,7 @@ struct CoordinationServer: Sendable {
         noteProgress(of: replicas)
         countRenewals(replicas, at: moment.monotonic)
         guard let machine = replicas.tree else { return }
-        service[0].applied(
+        service.value.applied(
             effects, through: appliedThrough, machine: machine, at: moment,
             into: &directives.waiting)
     }
@@ -242,7 +241,7 @@ struct CoordinationServer: Sendable {
         if isPlanted(.brokenLinkGoesUnnoticed) { return }
         guard case .other(node, _) = leadership, let machine = replicas.tree else { return }
         leadership = .unknown
-        service[0].leaderChanged(
+        service.value.leaderChanged(
             to: .unknown, machine: machine, at: moment, into: &directives.waiting)
     }
 
@@ -250,19 +249,19 @@ struct CoordinationServer: Sendable {
     @inline(never) mutating func noteLeader(
         replicas: ReplicaSet, peers: PeerLinks, format: ClusterFormat, at moment: Moment
     ) -> CoordinationDirective? {
-        service[0].format = format
+        service.value.format = format
         let present = presentLeadership(replicas: replicas, peers: peers)
         if present != leadership {
             leadership = present
             if let machine = replicas.tree {
-                service[0].leaderChanged(
+                service.value.leaderChanged(
                     to: present, machine: machine, at: moment, into: &directives.waiting)
             }
         }
         settleLeader(replicas, at: moment)
-        guard let node = nextLeader.take(), let silent = service[0].takeSilentSessions(),
-            peers.format(of: node) != .first
-        else { return nil }
+        guard let node = nextLeader.take(), let silent = service.value.takeSilentSessions() else {
+            return nil
+        }
         return .send(.silentSessions(silent), to: node)
     }
 
@@ -289,7 +288,7 @@ struct CoordinationServer: Sendable {
             let machine = replicas.tree
         else { return }
         settledTerm = term
-        service[0].leaderSettled(machine: machine, at: moment, into: &directives.waiting)
+        service.value.leaderSettled(machine: machine, at: moment, into: &directives.waiting)
     }
 
     // MARK: Proposals
@@ -344,7 +343,7 @@ struct CoordinationServer: Sendable {
             commandFailed(stream, .unknown, machine: machine, at: moment)
             if node == ownNode {
                 proposals.forget(Proposer(node: node, stream: stream))
-            } else if peers.format(of: node) != .first {
+            } else {
                 reports.append(.send(.proposalsEnded(stream), to: node))
             }
         }
@@ -357,7 +356,7 @@ struct CoordinationServer: Sendable {
         at moment: Moment
     ) {
         guard machine != nil else { return }
-        service[0].commandFailed(stream, why: failure, at: moment, into: &directives.waiting)
+        service.value.commandFailed(stream, why: failure, at: moment, into: &directives.waiting)
     }
 
     /// Answers a `reconfig` with an error, here or on its client's node.
@@ -368,7 +367,7 @@ struct CoordinationServer: Sendable {
             return .send(.reconfigurationRefused(requester, error), to: requester.owner.node)
         }
         guard let machine else { return nil }
-        service[0].reconfigurationRefused(
+        service.value.reconfigurationRefused(
             requester, error, machine: machine, into: &directives.waiting)
         return nil
     }
@@ -393,10 +392,10 @@ struct CoordinationServer: Sendable {
             return refuseReconfiguration(requester, error, machine: replicas.tree)
         case .touches(let sessions):
             guard replicas.hasTree else { break }
-            service[0].touched(sessions, at: moment, into: &directives.waiting)
+            service.value.touched(sessions, at: moment, into: &directives.waiting)
         case .silentSessions(let silent):
             guard replicas.hasTree else { break }
-            service[0].inherit(silent, at: moment, into: &directives.waiting)
+            service.value.inherit(silent, at: moment, into: &directives.waiting)
         }
         return nil
     }

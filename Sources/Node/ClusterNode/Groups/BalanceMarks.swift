@@ -7,17 +7,15 @@ import Placement
 import Settings
 import ZooKeeperWire
 
-/// Tells the controller what only this node knows: that its disk is low, that it lacks history of a
-/// group that should split, and which of the groups that it leads share runs. Each fact is a znode
-/// that exists while the fact holds. From format 4 on it also tells its space, and the moves that
-/// it has seen stall. From format 5 on it tells whether it has history, and
-/// whether some is lost.
+/// Tells the controller what only this node knows: its free space, whether it has history, whether
+/// some of that is missing or lost, which of the groups that it leads share runs, and which moves
+/// it has seen stall. Each fact is a znode that exists while the fact holds.
 struct BalanceMarks {
     /// What the tree lacks, or still has.
     private(set) var changes: [GroupDirective] = []
 
     init(of node: borrowing NodeInstance, at now: Instant) {
-        guard !node.isFenced, let tree = node.replicas.tree,
+        guard !node.isFenced, node.servesFormat, let tree = node.replicas.tree,
             node.tables.roster[node.plan.node] != nil
         else { return }
         let disk = RookeryPaths.lowDisk(of: node.plan.node)
@@ -35,9 +33,8 @@ struct BalanceMarks {
             set(RookeryPaths.sharedRuns(of: group), exists: shares, for: group, in: tree)
         }
         changes += SizeMarks(of: node, tree: tree, at: now).changes
-        guard node.tables.format >= .fourth else { return }
         markSpace(of: node, in: tree)
-        if node.tables.format >= .fifth { markHistory(of: node, in: tree) }
+        markHistory(of: node, in: tree)
         let timeout = node.plan.settings.controller.moveStallTimeout
         for (group, mark) in node.reconciler.read({ $0.arrivals.stalled(for: timeout, at: now) }) {
             let path = RookeryPaths.stalled(group)

@@ -20,8 +20,7 @@ enum GroupBootstrap {
 
     /// Whether this node creates the coordination group unless it learns of a cluster first.
     static func foundsCluster(_ plan: NodePlan) -> Bool {
-        plan.formats.contains(.fourth)
-            && plan.coordinationGroup.flatMap { votersAtStart(of: $0, in: plan).first } == plan.node
+        plan.coordinationGroup.flatMap { votersAtStart(of: $0, in: plan).first } == plan.node
     }
 
     /// Creates the group if the tree assigns it to this node and no node has data of it.

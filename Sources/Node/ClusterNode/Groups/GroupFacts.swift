@@ -16,7 +16,6 @@ struct GroupFacts: Sendable {
         let id: NodeID
         let clusterNodes: [NodeDescription]
         let isClusterLarge: Bool
-        /// Empty before format 3.
         let roster: SortedMap<NodeID, NodeRecord>
         /// Whether an operator has drained this node, or removes it.
         let isDrained: Bool
@@ -34,8 +33,6 @@ struct GroupFacts: Sendable {
         let isStalled: Bool
         /// Whether its disk is slow to read history. Nil until a read has been slow.
         let readVerdict: SlowVerdict?
-        /// The format that the log writes.
-        let format: ClusterFormat
         /// After this moment the oldest unfinished write has taken longer than a leader's should.
         let diskIsSlowAfter: Instant?
 
@@ -56,7 +53,6 @@ struct GroupFacts: Sendable {
             space = storage.level
             isStalled = storage.watch.hasStall
             readVerdict = storage.watch.slowReads?.verdict
-            format = storage.format
             let slowWrite = plan.settings.replica.raft.diskStallTimeout / 4
             diskIsSlowAfter = storage.oldestWait.map { $0 + slowWrite }
         }

@@ -141,7 +141,7 @@ package struct LeaderBalancer: Sendable {
         if campaignsLast || group.leader != nil {
             directives.append(.setPriority(group.id, campaignsLast ? 0 : .max))
         }
-        guard offers(group), group.node.format >= .rules, group.isLeader,
+        guard offers(group), group.isLeader,
             canTransfer(group.id, at: now), let raft = group.raft
         else { return directives }
         return directives

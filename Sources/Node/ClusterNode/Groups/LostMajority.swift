@@ -21,7 +21,7 @@ import Replication
 ///    and give no votes and take no entries in their old era. They are removed once they hear of
 ///    the new leader, even if their logs are longer. The leader brings the group to its assigned
 ///    voters, with new replicas.
-/// 4. From format 3 on, the leader begins a `Timeline` before it takes any request.
+/// 4. The leader begins a `Timeline` before it takes any request.
 ///
 /// Only a registered node leads a membership or message group. It has read the table when its
 /// registration is confirmed, so replicas that return later elect no leader among themselves. The
@@ -88,9 +88,6 @@ enum LostMajority {
         }
         guard let raft = group.raft, !raft.isPassive else {
             return GroupRefusal("no_replica", "\(node.id) has no replica of \(group.id) with data")
-        }
-        guard node.format >= .rules else {
-            return GroupRefusal("old_format", "finish the upgrade first: clusterctl upgrade finish")
         }
         guard !node.isFenced, let registrations else {
             return GroupRefusal(

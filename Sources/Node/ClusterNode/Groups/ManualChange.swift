@@ -44,7 +44,7 @@ enum ManualChange: Sendable {
             return
         }
         var next = current.next(voters: after, leader: current.preferredLeader)
-        if group.node.format >= .third { next.orderedEpoch = next.epoch }
+        next.orderedEpoch = next.epoch
         self = .assign(next)
     }
 }

@@ -38,13 +38,6 @@ extension NodeInstance {
         }
         let isClockOff = peers.isClockOff(at: moment)
         reconciler.call { $0.leaders.isClockOff = isClockOff }
-        if isClockOff, storage.format < .rules {
-            // Programs of format 1 know no offers.
-            for group in ledGroups {
-                guard reconciler.read({ $0.leaders.canTransfer(group, at: now) }) else { continue }
-                transferToAnyVoter(group, at: moment)
-            }
-        }
         reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
         offerLeaderships(at: moment)
         spreadCoordination()

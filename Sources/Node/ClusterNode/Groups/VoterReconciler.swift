@@ -79,7 +79,7 @@ package struct VoterReconciler: Sendable {
             let nodes = Set(assigned).union(newcomers[group.id]?.nodes ?? [])
             newcomers[group.id]?.nodes = nodes.subtracting(voters)
         }
-        guard group.isCoordinationGroup, group.node.format >= .third else {
+        guard group.isCoordinationGroup else {
             return report + Self.move(group, from: raft.configuration, to: assigned)
         }
         return report + Self.shift(group.id, from: raft.configuration, to: assigned)
@@ -103,12 +103,10 @@ package struct VoterReconciler: Sendable {
         return .confirm(next, voters: voters, of: group.id)
     }
 
-    /// From format 5 on, a node is not gone before it has given up its history, also as a learner.
+    /// A node is not gone before it has given up its history, also as a learner.
     private static func isDeparting(_ learner: NodeID, from group: GroupFacts) -> Bool {
         let state = group.node.roster[learner]?.state
-        return state == .gone
-            || state == .leaving && group.node.format >= .fifth
-                && GroupNumbers.storesMessages(group.id)
+        return state == .gone || state == .leaving && GroupNumbers.storesMessages(group.id)
     }
 
     /// The controller writes a deleted assignment only if its file knows where the group is.

@@ -66,7 +66,7 @@ struct GrowthFacts: Sendable {
     }
 
     /// Says that the node's disk is too small for a replica of the group, beside those that are on
-    /// their way there. Nil if it has the room, and before format 4.
+    /// their way there. Nil if it has the room.
     func lackOfRoom(on node: NodeID, for group: ReplicaGroupID) -> String? {
         guard group != GroupNumbers.coordination, let room = tree?.space(of: node)?.roomBytes else {
             return nil
@@ -119,9 +119,9 @@ struct GrowthFacts: Sendable {
 }
 
 extension NodeHoldings {
-    /// Nil before format 3.
+    /// Nil while the node does not serve the cluster's format.
     init?(of node: borrowing NodeInstance) {
-        guard node.tables.format >= .third else { return nil }
+        guard node.servesFormat else { return nil }
         var replicas: [Replica] = []
         for group in node.replicas.groups {
             let runBytes = node.history.runs(of: group).reduce(0) { $0 + $1.bytes }

@@ -26,14 +26,7 @@ extension GrowthOrder {
     /// other begins anew.
     static func plan(_ addition: NodeAddition, _ facts: GrowthFacts) throws(Refusal) -> Plan {
         let tables = facts.tables
-        guard tables.format >= .fourth else {
-            throw Refusal(
-                "old_format",
-                "the cluster writes format \(tables.format.digits): run \"clusterctl upgrade finish\""
-                    + " first, or choose the node's id yourself"
-            ).forNow
-        }
-        guard tables.nodes.count < Limits.nodesMaximum(in: tables.format) else {
+        guard tables.nodes.count < Limits.nodesMaximum else {
             throw Refusal("limit_reached", "\(NodeRefusal.full)")
         }
         // An initial voter that has not started yet has no record, but its id is taken.

@@ -82,14 +82,6 @@ enum GrowthOrder: Hashable, Sendable {
                 "\(facts.node) has no contact with the coordination group: see \"clusterctl status\""
             throw Refusal("not_ready", message, status: 503).forNow
         }
-        guard tables.format >= .third else {
-            // This node may not have heard of the upgrade yet.
-            throw Refusal(
-                "old_format",
-                "the cluster writes format \(tables.format.digits): run \"clusterctl upgrade finish\""
-                    + " first, with --without for a node that is dead for good"
-            ).forNow
-        }
         guard !tables.roster.isEmpty, tables.settings?.replicas != nil else {
             let message = "the controller has not written the roster yet: try again"
             throw Refusal("not_ready", message, status: 503).forNow
@@ -152,7 +144,7 @@ enum GrowthOrder: Hashable, Sendable {
         if facts.has(path) {
             return change.action == .undrain ? [.delete(DeleteRequest(path: path))] : []
         }
-        guard change.acceptsLoss, facts.tables.format >= .fifth, facts.state(of: node) != .gone
+        guard change.acceptsLoss, facts.state(of: node) != .gone
         else { return [] }
         return [.create(CreateRequest(path: path, data: Bytes(), mode: .persistent))]
     }

@@ -51,7 +51,7 @@ extension GroupSize {
 extension ClusterTables {
     /// Whether the group stores chats or accounts, and no split of it is planned.
     fileprivate func hasSize(_ group: ReplicaGroupID) -> Bool {
-        format >= .third && group != GroupNumbers.coordination
+        group != GroupNumbers.coordination
             && assignments[group]?.successors.isEmpty == true
             && version(of: RookeryPaths.group(group)) != nil
     }

@@ -16,8 +16,7 @@ extension HistoryStore {
         // copies. So the node keeps its orphans until that is over. The only exception is a group
         // that has not split, and whose replica the node has removed itself.
         let isWhole = !isFenced && !storage.hasLeftFiles
-        // A node that was away may not have heard of format 5 yet.
-        guard isFifthFormat || storage.format < .fifth && !isFenced else { return }
+        guard tables.format >= .oldestServed else { return }
         for group in orphans where !storage.isRemoving(group) {
             let assignment = tables.assignments[group]
             let isElsewhere = assignment?.voters.contains(node) == false
@@ -51,14 +50,13 @@ extension HistoryStore {
         }
     }
 
-    /// Before format 5 a leader may not understand offers, so the files go at once.
+    /// Offers the orphan's files to the groups that may need them.
     ///
     /// - Parameter readers: nil while they are not known.
     private mutating func letGo(
         _ orphan: ReplicaGroupID, releasedBy readers: [ReplicaGroupID]?, at now: Instant
     ) {
         if isPlanted(.orphanRemovedUnasked) { return discard(orphan) }
-        guard isFifthFormat else { return discard(orphan) }
         if let readers { offer(orphan, to: readers, at: now) }
     }
 

@@ -14,7 +14,7 @@ extension HistoryStore {
 
     /// Tells the store the cluster's format, and which of these groups were never recovered.
     mutating func follow(_ groups: [ReplicaGroupID], tables: ClusterTables, replicas: ReplicaSet) {
-        isFifthFormat = tables.format >= .fifth
+        isFifthFormat = tables.format >= .oldestServed
         asksForDamagedRuns = tables.format >= .damagedRunsLent
         // A new replica learns the era from its leader.
         for group in groups where isFifthFormat && replicas.leader(of: group) != nil {

@@ -12,7 +12,7 @@ import Settings
 extension NodeInstance {
     /// Call it about once a second.
     mutating func tendBucket(at moment: Moment) {
-        guard isReady, tables.format >= .fifth else { return }
+        guard isReady, servesFormat else { return }
         advanceBucket(at: moment)
         guard stopping == nil else { return }
         let mayDelete = !backup.isOpen

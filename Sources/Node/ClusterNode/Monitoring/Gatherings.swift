@@ -40,8 +40,7 @@ struct Gatherings: Sendable {
         var directives: [Directive] = []
         gathering.awaited = [own]
         for node in nodes where node != own {
-            let mayBeIdle = peers.isOpen(node, .bulk) && peers.format(of: node) == .first
-            if mayBeIdle || peers.silence(of: node, at: now) == nil {
+            if peers.silence(of: node, at: now) == nil {
                 gathering.awaited.append(node)
                 directives.append(.send(section, to: node))
             } else {

@@ -63,7 +63,7 @@ struct NodeReadings: Sendable {
     let nodes: [NodeID]
     /// This node's state in the roster.
     let rosterState: NodeRecord.State
-    /// The groups that should serve; nil before format 3, when the configuration file says it.
+    /// The groups that should serve; nil until the tables say it.
     let planned: [PlannedGroup]?
     let changes: [RunningChange]
     /// Symptoms of groups that are large or badly placed, of slow links, and of other clusters.

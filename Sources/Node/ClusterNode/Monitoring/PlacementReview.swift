@@ -9,13 +9,12 @@ import Settings
 ///
 /// It judges only where the voters are. Other problems say that a voter is away or behind.
 struct PlacementReview {
-    private static let upgradeAdvice = "the controller mends that after `clusterctl upgrade finish`"
-
     /// For the groups that this node leads: at most one of each code for a group. The leader of the
     /// coordination group also speaks for the clients.
     private(set) var symptoms: [Symptom] = []
 
     init(on node: borrowing NodeInstance) {
+        guard node.servesFormat else { return }
         let tables = node.tables
         if node.replicas.isLeader(of: GroupNumbers.coordination),
             let symptom = Self.gatewaySymptom(among: tables.nodes)
@@ -56,20 +55,15 @@ struct PlacementReview {
         if let kind = exposed.first(where: best.survivesAny) {
             let takers = able.filter { Self.helps(PlacementNode($0), among: voters) }
             let obstacle = Self.obstacle(in: group, takers.map(\.id), on: node)
-            var symptom = Symptom(
-                .badlyPlaced, group: group, detail: "\(verdict(kind)): \(obstacle)")
-            symptom.isNotice = tables.format < .fourth
-            symptoms.append(symptom)
+            symptoms.append(
+                Symptom(.badlyPlaced, group: group, detail: "\(verdict(kind)): \(obstacle)"))
         }
         if let kind = exposed.first(where: { !best.survivesAny($0) }) {
             let (isTree, count) = (
                 group == GroupNumbers.coordination, Self.domainsCount(kind, of: able)
             )
             let replicas = isTree ? 3 : tables.settings?.replicas ?? wanted
-            // Only format 4 chooses the number of voters of the coordination group by their places.
-            let advice =
-                isTree && count >= 3
-                ? Self.upgradeAdvice : Self.advice(kind, count, replicas: replicas)
+            let advice = Self.advice(kind, count, replicas: replicas)
             symptoms.append(
                 Symptom(.singlePoint, group: group, detail: "\(verdict(kind)): \(advice)"))
         }
@@ -113,7 +107,6 @@ struct PlacementReview {
     private static func obstacle(
         in group: ReplicaGroupID, _ takers: [NodeID], on node: borrowing NodeInstance
     ) -> String {
-        guard node.tables.format >= .fourth else { return upgradeAdvice }
         let assignment = node.tables.assignments[group]
         if assignment?.voters != node.tables.voters[group] { return "the voters are changing" }
         if assignment?.orderedEpoch != nil {

@@ -14,7 +14,7 @@ package struct LogReport: Equatable, Sendable {
     package var ofReceiver: ReportedMark?
     /// The processes of other nodes that the sender is connected to.
     package var running: SortedMap<NodeID, Incarnation>
-    /// The sender's disk was rolled back, and it keeps its log for these groups. Since format 4.
+    /// The sender's disk was rolled back, and it keeps its log for these groups.
     package var keptFor: [ReplicaGroupID] = []
     /// Those of the receiver's `keptFor` that have a majority without it.
     package var released: [ReplicaGroupID] = []

@@ -79,14 +79,14 @@ extension NodeInstance {
 
     /// A connection to the peer opened: the first section on it tells what this node remembers.
     mutating func peerConnected(_ node: NodeID, at moment: Moment) {
-        guard peers.speaks(.rules, with: node) else { return rollback.peerIsSilent(node) }
+        guard peers.isOpen(node, .consensus) else { return rollback.peerIsSilent(node) }
         reportLog(to: node, running: peers.runningProcesses(at: moment), at: moment)
     }
 
     mutating func sendLogReports(at moment: Moment) {
         guard rollback.beginReportsIfDue(at: moment.monotonic) else { return }
         let running = peers.runningProcesses(at: moment)
-        for node in peers.nodes where peers.speaks(.rules, with: node) {
+        for node in peers.nodes where peers.isOpen(node, .consensus) {
             reportLog(to: node, running: running, at: moment)
         }
     }
@@ -220,9 +220,7 @@ extension NodeInstance {
         guard case .append(let request) = message, let refusal = refusalOfCommands(in: group),
             let shortened = storage.withoutCommands(request)
         else { return message }
-        if refusal == .diskFull, storage.format >= .rules {
-            sendSection(.noSpace, Bytes(), of: group, to: leader)
-        }
+        if refusal == .diskFull { sendSection(.noSpace, Bytes(), of: group, to: leader) }
         return shortened.entries.isEmpty ? nil : .append(shortened)
     }
 

@@ -7,22 +7,20 @@ import Settings
 struct WantedVoters: Sendable {
     private let roster: SortedMap<NodeID, NodeRecord>
     private let replicas: Int?
-    private let format: ClusterFormat
     private let coordinators: [NodeID]
 
     init(_ tables: ClusterTables) {
         roster = tables.roster
         replicas = tables.settings?.replicas
-        format = tables.format
         coordinators = tables.assignments[GroupNumbers.coordination]?.voters ?? []
     }
 
-    /// The count is limited by the nodes that may vote. Nil before format 3, when the files say it.
+    /// The count is limited by the nodes that may vote. Nil until the tables have a roster.
     func count(of group: ReplicaGroupID) -> Int? {
         guard let replicas, !roster.isEmpty else { return nil }
         let nodes = roster.staying(with: NodeRole(votingIn: group))
         guard group == GroupNumbers.coordination else { return min(replicas, nodes.count) }
-        return VoterSpread.coordinationVotersCount(among: nodes, replicas: replicas, in: format) {
+        return VoterSpread.coordinationVotersCount(among: nodes, replicas: replicas) {
             roster[$0]?.state == .active || coordinators.contains($0)
         }
     }
@@ -36,7 +34,7 @@ extension ClusterTables {
     func wantedVotersCount(of group: ReplicaGroupID) -> Int? { WantedVoters(self).count(of: group) }
 
     /// The groups that should serve: no successor that has no partitions yet, and no parent that
-    /// has given its own away. Nil before format 3.
+    /// has given its own away. Nil until the tables have a roster.
     var plannedGroups: [PlannedGroup]? {
         guard let stored = wantedVotersCount(of: GroupNumbers.membership),
             let coordinating = wantedVotersCount(of: GroupNumbers.coordination)
@@ -46,7 +44,7 @@ extension ClusterTables {
         return groups.filter { $0.shard != nil || serving.contains($0.id) }.map { group in
             var planned = PlannedGroup(group, replicasCount: .max)
             planned.lastVoters = voters[group.id] ?? []
-            if format >= .formerVoters {
+            if format.has(.formerVoters) {
                 planned.possibleVoters =
                     Set(possibleVoters(of: group.id)).subtracting(planned.lastVoters).sorted()
             }

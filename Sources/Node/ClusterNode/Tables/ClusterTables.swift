@@ -25,7 +25,7 @@ struct ClusterTables: Sendable {
 
     /// The first as long as the table is missing. Never goes back.
     private(set) var format = ClusterFormat.first
-    /// Nil before format 4.
+    /// Nil in a format without `Feature.clusterID`.
     private(set) var clusterID: ClusterID?
     /// Nil as long as each node follows its configuration file.
     @OnHeap private(set) var settings: SettingsTable?
@@ -43,7 +43,7 @@ struct ClusterTables: Sendable {
     /// All groups, also ended parents and planned successors, ascending. They are those of the
     /// configuration file until this node has read the partition map.
     private(set) var groups: [GroupPlan]
-    /// Empty before format 3.
+    /// Empty in a format without `Feature.roster`.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
     /// The nodes that are not gone, ascending. A node that only the configuration file names is
     /// among them, because it needs a replica of the tree before it can get a record.
@@ -167,10 +167,12 @@ struct ClusterTables: Sendable {
     /// has none yet.
     func limits(or file: NodeSettings) -> MachineLimits { settings?.limits ?? file.limits }
 
-    /// The rules that the tables ask for; nil while the cluster writes format 1, and until this
+    /// The rules that the tables ask for; nil in a format without logged rules, and until this
     /// node has read the tables.
     func wantedRules(_ plan: NodePlan, replicas: ReplicaSet) -> MachineRules? {
-        guard format >= .rules, plan.formats.contains(format), let settings else { return nil }
+        guard format.has(.loggedRules), plan.formats.contains(format), let settings else {
+            return nil
+        }
         let version = MachineRules.newestVersion(in: format)
         // The number with which the cluster began. No group splits before that is in this log.
         let shardsCount =
@@ -236,7 +238,7 @@ struct ClusterTables: Sendable {
         if self.settings != settings { changes.append(.settings) }
         areComplete =
             version(of: RookeryPaths.ring) != nil
-            && (self.format < .rules || self.settings != nil)
+            && (!self.format.has(.loggedRules) || self.settings != nil)
         read(RookeryPaths.backup, machine, &changes) { (tables, bytes) throws(DecodeFailure) in
             tables.lastBackup = try BackupTable(decoding: bytes).completed
         }

@@ -86,9 +86,7 @@ enum TableOrder: Sendable {
             return .answer(caller.refusal(400, "invalid_field", "\(limit.name) must be \(range)"))
         }
         guard var table = tables.settings, tables.version(of: RookeryPaths.settings) != nil else {
-            let message =
-                "the cluster writes format \(tables.format.digits), in which limits are in the"
-                + " configuration files: see \"clusterctl upgrade\""
+            let message = "the cluster has no readable table of settings: see \"clusterctl status\""
             return .answer(caller.refusal(409, "not_supported", message))
         }
         guard limit.format <= tables.format else {
