@@ -211,9 +211,18 @@ let modules: [Module] = [
             "MessageWire", "Placement", "Settings", "Base",
         ]),
     Module(
+        name: "Admin", subject: .node, kind: .pure,
+        uses: [
+            "CrossGroup", "NodeReplicas", "Hooks", "Gateway", "ClientOperations", "Replication",
+            "HistoryStorage", "Messages", "Membership", "ClusterRequests", "MessageWire",
+            "MembershipWire", "AdminWire", "HTTPWire", "PushWire", "ZooKeeperWire", "Placement",
+            "Credentials", "ChatTypes", "Base", "Settings",
+        ], optimization: .size, hasTests: false),
+    Module(
         name: "ClusterNode", subject: .node, kind: .pure,
         uses: [
-            "NodeRoster", "EntryDelivery", "CrossGroup", "NodeReplicas", "Hooks", "Gateway",
+            "Admin", "NodeRoster", "EntryDelivery", "CrossGroup", "NodeReplicas", "Hooks",
+            "Gateway",
             "ClientOperations", "Replication",
             "HistoryStorage", "Peering", "Controller", "CoordinationService", "Coordination",
             "Messages", "Membership", "ClusterRequests", "MessageWire", "MembershipWire",
@@ -231,7 +240,8 @@ let modules: [Module] = [
     Module(
         name: "chatnode", subject: .node, kind: .io,
         uses: [
-            "ClusterNode", "Configuration", "Hooks", "Gateway", "HTTPWire", "HistoryStorage",
+            "ClusterNode", "Admin", "Configuration", "Hooks", "Gateway", "HTTPWire",
+            "HistoryStorage",
             "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
             "CSystem", "ChatSchema", "ChatWire", "Peering", "S3Client", "ClientOperations", "Base",
             "Settings",
@@ -273,7 +283,7 @@ let modules: [Module] = [
     Module(
         name: "simulate", subject: .faultSuites, kind: .test,
         uses: [
-            "FaultTesting", "ClusterNode", "NodeRoster", "Backup", "Hooks", "Gateway",
+            "FaultTesting", "ClusterNode", "Admin", "NodeRoster", "Backup", "Hooks", "Gateway",
             "ClientOperations", "Replication", "Messages",
             "HistoryStorage", "Peering", "CoordinationService", "ClientCore", "Configuration",
             "Coordination", "MessageWire", "AdminWire", "ChatWire", "HTTPWire", "ZooKeeperWire",

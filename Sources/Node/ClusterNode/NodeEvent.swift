@@ -1,3 +1,4 @@
+import Admin
 public import Base
 public import ClientOperations
 public import Gateway
@@ -119,18 +120,6 @@ public enum WorkResult: Sendable {
     case messageChecked(CheckResponse)
     case bucket(ObjectResult, ObjectLifecycle = ObjectLifecycle())
     case failed
-}
-
-/// What the bucket has said about the future of an object.
-public struct ObjectLifecycle: Sendable {
-    /// The date at which a rule deletes the object, and that rule's name.
-    let expiry: String?
-    /// Whether the bucket keeps the object as an old version when it is deleted.
-    let isVersioned: Bool
-
-    public init(expiry: String? = nil, isVersioned: Bool = false) {
-        (self.expiry, self.isVersioned) = (expiry, isVersioned)
-    }
 }
 
 /// What a node wants done, in array order.

@@ -1,3 +1,4 @@
+import Admin
 public import Base
 import CrossGroup
 public import Gateway
@@ -77,7 +78,9 @@ extension NodeInstance {
         chatRequests = ChatRequests(
             markInterval: plan.settings.markInterval, accountsGroup: plan.membershipGroup?.id)
         hooks = HookDispatcher(plan.settings.hooks, push: plan.settings.push)
-        admin = Boxed(AdminServer(secrets: plan.secrets, beganEmpty: disk.isEmpty))
+        admin = Boxed(
+            AdminServer(
+                serving: AdminOperations.all, secrets: plan.secrets, beganEmpty: disk.isEmpty))
         audit = Boxed(AuditQueue(node: plan.node, incarnation: log.incarnation))
         fenceGateway(at: moment)
     }

@@ -1,3 +1,4 @@
+import Admin
 public import Base
 import Controller
 import CrossGroup

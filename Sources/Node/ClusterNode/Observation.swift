@@ -1,3 +1,4 @@
+import Admin
 public import Base
 public import Controller
 public import CoordinationService

@@ -1,3 +1,4 @@
+import Admin
 import Base
 import CoordinationService
 import CrossGroup
@@ -41,7 +42,7 @@ enum RequestPurpose: Sendable {
     /// The `AdminOperation` of this connection.
     case admin(ConnectionID)
     /// How far the coordination tree must be applied before an operator reads it.
-    indirect case treeRead(ConnectionID, PendingTreeReads.Subject)
+    indirect case treeRead(ConnectionID, TreeSubject)
     /// The read before a group's state is captured for a backup.
     case backup(UInt64, ReplicaGroupID)
     case barrier(CoordinationBarrier)

@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
@@ -13,8 +14,6 @@ extension AdminOperations {
     /// The bucket for old attachments. Each operation may be interrupted and repeated.
     static let bucket: [any AdminOperation.Type] = [
         ShowBucket.self, TurnBucketOn.self, TurnBucketOff.self, TestBucket.self,
-        ListColdParts.self, ListObjects.self, FindStandings.self, ReadLocalPart.self,
-        VerifyObject.self, RepairPart.self,
     ]
 }
 
@@ -174,32 +173,6 @@ extension AdminDirective {
             TellEveryGroup(
                 .attachment(.bucket(command)), as: .bucket(action: action),
                 then: SurveyBucket(to: .show)))
-    }
-
-    /// Refuses for any result but the expected one.
-    init(failing result: ObjectResult) {
-        var cause = "the bucket does not return what was written to it"
-        if case .failure(let sentence) = result { cause = sentence }
-        self = .refuse(503, AdminError(code: "unreachable", message: cause))
-    }
-
-    /// Refuses because a read of the object `owner` has not given this cluster's id.
-    init(wrongOwner result: ObjectResult, of address: String, expecting id: ClusterID) {
-        switch result {
-        case .bytes:
-            self = .refusing("\(address) belongs to another cluster: its owner is not \(id)")
-        case .missing:
-            self = .refusing(
-                "\(address)/owner is missing. If the nodes use the right server, create that"
-                    + " object with the line \(id)")
-        case .done, .exists, .page, .failure: self.init(failing: result)
-        }
-    }
-}
-
-extension ClusterResponse {
-    var bucketAnswer: BucketAnswer? {
-        if case .page(.attachment(.bucket(let answer))) = self { answer } else { nil }
     }
 }
 

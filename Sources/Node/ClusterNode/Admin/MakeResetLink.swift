@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
@@ -35,12 +36,5 @@ struct MakeResetLink: AdminOperation {
         let link = ResetLink(
             link: made.url, name: account.name, code: made.code, expires: expires)
         return [.audit, respond(link, status: 201)]
-    }
-}
-
-extension AdminDirective {
-    /// For a request that the state of an account or of the cluster does not allow.
-    static func refusing(_ reason: String) -> AdminDirective {
-        .refuse(409, AdminError(code: "not_allowed", message: reason))
     }
 }

@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
@@ -10,7 +11,10 @@ import NodeReplicas
 extension NodeInstance {
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
         let answerer = Answerer(plan.node, of: peers.clusterID)
-        admin.call { $0.sendResponses(as: answerer, at: moment.wall, into: &directives) }
+        var output: [AdminServer.Directive] = []
+        admin.call { $0.sendResponses(as: answerer, at: moment.wall, into: &output) }
+        directives += output.map(NodeDirective.init)
+        output = []
         for (key, notice) in admin.call({ $0.pushTests.takeNotices() }) {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
@@ -19,7 +23,8 @@ extension NodeInstance {
             startWork(.bucket(request), for: .admin(connection), into: &directives)
         }
         let (pages, now) = (monitor.read { $0.pages }, agreed(moment))
-        let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &directives) }
+        let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &output) }
+        directives += output.map(NodeDirective.init)
         guard let (connection, steps) = next else { return }
         guard servesFormat || AdminOperations.worksInAnyFormat(steps) else {
             let message: String = upgradeAdvice ?? "this node has not read all tables yet"
@@ -33,10 +38,10 @@ extension NodeInstance {
     }
 
     private mutating func start(
-        _ steps: any AdminSteps, for connection: ConnectionID, at moment: Moment
+        _ steps: some AdminSteps, for connection: ConnectionID, at moment: Moment
     ) {
         var steps = steps
-        let wanted = steps.start(on: self, at: moment)
+        let wanted = steps.start(on: view(at: moment), at: moment)
         carryOut(wanted, of: steps, for: connection, at: moment)
     }
 
@@ -46,11 +51,38 @@ extension NodeInstance {
         // The user is told of a change also if the operator has left.
         var response = response
         gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
-        guard var steps = admin.call({ $0.takeWaiting(of: connection) }) else { return }
-        let wanted = steps.next(response, on: self) ?? [AdminDirective(failing: response)]
+        guard let steps = admin.call({ $0.takeWaiting(of: connection) }) else { return }
+        continueSteps(steps, of: connection, with: response, at: moment)
+    }
+
+    private mutating func continueSteps(
+        _ steps: some AdminSteps, of connection: ConnectionID, with response: ClusterResponse,
+        at moment: Moment
+    ) {
+        var steps = steps
+        let wanted =
+            steps.next(response, on: view(at: moment)) ?? [AdminDirective(failing: response)]
         // If the operator has left, the operation ends. What it has changed is still audited.
         let kept = admin.read { $0.has(connection) } ? wanted : wanted.filter(\.isAudited)
         carryOut(kept, of: steps, for: connection, at: moment)
+    }
+
+    /// What an operation reads: the whole node, or the facts for the module `Admin`.
+    private func view<Node>(at moment: Moment) -> Node {
+        let view: Any = Node.self == Self.self ? self : adminFacts(at: moment)
+        guard let node = view as? Node else { unreachable("an operation reads \(Node.self)") }
+        return node
+    }
+
+    private func adminFacts(at moment: Moment) -> AdminFacts {
+        var facts = AdminFacts(
+            of: plan.node, plan.settings, replicas: replicas, ring: ring,
+            partitions: tables.partitions, accounts: tables.accounts, limits: limits)
+        (facts.clusterID, facts.format) = (tables.clusterID, tables.format)
+        (facts.agreedTime, facts.clientTime) = (agreed(moment).wall, clientTime(at: moment))
+        facts.isTestingMail = admin.read { $0.mailTest != nil }
+        facts.hasAllPushTests = admin.read { $0.pushTests.isFull }
+        return facts
     }
 
     private mutating func carryOut(
@@ -201,6 +233,15 @@ extension NodeInstance {
                     into: &directives)
             case .release(let state): startWork(.release(state), for: .release, into: &directives)
             }
+        }
+    }
+}
+
+extension NodeDirective {
+    fileprivate init(_ directive: AdminServer.Directive) {
+        switch directive {
+        case .send(let connection, let bytes): self = .sendToClient(connection, bytes)
+        case .close(let connection): self = .closeClient(connection)
         }
     }
 }

@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
@@ -8,10 +9,10 @@ import Placement
 import Settings
 
 extension AdminOperations {
-    /// Chats, files and backups.
+    /// This node's chats, files and backups.
     static let storage: [any AdminOperation.Type] = [
         ShowChat.self, ShowStorage.self, BeginScrub.self, Purge.self, ServeBackup.self,
-        ListErasures.self, ApplyErasure.self, AcceptTime.self, DeleteChat.self, FindChat.self,
+        AcceptTime.self,
     ]
 }
 

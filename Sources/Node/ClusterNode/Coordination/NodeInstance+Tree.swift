@@ -1,3 +1,4 @@
+import Admin
 public import Base
 import ClusterRequests
 import CrossGroup
@@ -50,7 +51,7 @@ extension NodeInstance {
     // MARK: Operators' reads
 
     mutating func readTree(
-        _ subject: PendingTreeReads.Subject, for connection: ConnectionID, at moment: Moment
+        _ subject: TreeSubject, for connection: ConnectionID, at moment: Moment
     ) {
         let group = GroupNumbers.coordination
         let refusal = PendingTreeReads.refusal(
@@ -61,7 +62,7 @@ extension NodeInstance {
 
     /// The leader named the log index that this node has to apply first, or no leader answered.
     mutating func treeReadBarrierEnded(
-        _ subject: PendingTreeReads.Subject, for connection: ConnectionID,
+        _ subject: TreeSubject, for connection: ConnectionID,
         _ response: ClusterResponse, at moment: Moment
     ) {
         if case .failed(let failure) = response {

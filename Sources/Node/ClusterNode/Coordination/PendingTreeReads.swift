@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
@@ -13,15 +14,10 @@ struct PendingTreeReads: Sendable {
     /// An operator gets an answer within this time. `clusterctl` waits a little longer.
     private static let answerTimeout: Duration = .seconds(10)
 
-    enum Subject: Hashable, Sendable {
-        case znode(ZnodeRequest)
-        case sessions
-    }
-
     /// Answered once this node has applied everything through `index`.
     private struct Pending: Sendable {
         var connection: ConnectionID
-        var subject: Subject
+        var subject: TreeSubject
         var index: LogIndex
         var deadline: Instant
     }
@@ -34,7 +30,8 @@ struct PendingTreeReads: Sendable {
     var nextDeadline: Instant? { pending.isEmpty ? nil : pending.map(\.deadline).min() }
 
     mutating func wait(
-        _ connection: ConnectionID, for subject: Subject, through index: LogIndex, at now: Instant
+        _ connection: ConnectionID, for subject: TreeSubject, through index: LogIndex,
+        at now: Instant
     ) {
         pending.append(
             Pending(
@@ -76,7 +73,7 @@ struct PendingTreeReads: Sendable {
 
     /// Why a read cannot begin; nil if it can.
     static func refusal(
-        of subject: Subject, replicas: ReplicaSet, node: NodeID, voters: [NodeID]
+        of subject: TreeSubject, replicas: ReplicaSet, node: NodeID, voters: [NodeID]
     ) -> AdminAnswer? {
         if case .znode(let question) = subject, let fault = ZnodePath(Bytes(question.path)).fault {
             let message = "\(question.path) is not a path: \(fault.reason)"
@@ -108,7 +105,7 @@ struct PendingTreeReads: Sendable {
     }
 
     private static func answer(
-        _ subject: Subject, from machine: CoordinationMachine, at now: WallTime
+        _ subject: TreeSubject, from machine: CoordinationMachine, at now: WallTime
     ) -> AdminAnswer {
         switch subject {
         case .sessions:

@@ -1,3 +1,4 @@
+import Admin
 import Base
 
 /// The answer to an operator's change of a group or a table, with its entry for the audit log.

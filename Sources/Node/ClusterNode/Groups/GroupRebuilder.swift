@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import HistoryStorage
@@ -18,16 +19,8 @@ import Replication
 /// Each request is answered with what the node wants next, so a repeat does no harm.
 struct GroupRebuilder: Sendable {
     /// What an operator's request comes to.
-    enum Request: Sendable {
-        case begin(RebuildPlan)
-        case poll(UInt64)
-        case take(RebuildPiece)
-        /// The tree has the recovery.
-        case install(UInt64, Era)
-    }
-
     enum Event: Sendable {
-        case requested(Request, by: ConnectionID)
+        case requested(RebuildStep, by: ConnectionID)
         /// The result of `Directive.make`.
         case made(UInt64, RebuiltImage.Outcome)
         case supplied(SupplyReport)

@@ -1,3 +1,4 @@
+import Admin
 public import AdminWire
 public import Base
 public import Gateway

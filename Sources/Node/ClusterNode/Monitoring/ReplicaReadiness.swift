@@ -1,3 +1,4 @@
+import Admin
 package import AdminWire
 package import Base
 import HistoryStorage
@@ -6,28 +7,7 @@ import Placement
 import Raft
 import Settings
 
-/// Whether this process has once had all its replicas whole, for `/readyz?replicas=whole`.
-///
-/// Tools replace the next machine as soon as this one passes. The answer never goes back to no: a
-/// probe that followed the groups would take all nodes out of service when one of them dies.
-///
-/// A follower cannot tell how far it is behind, because heartbeats carry only the index that it has
-/// reached. So a probe asks the nodes for their reports, and the leaders' word counts.
-struct ReplicaReadiness: Sendable {
-    /// The node may stand in for a machine that had another id.
-    private let beganEmpty: Bool
-    private(set) var isWhole = false
-    private var nextSurvey = Instant(nanoseconds: 0)
-
-    init(beganEmpty: Bool) { self.beganEmpty = beganEmpty }
-
-    /// Whether a probe may ask the other nodes now. Probes need no token, so they take turns.
-    mutating func beginSurvey(at now: Instant) -> Bool {
-        guard nextSurvey <= now else { return false }
-        nextSurvey = now + Gathering.timeout
-        return true
-    }
-
+extension ReplicaReadiness {
     mutating func judge(_ reports: [StatusReport], on node: borrowing NodeInstance) {
         // A node with an empty disk learns its groups from the tables. Its file may name others.
         guard !isWhole, node.isCurrent, node.tables.publishedPartitions != nil else { return }

@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 public import Base
 import Controller

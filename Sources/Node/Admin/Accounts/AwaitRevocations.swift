@@ -10,11 +10,11 @@ struct AwaitRevocations: AdminSteps {
     let change: AuditedChange.Request?
     let then: [AdminDirective]
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.ask(.lookUp(.awaitRevocations(user.map(RevocationScope.init) ?? .allPartitions)))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         if case .found = response { then } else { nil }
     }
 }

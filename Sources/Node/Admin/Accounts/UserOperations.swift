@@ -12,10 +12,10 @@ import Settings
 
 extension AdminOperations {
     /// Accounts, their devices and tokens.
-    static let users: [any AdminOperation.Type] = [
+    public static let users: [any AdminOperation.Type] = [
         ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
         IssueToken.self, VoidTokens.self, ShowUserView.self, ListUserEntries.self, TestPush.self,
-        TestMail.self, ListAccounts.self, MakeResetLink.self, ListLogIns.self, ListIdentities.self,
+        TestMail.self, ListAccounts.self, ListLogIns.self, ListIdentities.self,
     ]
 }
 
@@ -27,11 +27,11 @@ struct ShowUser: AdminOperation {
 
     init(input: UserReference) { self.input = input }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.lookUp(input)]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         guard case .found(let answer) = response else { return nil }
@@ -56,7 +56,7 @@ struct FindUser: AdminOperation {
     static let route = AdminRoutes.userInQuery
     let input: UserQuery
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.run(ShowUser(input: input.user))]
     }
 }
@@ -65,11 +65,11 @@ struct ListDevices: AdminOperation {
     static let route = AdminRoutes.userDevices
     let input: UserReference
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.lookUp(input)]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         switch response {
         case .found(.account(let account)): [.ask(.lookUp(.devices(of: account.user)))]
         case .found(.devices(let devices)):
@@ -92,11 +92,11 @@ struct ChangeUser: AdminOperation {
         user.map { .account($0, action: input.body.action.rawValue) }
     }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         return [.lookUp(input.subject)]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         if case .found(.account(let account)) = response {
@@ -150,7 +150,7 @@ struct ImportUser: AdminOperation {
         input.email.flatMap { EmailAddress.hasControlCharacter($0) ? nil : $0 }
     }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         let hash = Bytes(input.hash)
         guard let external = input.external else {
             let command = MembershipCommand.register(
@@ -163,7 +163,7 @@ struct ImportUser: AdminOperation {
         return [.ask(.decide(.app(.createUser(user, name: input.name, hash: hash))))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         switch response {
         case .membership(.registered(let user)), .membership(.app(.user(let user, isNew: true))):
             var imported = UserImported(user: user)
@@ -191,11 +191,11 @@ struct IssueToken: AdminOperation {
         user.map { .tokenOfUser($0) } ?? .token(name: input.name)
     }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.lookUp(.name(input.name))]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         switch (response, user) {
@@ -209,7 +209,7 @@ struct IssueToken: AdminOperation {
         case (.membership(.opened(let logIn)), let user?):
             return name(logIn.id.device, of: user, on: node)
         case (.failed(.groupEnded), let user?) where asked != nil:
-            let successor = node.tables.accounts.accountsGroup(of: user)
+            let successor = node.accounts.accountsGroup(of: user)
             return successor == asked ? nil : [askEpoch(of: successor)]
         case (.found(let answer), let user?):
             guard let device, let epoch = answer.revocationsPage?.epoch else { return nil }
@@ -219,13 +219,13 @@ struct IssueToken: AdminOperation {
     }
 
     /// The list of devices shows the operator's name for the new one.
-    private mutating func name(_ device: DeviceID, of user: UserID, on node: borrowing NodeInstance)
+    private mutating func name(_ device: DeviceID, of user: UserID, on node: AdminFacts)
         -> [AdminDirective]
     {
         let client = ClientDescription(name: input.device, version: "")
         let naming = AccountCommand(user, .describeDevice(device, client))
         self.device = device
-        let group = node.tables.accounts.accountsGroup(of: user)
+        let group = node.accounts.accountsGroup(of: user)
         return [.tell(.record(.account(naming))), askEpoch(of: group)]
     }
 
@@ -243,22 +243,6 @@ extension AdminDirective {
         case .id(let id): .ask(.lookUp(.user(id)))
         case .name(let name): .ask(.lookUp(.account(name: name)))
         }
-    }
-}
-
-extension IssuedToken {
-    init(
-        for user: UserID, on device: DeviceID, in epoch: TokenEpoch, by plan: NodePlan,
-        at now: WallTime,
-        random: inout SeededRandom
-    ) {
-        let lifetime = plan.settings.gateway.tokenLifetime
-        let expires = WallTime(milliseconds: now.milliseconds + lifetime.nanoseconds / 1_000_000)
-        let token = plan.secrets.signer.issue(
-            AccessToken(
-                user: user, device: device, issued: now, expires: expires,
-                nonce: TokenNonce(high: random.next(), low: random.next()), epoch: epoch))
-        self.init(token: token, user: user, device: device, expires: expires)
     }
 }
 
@@ -292,14 +276,5 @@ extension DeviceStatus {
         self.init(
             device: device.device, client: device.client?.label ?? "",
             lastSeen: device.lastSeen ?? WallTime(milliseconds: 0), hasPush: device.hasPush)
-    }
-}
-
-extension NodeSecrets {
-    /// Signs with one key and accepts the tokens of all.
-    var signer: TokenSigner {
-        otherTokens.reduce(TokenSigner(key: tokens, keyID: 1)) { signer, key in
-            signer.accepting(key: key, keyID: 1)
-        }
     }
 }

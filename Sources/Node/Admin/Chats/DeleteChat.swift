@@ -23,11 +23,11 @@ struct DeleteChat: AdminOperation {
 
     var change: AuditedChange.Request? { isDryRun ? nil : .chatDeletion(chat) }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         return [.ask(.query(.describe(chat: chat), chat: chat))]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         switch response {
@@ -36,7 +36,7 @@ struct DeleteChat: AdminOperation {
             return [isDryRun ? .result(.pending) : decision]
         case .page(.refused(.notFound)):
             // A deleted chat has no description either, but its group does not call it missing.
-            let group = node.tables.partitions.group(of: chat)
+            let group = node.partitions.group(of: chat)
             return [.ask(.groupQuery(.survey(.missing(among: [chat])), group))]
         case .page(.surveyed(let missing)):
             wasDeleted = missing.chats.isEmpty

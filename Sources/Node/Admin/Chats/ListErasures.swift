@@ -19,9 +19,9 @@ struct ListErasures: AdminOperation {
 
     let input: ErasureQuery
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         let group = input.group
-        let groups = node.tables.accounts.membershipGroups + node.tables.partitions.messageGroups
+        let groups = node.accounts.membershipGroups + node.partitions.messageGroups
         guard groups.contains(group) else {
             guard group == GroupNumbers.membership, input.subject == .messages else {
                 return [.respond(.refusal(404, "not_found", "\(group) has no accounts or chats"))]
@@ -35,13 +35,13 @@ struct ListErasures: AdminOperation {
         return [.ask(.counts(of: group))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         if case .failed = response { return nil }
         do throws(DecodeFailure) {
             guard node.replicas.isLeader(of: input.group), var page = try page(in: node.replicas)
             else { return [notLeader(node.replicas)] }
             if input.group == GroupNumbers.membership {
-                page.groups = node.tables.partitions.messageGroups
+                page.groups = node.partitions.messageGroups
             }
             return [respond(page)]
         } catch {

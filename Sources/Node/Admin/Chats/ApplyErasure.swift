@@ -10,7 +10,7 @@ struct ApplyErasure: AdminOperation {
     static let route = AdminRoutes.applyErasure
     let input: ErasureOrder
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         switch input.erasure {
         case .deletedChat(let chat): return [.run(DeleteChat(chat, isDryRun: input.isDryRun))]
         case .deletedAccount(let user): return [.run(RemoveAccount(user, by: .delete, for: input))]
@@ -28,7 +28,7 @@ struct ApplyErasure: AdminOperation {
 private struct ShowResult: AdminSteps {
     let result: ErasureResult
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.result(result.outcome, result.detail)]
     }
 }
@@ -49,11 +49,11 @@ private struct RemoveAccount: AdminSteps {
 
     var change: AuditedChange.Request? { isDryRun ? nil : audited }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.lookUp(.id(user))]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         let remove = AdminDirective.ask(.decide(.account(AccountCommand(user, removal))))
@@ -88,12 +88,12 @@ private struct DeleteMessage: AdminSteps {
 
     var change: AuditedChange.Request? { isDryRun ? nil : .deletion(chat, seq) }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         let span = ChatSpan(chat: chat, after: SequenceNumber(seq.rawValue - 1), through: seq)
         return [.ask(.query(.entries([span]), chat: chat))]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         switch response {

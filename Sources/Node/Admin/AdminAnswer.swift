@@ -7,27 +7,27 @@ import MembershipWire
 import MessageWire
 
 /// The response to an operator.
-package struct AdminAnswer: Error, Sendable {
-    package var status: Int
-    package var body: Bytes
-    var headers = HTTPHeaders()
+public struct AdminAnswer: Error, Sendable {
+    public var status: Int
+    public var body: Bytes
+    public var headers = HTTPHeaders()
 
-    init(status: Int, body: Bytes) {
+    public init(status: Int, body: Bytes) {
         self.status = status
         self.body = body
     }
 
-    static func refusal(_ status: Int, _ code: String, _ message: String) -> AdminAnswer {
+    public static func refusal(_ status: Int, _ code: String, _ message: String) -> AdminAnswer {
         AdminAnswer(status: status, body: AdminError(code: code, message: message).encoded())
     }
 
     /// The error for any answer but the expected one.
-    init(failing answer: ClusterResponse) {
+    public init(failing answer: ClusterResponse) {
         let (status, code, message) = Self.describe(answer)
         self = .refusal(status, code, message)
     }
 
-    static func describe(
+    public static func describe(
         _ answer: ClusterResponse
     ) -> (status: Int, code: String, message: String) {
         switch answer {

@@ -12,12 +12,12 @@ struct ListLogIns: AdminOperation {
 
     init(input: UserReference) { self.input = input }
 
-    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        now = node.clientTime(at: moment)
+    mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        now = node.clientTime
         return [.lookUp(input)]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         switch response {
         case .found(.account(let account)): return [.ask(.lookUp(.logIns(of: account.user)))]
         case .found(.logIns(let all)):
@@ -32,11 +32,11 @@ struct ListIdentities: AdminOperation {
     static let route = AdminRoutes.userIdentities
     let input: UserReference
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.lookUp(input)]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         guard case .found(.account(let account)) = response else { return nil }
         let rows = account.access.identities.map(IdentityStatus.init)
         return [respond(IdentityList(identities: rows))]

@@ -4,6 +4,14 @@ import ClusterRequests
 import MessageWire
 import Placement
 
+extension AdminOperations {
+    /// The steps of `clusterctl bucket check`. Each may be interrupted and repeated.
+    public static let bucketChecks: [any AdminOperation.Type] = [
+        ListColdParts.self, ListObjects.self, FindStandings.self, ReadLocalPart.self,
+        VerifyObject.self, RepairPart.self,
+    ]
+}
+
 // The steps of `clusterctl bucket check`. The node keeps nothing from one to the next.
 
 struct ListColdParts: AdminOperation {
@@ -13,14 +21,14 @@ struct ListColdParts: AdminOperation {
 
     init(input: ColdPartsQuery) { self.input = input }
 
-    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let share = node.tables.partitions.shares(in: input.partition..<Limits.partitionsCount)[0]
+    mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        let share = node.partitions.shares(in: input.partition..<Limits.partitionsCount)[0]
         lastPartition = share.partitions.upperBound - 1
         let cursor = PartCursor(attachment: input.attachment, offset: input.offset)
         return [.ask(.groupQuery(.attachment(.bucket(.coldParts(from: cursor))), share.group))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         guard case .coldParts(let parts, let cursor) = response.bucketAnswer else { return nil }
         let next = cursor.map { cursor in
             var query = input
@@ -38,7 +46,7 @@ struct ListObjects: AdminOperation, ResumedSteps {
 
     init(input: ObjectsQuery) { self.input = input }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         guard case .object(let found, _) = result else {
             let address = input.address + (input.partition.map { "/\($0)" } ?? "")
             return [.request(.list(token: input.token), at: address, self)]
@@ -65,11 +73,11 @@ struct FindStandings: AdminOperation {
         found.stray.isEmpty ? nil : .bucket(action: "delete \(found.stray.count) stray objects")
     }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         return [input.subjects[0].ask(.standings(input.subjects))]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         switch response.bucketAnswer {
@@ -96,7 +104,7 @@ struct ReadLocalPart: AdminOperation {
     static let route = AdminRoutes.localPart
     let input: PartQuery
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.readFile(of: input.part)]
     }
 }
@@ -108,7 +116,7 @@ struct VerifyObject: AdminOperation, ResumedSteps {
 
     init(input: ContentQuery) { self.input = input }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         guard case .object(let found, let lifecycle) = result else {
             return [.request(.read(key: input.part.objectKey), at: input.address, self)]
         }
@@ -146,11 +154,11 @@ struct RepairPart: AdminOperation, ResumedSteps {
         bytes == nil ? .bucket(action: "accept the loss of \(part.attachment.text)") : nil
     }
 
-    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         guard let bucket, case .object(let found, _) = result else {
             return [part.ask(.summary(dueBy: WallTime(milliseconds: 0)))]
         }
-        let (id, key) = (node.tables.clusterID ?? .unknown, part.objectKey)
+        let (id, key) = (node.clusterID ?? .unknown, part.objectKey)
         switch (phase, found) {
         case (.readingOwner, .bytes(let owner)) where owner == id.ownerObject:
             return go(to: .readingObject, .read(key: key), in: bucket)
@@ -173,7 +181,7 @@ struct RepairPart: AdminOperation, ResumedSteps {
         }
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         if case .summary(let summary, _) = response.bucketAnswer {
@@ -213,5 +221,33 @@ extension AttachmentPart {
     {
         let command = BucketCommand.step(step, epoch: bucket.epoch)
         return .ask(.command(.attachment(.bucket(command)), chat: attachment.route))
+    }
+}
+
+extension AdminDirective {
+    /// Refuses for any result but the expected one.
+    public init(failing result: ObjectResult) {
+        var cause = "the bucket does not return what was written to it"
+        if case .failure(let sentence) = result { cause = sentence }
+        self = .refuse(503, AdminError(code: "unreachable", message: cause))
+    }
+
+    /// Refuses because a read of the object `owner` has not given this cluster's id.
+    public init(wrongOwner result: ObjectResult, of address: String, expecting id: ClusterID) {
+        switch result {
+        case .bytes:
+            self = .refusing("\(address) belongs to another cluster: its owner is not \(id)")
+        case .missing:
+            self = .refusing(
+                "\(address)/owner is missing. If the nodes use the right server, create that"
+                    + " object with the line \(id)")
+        case .done, .exists, .page, .failure: self.init(failing: result)
+        }
+    }
+}
+
+extension ClusterResponse {
+    public var bucketAnswer: BucketAnswer? {
+        if case .page(.attachment(.bucket(let answer))) = self { answer } else { nil }
     }
 }

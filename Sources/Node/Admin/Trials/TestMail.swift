@@ -11,12 +11,12 @@ struct TestMail: AdminOperation {
 
     var change: AuditedChange.Request? { .mailTest }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.plan.settings.mail != nil else {
-            return [.refusing("\(node.plan.node) was started without the section \"mail\"")]
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        guard node.settings.mail != nil else {
+            return [.refusing("\(node.id) was started without the section \"mail\"")]
         }
         // A test outlasts its connection, so the number of connections does not bound them.
-        guard node.admin.read({ $0.mailTest }) == nil else {
+        guard !node.isTestingMail else {
             let message = "a mail test is running on this node"
             return [.refuse(503, AdminError(code: "overloaded", message: message))]
         }
@@ -25,7 +25,7 @@ struct TestMail: AdminOperation {
 }
 
 /// How far a node is with its one test mail.
-enum MailTest: Sendable {
+public enum MailTest: Sendable {
     case unsent(to: EmailAddress, for: ConnectionID)
     case running
     case ended(DeliveryFailure?, for: ConnectionID)
@@ -37,10 +37,10 @@ enum MailTest: Sendable {
 struct ReportMailTest: AdminSteps {
     let failure: DeliveryFailure?
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         let outcome: MailTestReport.Outcome =
             failure.map { $0.isFinal ? .rejected : .failed } ?? .accepted
-        let report = MailTestReport(node: node.plan.node, outcome, reason: failure?.reason)
+        let report = MailTestReport(node: node.id, outcome, reason: failure?.reason)
         return [.respond(AdminAnswer(status: 200, body: report.encoded()))]
     }
 }

@@ -7,20 +7,28 @@ import Placement
 import Replication
 
 /// What the first replica of a lost group is made from.
-struct RebuildPlan: Sendable {
-    let rebuild: UInt64
-    let share: GroupShare
+public struct RebuildPlan: Sendable {
+    public let rebuild: UInt64
+    public let share: GroupShare
     /// Nil if the group begins empty.
-    let saved: SavedGroup?
-    let runs: [Run]
-    let rules: MachineRules
-    let node: NodeID
-    let replica: ReplicaID
+    public let saved: SavedGroup?
+    public let runs: [Run]
+    public let rules: MachineRules
+    public let node: NodeID
+    public let replica: ReplicaID
 
-    var group: ReplicaGroupID { share.group }
+    public init(
+        rebuild: UInt64, share: GroupShare, saved: SavedGroup?, runs: [Run], rules: MachineRules,
+        node: NodeID, replica: ReplicaID
+    ) {
+        (self.rebuild, self.share, self.saved, self.runs) = (rebuild, share, saved, runs)
+        (self.rules, self.node, self.replica) = (rules, node, replica)
+    }
+
+    public var group: ReplicaGroupID { share.group }
 
     /// - Parameter state: the backup's, if there is one.
-    func making(from state: Bytes) -> any MachineRestoration {
+    public func making(from state: Bytes) -> any MachineRestoration {
         guard GroupNumbers.storesAccounts(group) else {
             return making(from: state, or: MessageMachine(group: group))
         }
@@ -45,13 +53,13 @@ struct RebuildPlan: Sendable {
     }
 
     /// The parts that the operator can supply.
-    func parts(of image: RebuiltImage) -> [AttachmentPart] {
+    public func parts(of image: RebuiltImage) -> [AttachmentPart] {
         let lost = Set((saved?.lostParts ?? []).compactMap(AttachmentPart.init(name:)))
         return image.parts.filter { !lost.contains($0) }
     }
 
     /// Why the state and the runs are not those of the group; nil if they are.
-    func flaw(of image: RebuiltImage) -> String? {
+    public func flaw(of image: RebuiltImage) -> String? {
         guard (image.descent != nil) == GroupNumbers.isSuccessor(group) else {
             return "\(RebuildFailure.otherGroup)"
         }
@@ -63,4 +71,13 @@ struct RebuildPlan: Sendable {
         }
         return nil
     }
+}
+
+/// One step of an operator who rebuilds a lost group.
+public enum RebuildStep: Sendable {
+    case begin(RebuildPlan)
+    case poll(UInt64)
+    case take(RebuildPiece)
+    /// The tree has the recovery.
+    case install(UInt64, Era)
 }

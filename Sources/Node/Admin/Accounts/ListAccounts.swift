@@ -8,7 +8,7 @@ struct ListAccounts: AdminOperation {
     static let route = AdminRoutes.accounts
     let input: AccountsQuery
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         switch input {
         case .only(let user): return [.lookUp(user)]
         case .external(let id): return [.ask(.lookUp(.app(.user(external: Bytes(id)))))]
@@ -20,7 +20,7 @@ struct ListAccounts: AdminOperation {
         }
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         switch response {
         case .found(.account(let account)):
             return [ask(before: account.user.rawValue + 1, limit: 1)]

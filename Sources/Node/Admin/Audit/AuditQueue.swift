@@ -6,7 +6,7 @@ import MembershipWire
 /// The audit entries of this node that the membership group has not committed yet.
 ///
 /// One batch is on its way at a time, and is repeated unchanged until it is committed.
-struct AuditQueue: Sendable {
+public struct AuditQueue: Sendable {
     private static let waitingMaximum = 8_192
     private static let retryDelay: Duration = .seconds(1)
 
@@ -17,13 +17,13 @@ struct AuditQueue: Sendable {
     private var isProposing = false
     private var retryAt = Instant(nanoseconds: .min)
 
-    init(node: NodeID, incarnation: Incarnation) {
+    public init(node: NodeID, incarnation: Incarnation) {
         batch = AuditBatch(node: node, incarnation: incarnation, serial: 0, entries: [])
     }
 
-    var hasWork: Bool { !isProposing && !(waiting.isEmpty && batch.entries.isEmpty) }
+    public var hasWork: Bool { !isProposing && !(waiting.isEmpty && batch.entries.isEmpty) }
 
-    mutating func add(_ entry: AuditEntry) {
+    public mutating func add(_ entry: AuditEntry) {
         // A flood of others' entries leaves room for those of operators.
         let maximum = entry.actor == .operator ? 2 * Self.waitingMaximum : Self.waitingMaximum
         guard waiting.count < maximum else {
@@ -33,7 +33,7 @@ struct AuditQueue: Sendable {
         waiting.append(entry)
     }
 
-    mutating func add(_ change: AuditedChange, at time: WallTime) {
+    public mutating func add(_ change: AuditedChange, at time: WallTime) {
         add(
             AuditEntry(
                 .operator, action: change.subject.what, result: change.result.description, at: time)
@@ -41,7 +41,7 @@ struct AuditQueue: Sendable {
     }
 
     /// The batch to propose now. Its end goes to `finished`.
-    mutating func takeBatch(at now: Instant) -> AuditBatch? {
+    public mutating func takeBatch(at now: Instant) -> AuditBatch? {
         guard hasWork, retryAt <= now else { return nil }
         if batch.entries.isEmpty {
             batch.serial += 1
@@ -53,7 +53,7 @@ struct AuditQueue: Sendable {
         return batch
     }
 
-    mutating func finished(_ response: ClusterResponse, at now: Instant) {
+    public mutating func finished(_ response: ClusterResponse, at now: Instant) {
         isProposing = false
         if response == .membership(.recorded) {
             batch.entries = []

@@ -7,7 +7,12 @@ import Settings
 
 /// The operators' connections: their HTTP requests, the operations that wait, and the responses
 /// that are ready. A connection has one request at a time, so its answers keep their order.
-struct AdminServer: Sendable {
+public struct AdminServer: Sendable {
+    public enum Directive: Sendable {
+        case send(ConnectionID, Bytes)
+        case close(ConnectionID)
+    }
+
     private struct Connection: Sendable {
         var decoder = HTTPRequestDecoder(
             limits: HTTPLimits(bodyBytesMaximum: 2 << 20), apiPrefix: "/admin/")
@@ -49,6 +54,7 @@ struct AdminServer: Sendable {
     private static let pagePolicy =
         "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
+    private let operations: [any AdminOperation.Type]
     private var date = HTTPDate()
     private let token: Bytes
     private let metricsToken: Bytes?
@@ -70,42 +76,45 @@ struct AdminServer: Sendable {
     private var lists: SortedMap<RequestID, ConnectionID> = SortedMap()
     private var lastList = UInt64.max
     private var objectRequests: [(ConnectionID, ObjectRequest)] = []
-    var pushTests = PushTests()
-    var mailTest: MailTest?
-    var readiness: ReplicaReadiness
+    public var pushTests = PushTests()
+    public var mailTest: MailTest?
+    public var readiness: ReplicaReadiness
 
     /// - Parameter beganEmpty: whether the process found no replica on its disk.
-    init(secrets: NodeSecrets, beganEmpty: Bool) {
+    public init(
+        serving operations: [any AdminOperation.Type], secrets: NodeSecrets, beganEmpty: Bool
+    ) {
+        self.operations = operations
         readiness = ReplicaReadiness(beganEmpty: beganEmpty)
         token = secrets.admin
         metricsToken = secrets.metrics
     }
 
-    func has(_ connection: ConnectionID) -> Bool { connections[connection] != nil }
+    public func has(_ connection: ConnectionID) -> Bool { connections[connection] != nil }
 
     /// Whether requests or responses wait for the node.
-    var hasWork: Bool {
+    public var hasWork: Bool {
         !due.isEmpty || !responses.isEmpty || !ready.isEmpty || pushTests.hasWork
             || mailTest?.hasWork == true
     }
 
-    mutating func connected(_ connection: ConnectionID, at now: Instant) {
+    public mutating func connected(_ connection: ConnectionID, at now: Instant) {
         connections[connection] = Connection()
         timeouts.set(connection, atNanoseconds: (now + Self.firstTimeout).nanoseconds)
     }
 
     /// The connection is closed when its whole requests are answered.
-    mutating func halfClosed(_ connection: ConnectionID) {
+    public mutating func halfClosed(_ connection: ConnectionID) {
         connections[connection]?.isEnded = true
         due.append(connection)
     }
 
-    mutating func closed(_ connection: ConnectionID) {
+    public mutating func closed(_ connection: ConnectionID) {
         connections.removeValue(forKey: connection)
         timeouts.cancel(connection)
     }
 
-    mutating func timeDidAdvance(to now: Instant) {
+    public mutating func timeDidAdvance(to now: Instant) {
         while let silent = timeouts.popDue(atNanoseconds: now.nanoseconds) { halfClosed(silent) }
         while let first = postponed.first, first.start <= now {
             ready.append((first.connection, first.steps))
@@ -114,7 +123,7 @@ struct AdminServer: Sendable {
     }
 
     /// Returns false, and forgets the connection, if too many bytes wait.
-    mutating func received(_ connection: ConnectionID, _ bytes: Bytes) -> Bool {
+    public mutating func received(_ connection: ConnectionID, _ bytes: Bytes) -> Bool {
         guard connections[connection]?.decoder.pendingBytes ?? 0 <= Self.waitingBytesMaximum else {
             closed(connection)
             return false
@@ -147,7 +156,7 @@ struct AdminServer: Sendable {
         return current
     }
 
-    @inline(__always) var nextDeadline: Instant? {
+    @inline(__always) public var nextDeadline: Instant? {
         Instant.earliest(
             postponed.first?.start,
             timeouts.earliestNanoseconds.map(Instant.init(nanoseconds:)))
@@ -156,8 +165,8 @@ struct AdminServer: Sendable {
     // MARK: Operations
 
     /// Takes the next request. Returns its operation, unless the request has its answer already.
-    mutating func takeOperation(
-        pages: [StaticPage], at now: Moment, into directives: inout [NodeDirective]
+    public mutating func takeOperation(
+        pages: [StaticPage], at now: Moment, into directives: inout [Directive]
     ) -> (ConnectionID, any AdminSteps)? {
         if let first = ready.popLast() { return first }
         if let (connection, test) = pushTests.takeComplete() {
@@ -169,7 +178,7 @@ struct AdminServer: Sendable {
         }
         guard let (connection, arrival) = takeArrival(at: now.monotonic) else { return nil }
         switch arrival {
-        case .end: directives.append(.closeClient(connection))
+        case .end: directives.append(.close(connection))
         case .refused(let failure):
             let message = failure.message(under: HTTPLimits(bodyBytesMaximum: 2 << 20))
             respond(.refusal(failure.status, "malformed", message), to: connection)
@@ -196,7 +205,8 @@ struct AdminServer: Sendable {
             return Respond(answer: answer)
         }
         let (steps, access) = try AdminOperations.find(
-            method: method.rawValue, target: request.target.text, body: request.body)
+            method: method.rawValue, target: request.target.text, body: request.body,
+            among: operations)
         guard admits(request, to: access, at: now) else {
             var answer = AdminAnswer.refusal(
                 401, "unauthenticated", "this request needs the cluster's admin token")
@@ -209,34 +219,36 @@ struct AdminServer: Sendable {
     private struct Respond: AdminSteps {
         let answer: AdminAnswer
 
-        func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
             [.respond(answer)]
         }
     }
 
-    mutating func keepWaiting(_ steps: any AdminSteps, of connection: ConnectionID) {
+    public mutating func keepWaiting(_ steps: any AdminSteps, of connection: ConnectionID) {
         waiting[connection] = steps
     }
 
-    mutating func takeWaiting(of connection: ConnectionID) -> (any AdminSteps)? {
+    public mutating func takeWaiting(of connection: ConnectionID) -> (any AdminSteps)? {
         waiting.removeValue(forKey: connection)
     }
 
-    mutating func suspend(_ steps: any ResumedSteps, of connection: ConnectionID) {
+    public mutating func suspend(_ steps: any ResumedSteps, of connection: ConnectionID) {
         suspended[connection] = steps
     }
 
-    mutating func send(_ request: ObjectRequest, for connection: ConnectionID) {
+    public mutating func send(_ request: ObjectRequest, for connection: ConnectionID) {
         objectRequests.append((connection, request))
         // This sets `hasWork`, which each turn reads, without a further term in it.
         due.append(connection)
     }
 
-    mutating func takeObjectRequest() -> (ConnectionID, ObjectRequest)? { objectRequests.popLast() }
+    public mutating func takeObjectRequest() -> (ConnectionID, ObjectRequest)? {
+        objectRequests.popLast()
+    }
 
     /// Returns false if no operation of the connection is suspended.
     @discardableResult
-    mutating func resume(_ connection: ConnectionID, with result: AwaitedResult) -> Bool {
+    public mutating func resume(_ connection: ConnectionID, with result: AwaitedResult) -> Bool {
         guard var steps = suspended.removeValue(forKey: connection) else { return false }
         steps.result = result
         ready.append((connection, steps))
@@ -244,33 +256,35 @@ struct AdminServer: Sendable {
     }
 
     /// Returns the number under which the connection's operation waits for a chat list.
-    mutating func beginList(for connection: ConnectionID) -> RequestID {
+    public mutating func beginList(for connection: ConnectionID) -> RequestID {
         lastList -= 1
         lists[RequestID(lastList)] = connection
         return RequestID(lastList)
     }
 
-    func awaitsList(_ number: RequestID) -> Bool { lists[number] != nil }
+    public func awaitsList(_ number: RequestID) -> Bool { lists[number] != nil }
 
     /// Nil if the list is the gateway's.
-    mutating func endList(_ number: RequestID) -> ConnectionID? {
+    public mutating func endList(_ number: RequestID) -> ConnectionID? {
         lists.removeValue(forKey: number)
     }
 
-    mutating func postpone(_ steps: any AdminSteps, of connection: ConnectionID, at now: Instant) {
+    public mutating func postpone(
+        _ steps: any AdminSteps, of connection: ConnectionID, at now: Instant
+    ) {
         postponed.append((connection, steps, now + Self.postponement))
     }
 
     // MARK: Responses
 
-    mutating func respond(_ answer: AdminAnswer, to connection: ConnectionID) {
+    public mutating func respond(_ answer: AdminAnswer, to connection: ConnectionID) {
         suspended[connection] = nil
         responses.append((connection, answer))
     }
 
     /// Drops the responses to connections that are closed.
-    mutating func sendResponses(
-        as answerer: Answerer, at now: WallTime, into directives: inout [NodeDirective]
+    public mutating func sendResponses(
+        as answerer: Answerer, at now: WallTime, into directives: inout [Directive]
     ) {
         date.advance(to: now)
         for (connection, answer) in responses {
@@ -286,8 +300,8 @@ struct AdminServer: Sendable {
             response.headers.append("Cache-Control", "no-store")
             response.headers.append("X-Content-Type-Options", "nosniff")
             if !keepsAlive { response.headers.append("Connection", "close") }
-            directives.append(.sendToClient(connection, response.encoded(answering: method)))
-            if !keepsAlive { directives.append(.closeClient(connection)) }
+            directives.append(.send(connection, response.encoded(answering: method)))
+            if !keepsAlive { directives.append(.close(connection)) }
         }
         responses.removeAll()
     }

@@ -4,7 +4,7 @@ import PushWire
 import Settings
 
 /// A test notification for each of a user's devices.
-struct PushTest: Sendable {
+public struct PushTest: Sendable {
     struct Trial: Sendable {
         let device: PushDevice
         /// Nil if the node does not send to this token.
@@ -33,9 +33,9 @@ struct PushTest: Sendable {
 
 /// The tests that wait for push services. They bypass the readers' queues and pauses, so that an
 /// operator sees the effect of a repair at once. A worker answers each notice, so each test ends.
-struct PushTests: Sendable {
+public struct PushTests: Sendable {
     /// Names one notice of a test.
-    struct Key: Sendable {
+    public struct Key: Sendable {
         fileprivate let connection: ConnectionID
         fileprivate let trial: Int
     }
@@ -47,10 +47,10 @@ struct PushTests: Sendable {
     private var unsent: [(key: Key, notice: PushNotice)] = []
     private var complete: [(connection: ConnectionID, test: PushTest)] = []
 
-    var isFull: Bool { running.count >= Self.runningMaximum }
+    public var isFull: Bool { running.count >= Self.runningMaximum }
     var hasWork: Bool { !unsent.isEmpty || !complete.isEmpty }
 
-    mutating func begin(_ test: PushTest, for connection: ConnectionID) {
+    public mutating func begin(_ test: PushTest, for connection: ConnectionID) {
         for (index, trial) in test.trials.enumerated() {
             guard let notice = trial.notice else { continue }
             unsent.append((Key(connection: connection, trial: index), notice))
@@ -58,12 +58,12 @@ struct PushTests: Sendable {
         keep(test, of: connection)
     }
 
-    mutating func takeNotices() -> [(key: Key, notice: PushNotice)] {
+    public mutating func takeNotices() -> [(key: Key, notice: PushNotice)] {
         defer { unsent = [] }
         return unsent
     }
 
-    mutating func receive(_ answer: PushAnswer, for key: Key) {
+    public mutating func receive(_ answer: PushAnswer, for key: Key) {
         guard var test = running.removeValue(forKey: key.connection) else {
             unreachable("a push test ended before all of its answers")
         }

@@ -10,11 +10,11 @@ struct VoidTokens: AdminOperation {
 
     var change: AuditedChange.Request? { .voidTokens }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         return [.ask(.decide(.timeline(.voidTokens)))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         guard case .membership(.revoked(let index)) = response else { return nil }
         return [.audit, respond(TokensVoided(index: index))]
     }

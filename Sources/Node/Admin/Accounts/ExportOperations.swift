@@ -16,11 +16,11 @@ struct ShowUserView: AdminOperation {
             of: input.user, target: Bytes(input.target), offsetBytes: input.offsetBytes)
     }
 
-    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [Self.directive(for: view.start(at: moment.wall, in: node.tables.format))]
+    mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        [Self.directive(for: view.start(at: moment.wall, in: node.format))]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         [Self.directive(for: view.next(response))]
@@ -55,8 +55,8 @@ struct ListUserEntries: AdminOperation {
         input.cursor == nil ? .export(input.user) : nil
     }
 
-    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let first = ask(by: node.tables.partitions)
+    mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        let first = ask(by: node.partitions)
         return asked == nil ? [first] : [.audit, first]
     }
 
@@ -76,11 +76,11 @@ struct ListUserEntries: AdminOperation {
         }
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         guard let asked else { return nil }
-        let (group, map) = (asked.group, node.tables.partitions)
+        let (group, map) = (asked.group, node.partitions)
         switch response {
         case .failed(.groupEnded): return [ask(by: map)]
         case .page(.authored(let page)):

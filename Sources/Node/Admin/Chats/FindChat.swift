@@ -15,14 +15,14 @@ struct FindChat: AdminOperation {
 
     init(input: ChatQuery) { self.input = input }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         switch input {
         case .id(let chat): [.ask(ExternalIDs.lookUp(chats: [chat]))]
         case .external(let id): [.ask(.lookUp(.app(.owners(users: [], chats: [Bytes(id)]))))]
         }
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         switch response {
@@ -31,7 +31,7 @@ struct FindChat: AdminOperation {
             if case .id(let chat) = input { return [describe(chat)] }
             return [found.first.map { describe($0.owner) } ?? noChat]
         case .page(.description(let found)):
-            let group = node.tables.partitions.group(of: found.chat)
+            let group = node.partitions.group(of: found.chat)
             var summary = ChatSummary(chat: found.chat, kind: found.kind, group: group)
             (summary.title, summary.head, summary.external) = (found.title, found.head, external)
             summary.membersCount = UInt64(found.members.count)

@@ -1,5 +1,5 @@
 public import Base
-import AdminWire
+public import AdminWire
 public import ChatTypes
 
 /// A change that an operator asked for with the admin token, and how it ended.
@@ -57,11 +57,11 @@ public struct AuditedChange: Hashable, Sendable {
 }
 
 extension AuditedChange {
-    init(_ change: GroupChange, of group: ReplicaGroupID, _ result: Result) {
+    public init(_ change: GroupChange, of group: ReplicaGroupID, _ result: Result) {
         self.init(.group(group, action: change.action.rawValue, change.node), result)
     }
 
-    init(_ change: GroupChange, of group: ReplicaGroupID, outcome: GroupChanged.Outcome) {
+    public init(_ change: GroupChange, of group: ReplicaGroupID, outcome: GroupChanged.Outcome) {
         switch outcome {
         case .done: self.init(change, of: group, .done)
         case .unchanged: self.init(change, of: group, .unchanged)

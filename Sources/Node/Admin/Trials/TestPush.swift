@@ -16,12 +16,12 @@ struct TestPush: AdminOperation {
 
     var change: AuditedChange.Request? { user.map { .pushTest($0) } }
 
-    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        time = node.agreed(moment).wall
+    mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        time = node.agreedTime
         return [.lookUp(input)]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         if case .found(.account(let account)) = response {
@@ -29,12 +29,12 @@ struct TestPush: AdminOperation {
             return [.ask(.lookUp(.pushRecipients(among: [account.user], at: time)))]
         }
         guard let user, case .found(.pushRecipients(let recipients)) = response else { return nil }
-        guard !node.admin.read({ $0.pushTests.isFull }) else {
+        guard !node.hasAllPushTests else {
             let message = "\(PushTests.runningMaximum) push tests are running on this node"
             return [.refuse(503, AdminError(code: "overloaded", message: message))]
         }
         let devices = recipients.flatMap(\.devices).sorted { $0.device < $1.device }
-        return [.audit, .testPush(PushTest(of: user, on: devices, under: node.plan.settings.push))]
+        return [.audit, .testPush(PushTest(of: user, on: devices, under: node.settings.push))]
     }
 }
 
@@ -42,15 +42,15 @@ struct TestPush: AdminOperation {
 struct ReportPushTest: AdminSteps {
     let test: PushTest
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         let dead = test.trials.filter { $0.answer?.outcome == .dead }
         let removals = dead.map { trial -> AdminDirective in
             let change = AccountCommand.Change.dropPush(trial.device.device, trial.device.target)
             return .tell(.record(.account(AccountCommand(test.user, change))))
         }
-        let settings = node.plan.settings
+        let settings = node.settings
         let report = PushTestReport(
-            user: test.user, node: node.plan.node,
+            user: test.user, node: node.id,
             devices: test.trials.map { Self.row($0, under: settings) })
         return removals + [.respond(AdminAnswer(status: 200, body: report.encoded()))]
     }

@@ -7,7 +7,7 @@ import MembershipWire
 
 extension AdminOperations {
     /// Server keys, reports and the audit log.
-    static let apps: [any AdminOperation.Type] = [
+    public static let apps: [any AdminOperation.Type] = [
         ListKeys.self, CreateKey.self, RevokeKeys.self, ListReports.self, CloseReport.self,
         ListAudit.self,
     ]
@@ -17,11 +17,11 @@ struct ListKeys: AdminOperation {
     static let route = AdminRoutes.keys
     let input: NoInput
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.ask(.lookUp(.app(.keys)))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         guard case .found(.app(.keys(let keys))) = response else { return nil }
         return [respond(KeyList(keys: keys.map { KeyStatus($0) }))]
     }
@@ -40,11 +40,11 @@ struct CreateKey: AdminOperation {
         return .key(name: input.name, action: rights.isEmpty ? "create" : "create --may \(rights)")
     }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         return [.ask(.decide(command))]
     }
 
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
         -> [AdminDirective]?
     {
         if let refused {
@@ -73,11 +73,11 @@ struct RevokeKeys: AdminOperation {
         .key(name: input.name, action: input.key.map { "revoke --key \($0)" } ?? "revoke")
     }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.ask(.decide(.app(.revokeKeys(name: input.name, input.key))))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         let unknown = AdminError(code: "not_found", message: "no such bot or key")
         return switch response {
         case .membership(.revoked): [.audit, respond(input)]
@@ -92,11 +92,11 @@ struct ListReports: AdminOperation {
     static let route = AdminRoutes.reports
     let input: PageQuery
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         [.ask(.lookUp(.app(.reports(before: ReportID(input.before), limit: input.limit))))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         guard case .found(.app(.reports(let reports))) = response else { return nil }
         return [respond(ReportList(reports: reports.map { ReportStatus($0) }))]
     }
@@ -108,11 +108,11 @@ struct CloseReport: AdminOperation {
 
     var change: AuditedChange.Request? { .reportClosing(input) }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         return [.ask(.decide(.app(.closeReport(input))))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         switch response {
         case .membership(.app(.reported(_, let wasOpen))):
             [.audit, respond(ReportClosed(input, wasOpen: wasOpen))]
@@ -127,12 +127,12 @@ struct ListAudit: AdminOperation {
     static let route = AdminRoutes.audit
     let input: AuditQuery
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
         let (actor, page) = (input.actor, input.page)
         return [.ask(.lookUp(.app(.audit(of: actor, before: page.before, limit: page.limit))))]
     }
 
-    func next(_ response: ClusterResponse, on node: borrowing NodeInstance) -> [AdminDirective]? {
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         guard case .found(.app(.audit(let entries))) = response else { return nil }
         return [respond(AuditList(entries: entries.map { AuditStatus($0) }))]
     }

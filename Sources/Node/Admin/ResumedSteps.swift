@@ -1,0 +1,28 @@
+import AdminWire
+import Base
+import ZooKeeperWire
+
+/// Steps that start again when what they have waited for has come.
+public protocol ResumedSteps: AdminSteps {
+    var result: AwaitedResult? { get set }
+}
+
+public enum AwaitedResult: Sendable {
+    /// Of the nodes that answered, ascending.
+    case reports([StatusReport])
+    /// The tree has accepted or refused a change of the tables.
+    case written(ZooKeeperError?)
+    case object(ObjectResult, ObjectLifecycle)
+}
+
+/// What the bucket has said about the future of an object.
+public struct ObjectLifecycle: Sendable {
+    /// The date at which a rule deletes the object, and that rule's name.
+    let expiry: String?
+    /// Whether the bucket keeps the object as an old version when it is deleted.
+    let isVersioned: Bool
+
+    public init(expiry: String? = nil, isVersioned: Bool = false) {
+        (self.expiry, self.isVersioned) = (expiry, isVersioned)
+    }
+}
