@@ -217,13 +217,20 @@ let modules: [Module] = [
             "HistoryStorage", "Messages", "Membership", "ClusterRequests", "MessageWire",
             "MembershipWire", "AdminWire", "HTTPWire", "PushWire", "ZooKeeperWire", "Placement",
             "Credentials", "ChatTypes", "Base", "Settings",
-        ], optimization: .size, hasTests: false),
+        ], optimization: .size),
+    Module(
+        name: "Monitoring", subject: .node, kind: .pure,
+        uses: [
+            "Admin", "CrossGroup", "NodeReplicas", "Hooks", "Gateway", "Replication",
+            "HistoryStorage", "Peering", "Messages", "Membership", "ClusterRequests", "MessageWire",
+            "MembershipWire", "AdminWire", "HTTPWire", "Placement", "Raft", "LogStorage",
+            "ChatTypes", "Base", "Settings",
+        ], optimization: .size),
     Module(
         name: "ClusterNode", subject: .node, kind: .pure,
         uses: [
-            "Admin", "NodeRoster", "EntryDelivery", "CrossGroup", "NodeReplicas", "Hooks",
-            "Gateway",
-            "ClientOperations", "Replication",
+            "Monitoring", "Admin", "NodeRoster", "EntryDelivery", "CrossGroup", "NodeReplicas",
+            "Hooks", "Gateway", "ClientOperations", "Replication",
             "HistoryStorage", "Peering", "Controller", "CoordinationService", "Coordination",
             "Messages", "Membership", "ClusterRequests", "MessageWire", "MembershipWire",
             "AdminWire", "HTTPWire", "PushWire", "ZooKeeperWire", "Placement", "Credentials",
@@ -240,7 +247,7 @@ let modules: [Module] = [
     Module(
         name: "chatnode", subject: .node, kind: .io,
         uses: [
-            "ClusterNode", "Admin", "Configuration", "Hooks", "Gateway", "HTTPWire",
+            "ClusterNode", "Monitoring", "Admin", "Configuration", "Hooks", "Gateway", "HTTPWire",
             "HistoryStorage",
             "LogStorage", "BuildInfo", "WebClient", "Manual", "PushSender", "PushWire", "SystemIO",
             "CSystem", "ChatSchema", "ChatWire", "Peering", "S3Client", "ClientOperations", "Base",

@@ -1,16 +1,13 @@
 import AdminWire
 import Base
-import ChatTypes
 import ClusterRequests
-import HTTPWire
-import ZooKeeperWire
 
 /// The steps of an operator's request, as a small state machine.
 ///
 /// An operation may read the node, and changes nothing but itself. Its last directive responds,
 /// asks a group, or leaves the request to another operation or component.
 public protocol AdminSteps: Sendable {
-    /// What the steps read: `AdminFacts`, or in `ClusterNode` the whole node.
+    /// What the steps read: `AdminFacts`. Steps in `ClusterNode` may read the whole node instead.
     associatedtype Node
 
     mutating func start(on node: borrowing Node, at moment: Moment) -> [AdminDirective]
@@ -29,67 +26,6 @@ public protocol AdminOperation: AdminSteps {
 
     static var route: AdminRoute<Input, Answer> { get }
     init(input: Input)
-}
-
-/// What an operation wants done, in array order.
-public enum AdminDirective: Sendable {
-    case respond(AdminAnswer)
-    /// The operation's `next` gets the response.
-    case ask(ClusterRequest)
-    /// Nobody waits for the response.
-    case tell(ClusterRequest)
-    /// The operation's `change` is made.
-    case audit
-    case auditResult(AuditedChange.Result)
-    /// Responds with the error. The audit log says that the operation's `change` has failed.
-    case refuse(Int, AdminError)
-    /// Other steps take the request over.
-    case run(any AdminSteps)
-    /// The same a moment later, when a follower has learned of the latest commits.
-    case runSoon(any AdminSteps)
-    /// The steps start again with the reports of all nodes.
-    case survey(any ResumedSteps)
-    /// The steps start again when the tree has accepted or refused the multi.
-    case write([MultiOperation], any ResumedSteps)
-    /// The steps start again with the bucket's answer.
-    case request(ObjectRequest.Action, at: String, any ResumedSteps)
-    case beginScrub
-    /// Metrics show the digests that were computed last.
-    case keepDigests([GroupStatus])
-    /// Later probes go on from what this one has found.
-    case keepReadiness(ReplicaReadiness)
-
-    // A component of the node responds to these.
-
-    /// The monitor notes the symptoms that it reports.
-    case report
-    case issueToken(UserID, DeviceID, TokenEpoch)
-    /// Nil for `/metrics`.
-    case gather(MonitorRequest?)
-    case readTree(TreeSubject)
-    case changeGroup(ReplicaGroupID, GroupChange)
-    case changeSetting(SettingsStatus.Setting)
-    case finishUpgrade(UpgradeOrder)
-    case backup(BackupRequest)
-    case readFile(of: AttachmentPart)
-    case rebuild(RebuildStep)
-    case testPush(PushTest)
-    case testMail(to: EmailAddress)
-
-    /// Refuses for any response but the expected one.
-    public init(failing response: ClusterResponse) {
-        let (status, code, message) = AdminAnswer.describe(response)
-        self = .refuse(status, AdminError(code: code, message: message))
-    }
-
-    /// For a request that the state of an account or of the cluster does not allow.
-    public static func refusing(_ reason: String) -> AdminDirective {
-        .refuse(409, AdminError(code: "not_allowed", message: reason))
-    }
-
-    public var isAudited: Bool {
-        if case .audit = self { true } else if case .refuse = self { true } else { false }
-    }
 }
 
 extension AdminSteps {
@@ -116,10 +52,4 @@ extension AdminOperation {
     static func read(_ parts: AdminParts) throws(AdminFailure) -> any AdminSteps {
         Self(input: try Input(parts: parts))
     }
-}
-
-/// What an operator wants to read in the coordination tree.
-public enum TreeSubject: Hashable, Sendable {
-    case znode(ZnodeRequest)
-    case sessions
 }

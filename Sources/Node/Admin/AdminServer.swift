@@ -13,7 +13,7 @@ public struct AdminServer: Sendable {
         case close(ConnectionID)
     }
 
-    private struct Connection: Sendable {
+    @usableFromInline struct Connection: Sendable {
         var decoder = HTTPRequestDecoder(
             limits: HTTPLimits(bodyBytesMaximum: 2 << 20), apiPrefix: "/admin/")
         /// The request that has no answer yet.
@@ -21,7 +21,7 @@ public struct AdminServer: Sendable {
         /// No more bytes are expected.
         var isEnded = false
 
-        mutating func next() -> Arrival? {
+        fileprivate mutating func next() -> Arrival? {
             guard current == nil else { return nil }
             do throws(HTTPFailure) {
                 guard let request = try decoder.next() else { return isEnded ? .end : nil }
@@ -58,19 +58,20 @@ public struct AdminServer: Sendable {
     private var date = HTTPDate()
     private let token: Bytes
     private let metricsToken: Bytes?
-    private var timeouts = DeadlineQueue<ConnectionID>()
-    private var connections: SortedMap<ConnectionID, Connection> = SortedMap()
-    private var responses: [(ConnectionID, AdminAnswer)] = []
+    @usableFromInline var timeouts = DeadlineQueue<ConnectionID>()
+    @usableFromInline var connections: SortedMap<ConnectionID, Connection> = SortedMap()
+    @usableFromInline var responses: [(ConnectionID, AdminAnswer)] = []
     /// Connections that may have another request.
-    private var due: [ConnectionID] = []
+    @usableFromInline var due: [ConnectionID] = []
     /// The operations that wait for a group. They outlast their connections.
     private var waiting: SortedMap<ConnectionID, any AdminSteps> = SortedMap()
     /// The operations that wait for reports or for the tree. They outlast their connections, too.
     private var suspended: SortedMap<ConnectionID, any ResumedSteps> = SortedMap()
     /// Operations that start later, the earliest first.
-    private var postponed: [(connection: ConnectionID, steps: any AdminSteps, start: Instant)] = []
+    @usableFromInline var postponed:
+        [(connection: ConnectionID, steps: any AdminSteps, start: Instant)] = []
     /// Those whose time has come.
-    private var ready: [(ConnectionID, any AdminSteps)] = []
+    @usableFromInline var ready: [(ConnectionID, any AdminSteps)] = []
     /// Who waits for each chat list. `ChatRequests` knows lists by the gateway's numbers, so these
     /// count down from the highest.
     private var lists: SortedMap<RequestID, ConnectionID> = SortedMap()
@@ -90,10 +91,15 @@ public struct AdminServer: Sendable {
         metricsToken = secrets.metrics
     }
 
-    public func has(_ connection: ConnectionID) -> Bool { connections[connection] != nil }
+    // The node calls `has`, `hasWork` and `nextDeadline` in every turn. They are inlined, so that it
+    // need not copy the server to pass it to this module.
+
+    @inlinable public func has(_ connection: ConnectionID) -> Bool {
+        connections[connection] != nil
+    }
 
     /// Whether requests or responses wait for the node.
-    public var hasWork: Bool {
+    @inlinable public var hasWork: Bool {
         !due.isEmpty || !responses.isEmpty || !ready.isEmpty || pushTests.hasWork
             || mailTest?.hasWork == true
     }
@@ -156,7 +162,7 @@ public struct AdminServer: Sendable {
         return current
     }
 
-    @inline(__always) public var nextDeadline: Instant? {
+    @inlinable @inline(__always) public var nextDeadline: Instant? {
         Instant.earliest(
             postponed.first?.start,
             timeouts.earliestNanoseconds.map(Instant.init(nanoseconds:)))

@@ -5,6 +5,7 @@ public import Gateway
 public import HistoryStorage
 public import Hooks
 public import LogStorage
+import Monitoring
 public import NodeRoster
 public import Peering
 public import PushWire

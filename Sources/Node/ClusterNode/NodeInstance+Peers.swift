@@ -4,6 +4,7 @@ import CrossGroup
 import EntryDelivery
 import Gateway
 import Hooks
+import Monitoring
 import NodeReplicas
 internal import NodeRoster
 import Peering

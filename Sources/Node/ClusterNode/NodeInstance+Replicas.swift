@@ -7,6 +7,7 @@ import Hooks
 import LogStorage
 import Membership
 import MembershipWire
+import Monitoring
 import NodeReplicas
 import Peering
 import Placement

@@ -7,6 +7,7 @@ import Gateway
 import HistoryStorage
 import Hooks
 import LogStorage
+import Monitoring
 import NodeReplicas
 internal import NodeRoster
 public import Placement
@@ -332,7 +333,7 @@ public struct NodeInstance: Sendable {
         consider("changes", reconciler.read { $0.changes.nextDeadline })
         consider("admin", admin.read { $0.nextDeadline })
         consider("tree reads", treeReads.nextDeadline)
-        consider("gatherings", monitor.read { $0.nextDeadline })
+        consider("gatherings", monitor.read { $0.gatherings.nextDeadline })
         consider("stop", nextStopDeadline)
     }
 }

@@ -1,6 +1,7 @@
 public import Base
 public import ClusterNode
 public import Configuration
+import Monitoring
 import Settings
 public import SystemIO
 

@@ -1,6 +1,7 @@
 import Base
 public import ClusterNode
 import Configuration
+import Monitoring
 public import Settings
 
 extension NodeSecrets {

@@ -2,8 +2,9 @@
 enum NodeRules {
     /// Routes of `AdminRoutes` that no operation serves.
     static func unservedRoutes(in files: [SourceFile]) -> [Finding] {
+        let folders: [String] = ["Sources/Node/Admin/", "Sources/Node/ClusterNode/Admin/"]
         let served = Set(
-            files.filter { $0.folder == "Sources/Node/ClusterNode/Admin" }.flatMap(\.code)
+            files.filter { folders.contains(where: $0.path.hasPrefix) }.flatMap(\.code)
                 .compactMap {
                     $0.firstMatch(of: /let route = AdminRoutes\.(\w+)/)?.1
                 })
@@ -13,7 +14,7 @@ enum NodeRules {
                 else { return nil }
                 return Finding(
                     path: file.path, line: index + 1,
-                    rule: "no operation in ClusterNode/Admin serves \(name)")
+                    rule: "no operation in Admin or ClusterNode/Admin serves \(name)")
             }
         }
     }

@@ -27,7 +27,7 @@ struct ListNodes: AdminOperation {
     let input: NoInput
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [respond([NodeStatus(NodeReadings(of: node, at: moment), plan: node.plan)])]
+        [respond([NodeStatus(of: node, at: moment)])]
     }
 }
 

@@ -5,6 +5,7 @@ import ClusterRequests
 import CrossGroup
 import Gateway
 import HistoryStorage
+import Monitoring
 import NodeReplicas
 
 /// What the operations of the admin port want from the rest of the node.
@@ -41,7 +42,7 @@ extension NodeInstance {
         _ steps: some AdminSteps, for connection: ConnectionID, at moment: Moment
     ) {
         var steps = steps
-        let wanted = steps.start(on: view(at: moment), at: moment)
+        let wanted = steps.start(on: view(for: steps, at: moment), at: moment)
         carryOut(wanted, of: steps, for: connection, at: moment)
     }
 
@@ -61,17 +62,20 @@ extension NodeInstance {
     ) {
         var steps = steps
         let wanted =
-            steps.next(response, on: view(at: moment)) ?? [AdminDirective(failing: response)]
+            steps.next(response, on: view(for: steps, at: moment)) ?? [
+                AdminDirective(failing: response)
+            ]
         // If the operator has left, the operation ends. What it has changed is still audited.
         let kept = admin.read { $0.has(connection) } ? wanted : wanted.filter(\.isAudited)
         carryOut(kept, of: steps, for: connection, at: moment)
     }
 
-    /// What an operation reads: the whole node, or the facts for the module `Admin`.
-    private func view<Node>(at moment: Moment) -> Node {
-        let view: Any = Node.self == Self.self ? self : adminFacts(at: moment)
-        guard let node = view as? Node else { unreachable("an operation reads \(Node.self)") }
-        return node
+    /// What the steps read. The module `Admin` cannot name the node's type, so its steps get facts.
+    private func view<Steps: AdminSteps>(for steps: Steps, at moment: Moment) -> Steps.Node {
+        guard let view = self as? Steps.Node ?? adminFacts(at: moment) as? Steps.Node else {
+            unreachable("\(Steps.self) reads neither the node nor its facts")
+        }
+        return view
     }
 
     private func adminFacts(at moment: Moment) -> AdminFacts {

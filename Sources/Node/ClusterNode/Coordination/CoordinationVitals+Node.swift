@@ -1,6 +1,7 @@
 import CoordinationService
 import HistoryStorage
 import LogStorage
+import Monitoring
 import NodeReplicas
 import Peering
 import Raft

@@ -2,6 +2,7 @@ import Base
 import ClusterRequests
 import Coordination
 import CoordinationService
+import Monitoring
 import NodeReplicas
 import Peering
 import Placement

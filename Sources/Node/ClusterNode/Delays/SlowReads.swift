@@ -34,15 +34,13 @@ package struct SlowReads: Sendable {
 
     /// Nil unless reads count as slow. They never make the symptom critical, since no election
     /// waits for them.
-    ///
-    /// - Parameter syncs: the symptom of slow syncs, which the result then includes.
-    package func symptom(on node: NodeID, beside syncs: Symptom?, at now: Instant) -> Symptom? {
+    package func symptom(on node: NodeID, at now: Instant) -> Symptom? {
         guard verdict.isSlow else { return nil }
         let milliseconds: UInt32 = UInt32(clamping: lastTime.nanoseconds / 1_000_000)
-        var symptom: Symptom = syncs ?? Symptom(.diskSlow, node: node)
-        symptom.detail += (syncs == nil ? "" : ", ") + "reads take \(milliseconds) ms"
-        symptom.milliseconds = max(milliseconds, symptom.milliseconds ?? 0)
-        symptom.seconds = max(UInt32(clamping: (now - since).components.seconds), symptom.seconds)
+        var symptom: Symptom = Symptom(
+            .diskSlow, node: node, detail: "reads take \(milliseconds) ms")
+        symptom.milliseconds = milliseconds
+        symptom.seconds = UInt32(clamping: (now - since).components.seconds)
         return symptom
     }
 }

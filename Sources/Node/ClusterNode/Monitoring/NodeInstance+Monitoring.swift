@@ -2,6 +2,7 @@ import Admin
 public import AdminWire
 public import Base
 public import Gateway
+import Monitoring
 import NodeReplicas
 import Peering
 import Replication
@@ -34,22 +35,18 @@ extension NodeInstance {
     }
 
     mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {
-        let readings = NodeReadings(of: self, at: moment)
-        monitor.call { [plan] in
-            $0.sample(readings, logged: logged, plan: plan, replicas: replicas, peers: peers)
-        }
+        let readings = readings(at: moment)
+        monitor.call { $0.sample(readings, logged: logged, registrations: \.registrations) }
     }
 
     var state: NodeStatus.State { NodeStatus.State(of: self) }
 
     public mutating func report(at moment: Moment) -> StatusReport {
-        let readings = NodeReadings(of: self, at: moment)
+        let readings = readings(at: moment)
         var report = StatusReport(
-            cluster: plan.cluster, node: NodeStatus(readings, plan: plan),
+            cluster: plan.cluster, node: readings.status,
             groups: GroupStatus.list(replicas, plan: plan, tables: tables, at: moment.monotonic))
-        report.health = monitor.call { [plan] in
-            $0.health(readings, plan: plan, replicas: replicas, peers: peers)
-        }
+        report.health = monitor.call { $0.health(readings) }
         report.holdings = NodeHoldings(of: self)
         return report
     }
@@ -60,8 +57,14 @@ extension NodeInstance {
     mutating func gather(
         _ request: MonitorRequest?, for connection: ConnectionID, at moment: Moment
     ) {
-        let directives = monitor.call { [plan, now = agreed(moment)] in
-            $0.gather(request, for: connection, plan: plan, tables: tables, peers: peers, at: now)
+        let (own, nodes, now) = (plan.node, tables.nodes.map(\.id), agreed(moment))
+        let planned = tables.plannedGroups ?? monitor.read { $0.planned(inFile: plan.groups) }
+        let gathering = Gathering(
+            request, for: connection, planned: planned,
+            longestRoundTrip: peers.delays.table.longestRoundTrip, at: now)
+        let silent: [NodeID] = nodes.filter { peers.silence(of: $0, at: now.monotonic) != nil }
+        let directives = monitor.call {
+            $0.gatherings.begin(gathering, on: own, nodes: nodes, silent: silent, at: now.monotonic)
         }
         carryOutGatherings(directives, at: moment)
     }
@@ -69,12 +72,13 @@ extension NodeInstance {
     mutating func gathered(
         _ partial: RequestResult, for request: RequestID, from node: NodeID, at moment: Moment
     ) {
-        let directives = monitor.call { $0.receive(partial, for: request, from: node) }
+        let directives = monitor.call { $0.gatherings.receive(partial, for: request, from: node) }
         carryOutGatherings(directives, at: moment)
     }
 
     mutating func endLateGatherings(at moment: Moment) {
-        carryOutGatherings(monitor.call { $0.timeDidAdvance(to: moment.monotonic) }, at: moment)
+        let directives = monitor.call { $0.gatherings.timeDidAdvance(to: moment.monotonic) }
+        carryOutGatherings(directives, at: moment)
     }
 
     mutating func sendPartialAnswer(for question: RoutedRequest, to node: NodeID, at moment: Moment)
@@ -110,7 +114,8 @@ extension NodeInstance {
                 respond(answer, toOperator: gathering.connection)
             case .refuse(let connection):
                 respond(.refusal(503, "overloaded", "\(Gatherings.limit)"), toOperator: connection)
-            case .observe(let observation): observations.append(observation)
+            case .malformed(let node, let failure):
+                observations.append(.nonsense(from: node, what: "report: \(failure)"))
             }
         }
     }

@@ -1,33 +1,62 @@
 import AdminWire
 import Base
 import Gateway
+import Hooks
+import LogStorage
+import Monitoring
 import NodeReplicas
+internal import NodeRoster
 import Placement
 import Replication
 import Settings
 
 /// What a node reports about itself.
 extension NodeStatus {
-    init(_ readings: NodeReadings, plan: NodePlan) {
-        let vitals = readings.vitals
+    init(of node: borrowing NodeInstance, at moment: Moment) {
+        let (plan, vitals) = (node.plan, node.vitals)
         self.init(
             node: plan.node, pid: vitals.pid,
-            url: plan.nodes.first { $0.id == plan.node }?.clientURL ?? "", state: readings.state,
-            incarnation: readings.incarnation)
-        isFencedAgain = state == .starting && readings.isFenced && readings.hasServed
-        uptimeSeconds = (readings.moment.monotonic - vitals.startedAt).seconds
+            url: plan.nodes.first { $0.id == plan.node }?.clientURL ?? "", state: node.state,
+            incarnation: node.storage.incarnation)
+        if state == .starting, node.isFenced { isFencedAgain = node.hasServed }
+        uptimeSeconds = (moment.monotonic - vitals.startedAt).seconds
         cpuSeconds = vitals.cpu.seconds
         rssBytes = vitals.residentBytes
-        connections = UInt64(readings.counters.connections)
-        obstacles = readings.obstacles
-        if readings.clusterID.needsFourthFormat { clusterID = readings.clusterID }
-        dropped = readings.dropped.filter { $0.count > 0 }
-        if let space = readings.space {
-            disk = Disk(readings.spaceLevel)
+        connections = UInt64(node.gateway.read { $0.counters.connections })
+        obstacles = Self.obstacles(on: node)
+        if node.peers.clusterID.needsFourthFormat { clusterID = node.peers.clusterID }
+        dropped = node.peers.droppedCounts.filter { $0.count > 0 }
+        if let space = node.storage.space {
+            disk = Disk(node.storage.level)
             diskFreeBytes = UInt64(space.freeBytes)
         }
         longestTurnMicroseconds = UInt64(max(0, vitals.longestTurn.nanoseconds / 1_000))
-        problems = readings.notices
+        problems =
+            [node.upgradeAdvice].compactMap(\.self) + node.tables.problems(with: plan.settings)
+            + node.hooks.problems
+    }
+
+    /// Why the node takes no part, or not in all groups, until an operator acts.
+    private static func obstacles(on node: borrowing NodeInstance) -> [String] {
+        var obstacles: [String] = []
+        if let secondCluster = node.rollback.secondCluster {
+            obstacles.append(
+                RosterObservation.adviceForSecondCluster(
+                    life: secondCluster.number, caller: secondCluster.witness))
+        } else if node.rollback.phase == .standingAside {
+            obstacles.append(
+                "takes no part, since the others have gone on with an older copy of a disk, or are"
+                    + " another cluster. It may have the only copy of the newest messages: to give"
+                    + " these up and follow the others, move its data directory away")
+        }
+        if let heldLog = node.rollback.waiting {
+            obstacles.append(
+                "\(heldLog.verdict.explanation) (it waits for \(Diagnosis.names(heldLog.groups)))")
+        }
+        if node.replicas.hasStopped {
+            obstacles.append("a replica has stopped: see the errors in the node's log")
+        }
+        return obstacles
     }
 }
 

@@ -1,6 +1,7 @@
 import Admin
 import AdminWire
 import Base
+import Monitoring
 
 extension Overview {
     /// The reports of all nodes, with the tables of this one.
@@ -23,9 +24,7 @@ extension Gathering {
         if let answer = answer(with: overview) { return answer }
         let groups = GroupStatus.list(
             node.replicas, plan: node.plan, tables: node.tables, at: moment.monotonic)
-        let readings = NodeReadings(of: node, at: moment)
-        return node.monitor.read { [plan = node.plan, replicas = node.replicas] in
-            $0.metrics(readings, groups: groups, overview: overview, plan: plan, replicas: replicas)
-        }
+        let readings = node.readings(at: moment)
+        return node.monitor.read { $0.metrics(readings, groups: groups, overview: overview) }
     }
 }

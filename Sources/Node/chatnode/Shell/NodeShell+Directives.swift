@@ -3,6 +3,7 @@ import ClientOperations
 import ClusterNode
 import Glibc
 import Hooks
+import Monitoring
 import PushWire
 import Settings
 import SystemIO

@@ -1,6 +1,7 @@
 import Base
 import ClusterNode
 import Configuration
+import Monitoring
 import SystemIO
 
 /// What the node needs from outside to watch itself.

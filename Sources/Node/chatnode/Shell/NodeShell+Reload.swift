@@ -1,6 +1,7 @@
 import Base
 import ClusterNode
 import Configuration
+import Monitoring
 import Settings
 import SystemIO
 

@@ -4,6 +4,7 @@ import ClusterNode
 import Configuration
 import Glibc
 import LogStorage
+import Monitoring
 import PushSender
 import Settings
 import SystemIO

@@ -5,12 +5,9 @@ import Testing
 import Base
 import ZooKeeperWire
 
-/// No leader reports its voters in these tests. Format 4 replaces no voter without that.
-private let formats = ClusterFormat.first ... .third
-
 @Suite struct GroupChangeTests {
     private func settled(_ nodes: ClosedRange<UInt16>, groups: [UInt32]) -> World {
-        var world = World(nodes: nodes, groups: groups, formats: formats)
+        var world = World(nodes: nodes, groups: groups, leaders: .prompt)
         for id in nodes { world.start(id) }
         world.run(for: .seconds(60))
         return world
@@ -42,6 +39,21 @@ private let formats = ClusterFormat.first ... .third
         for (first, second) in zip(times, times.dropFirst()) {
             #expect(second - first >= .seconds(1))
         }
+    }
+
+    @Test("no group changes while the cluster waits for its upgrade")
+    func oldFormat() {
+        let groups: [UInt32] = [0, 1, 100, 101]
+        var world = settled(1...4, groups: groups)
+        world.set(RookeryPaths.format, FormatTable(.fifth).encoded())
+        let before: [GroupAssignment?] = groups.map(world.tree.group)
+        #expect(world.groups(on: 2) != [])
+        world.stop(2)
+        world.run(for: .seconds(1_000))
+        #expect(groups.map(world.tree.group) == before)
+        world.set(RookeryPaths.format, FormatTable(.oldestServed).encoded())
+        world.run(for: .seconds(60))
+        #expect(world.groups(on: 2) == [])
     }
 
     @Test("a group without a quorum is reported and left as it is")
@@ -81,7 +93,7 @@ private let formats = ClusterFormat.first ... .third
     /// at one of its changes.
     private func story(crash: (after: Int, World.Crash)?) -> World {
         var world = World(
-            nodes: 1...5, groups: [0, 1, 100, 101, 102], crash: crash, formats: formats)
+            nodes: 1...5, groups: [0, 1, 100, 101, 102], crash: crash, leaders: .prompt)
         for id in 1...5 as ClosedRange<UInt16> { world.start(id) }
         world.run(for: .seconds(2))
         world.start(6)
@@ -129,7 +141,7 @@ private let formats = ClusterFormat.first ... .third
         arguments: Workload.seeds(1...40))
     func random(seed: UInt64) {
         var random = SeededRandom(seed: seed)
-        var world = World(nodes: 1...4, groups: [0, 1, 100, 101, 102, 103], formats: formats)
+        var world = World(nodes: 1...4, groups: [0, 1, 100, 101, 102, 103], leaders: .prompt)
         for id in 1...4 as ClosedRange<UInt16> { world.start(id) }
         var up = Set(1...4 as ClosedRange<UInt16>)
         for _ in 0..<60 {

@@ -117,7 +117,7 @@ import ZooKeeperWire
 
     @Test(
         "the target of a move fails, and is gone when the group's leader has confirmed the voters",
-        arguments: [ClusterFormat.sixth, .formerVoters])
+        arguments: [ClusterFormat.sixth, .seventh])
     func redirection(format: ClusterFormat) throws {
         var world = World.running(1...3, shards: 2)
         world.set(RookeryPaths.format, FormatTable(format).encoded())

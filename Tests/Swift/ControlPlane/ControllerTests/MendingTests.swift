@@ -19,9 +19,8 @@ extension World {
     }
 
     /// The first three nodes have all groups. Each letter is the zone of a node.
-    fileprivate static func zoned(_ zones: String, in format: ClusterFormat) -> World {
+    fileprivate static func zoned(_ zones: String) -> World {
         var world = running(1...3, shards: 2)
-        world.set(RookeryPaths.format, FormatTable(format).encoded())
         for (id, zone) in zip(UInt16(1)..., zones) {
             var registration = registration(id)
             registration.zone = "\(zone)"
@@ -52,7 +51,7 @@ extension World {
         tell()
     }
 
-    fileprivate func groups(on node: UInt16) -> [UInt32] {
+    func groups(on node: UInt16) -> [UInt32] {
         tree.groups.filter { voters($0).contains(node) }
     }
 }
@@ -236,16 +235,15 @@ struct WayBackTests {
 
 @Suite("Placement that mends itself")
 struct MendingTests {
-    @Test(
-        "voters leave a crowded zone from format 4 on", arguments: [ClusterFormat.third, .fourth])
-    func crowding(format: ClusterFormat) throws {
-        var world = World.zoned("aabc", in: format)
+    @Test("voters leave a crowded zone")
+    func crowding() throws {
+        var world = World.zoned("aabc")
         world.tree.put(RookeryPaths.sharedRuns(of: ReplicaGroupID(100)), Bytes())
         try world.edit(101) { $0.orderedEpoch = $0.epoch }
         world.follow(seconds: 3)
         #expect(world.groups(on: 4) == [])
         world.follow(seconds: 30)
-        #expect(world.groups(on: 4) == (format == .fourth ? [0, 1, 100] : []))
+        #expect(world.groups(on: 4) == [0, 1, 100])
         #expect(world.groups(on: 3) == [0, 1, 100, 101])
     }
 
@@ -254,11 +252,8 @@ struct MendingTests {
         .needsOptimizer,
         arguments: [("aaabc", 3), ("aabbc", 5), ("aaabbc", 5)])
     func coordination(zones: String, count: Int) {
-        var world = World.zoned(zones, in: .third)
-        world.follow(seconds: 30)
-        #expect(world.voters(0).count == 5)
-        world.set(RookeryPaths.format, FormatTable(.fourth).encoded())
-        world.follow(seconds: 40)
+        var world = World.zoned(zones)
+        world.follow(seconds: 70)
         let used = world.voters(0).map { Array(zones)[Int($0) - 1] }
         #expect(
             used.count == count && used.allSatisfy { zone in 2 * used.count { $0 == zone } < count }
@@ -268,16 +263,15 @@ struct MendingTests {
         #expect(world.reasons.count == changesCount)
     }
 
-    @Test("a voter without its role leaves", arguments: [ClusterFormat.third, .fourth])
-    func role(format: ClusterFormat) {
+    @Test("a voter without its role leaves")
+    func role() {
         var world = World.still()
-        world.set(RookeryPaths.format, FormatTable(format).encoded())
         var registration = World.registration(1)
         registration.roles = [.gateway, .coordination]
         world.tree.register(1, registration)
         world.tell()
         world.follow(seconds: 15)
-        #expect(world.groups(on: 1) == (format == .fourth ? [0] : [0, 1, 100, 101]))
+        #expect(world.groups(on: 1) == [0])
     }
 
     @Test(

@@ -20,7 +20,11 @@ struct World: CustomTestStringConvertible {
     /// What happens in the tree while a change is on its way to it.
     enum Disturbance { case stop(UInt16), start(UInt16), write(ZnodePath, Bytes) }
 
+    /// Whether the groups' leaders take on and report each assignment at once, or only in `follow`.
+    enum Leaders { case prompt, silent }
+
     var tree = TreeModel()
+    private let leaders: Leaders
     private(set) var now = Instant(nanoseconds: 1_000_000_000)
     private(set) var observations: [ControllerObservation] = []
     private(set) var reasons: [ControllerChange.Reason] = []
@@ -41,7 +45,7 @@ struct World: CustomTestStringConvertible {
     init(
         nodes: ClosedRange<UInt16> = 1...3, groups: [UInt32] = [0, 1, 100, 101],
         settings: ControllerSettings = ControllerSettings(), crash: (after: Int, Crash)? = nil,
-        formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
+        leaders: Leaders = .silent
     ) {
         let ids = nodes.map { NodeID($0) }
         var registrations = SortedMap<NodeID, NodeRegistration>()
@@ -60,7 +64,8 @@ struct World: CustomTestStringConvertible {
             ring: Ring.balanced(over: ids, epoch: RingEpoch(1)),
             partitions: PartitionMap.balanced(shardsCount: groups.count { $0 >= 100 }),
             groups: assignments,
-            nodes: registrations, formats: formats, replicas: 3)
+            nodes: registrations, formats: ClusterFormat.supported, replicas: 3)
+        self.leaders = leaders
         self.settings = settings
         self.crash = crash
         controller = ControllerInstance(foundation: foundation, settings: settings)
@@ -188,6 +193,7 @@ struct World: CustomTestStringConvertible {
         if error != nil { refusalsCount += 1 }
         #expect(error == nil || mayBeRefused, "\(change.reason)")
         guard error == nil else { return error }
+        if leaders == .prompt { for id in tree.groups { tree.reportVoters(of: id) } }
         reasons.append(change.reason)
         times.append(now)
         if let old = before.ring, let new = tree.ring, old != new {

@@ -28,17 +28,14 @@ struct VoterSpreadTests {
     @Test(
         "are five in the coordination group, unless three survive more",
         arguments: [
-            ("a", "1", 3, [1, 1]), ("ab", "12", 1, [2, 1]), ("ab", "12", 3, [2, 2]),
-            ("abcd", "1234", 1, [3, 3]), ("aabbc", "12345", 3, [5, 5]),
-            ("aaabc", "12345", 3, [5, 3]), ("aaabbc", "123456", 3, [5, 5]),
-            ("aaaaa", "11123", 3, [5, 3]), ("aaabb", "12345", 3, [5, 5]),
+            ("a", "1", 3, 1), ("ab", "12", 1, 1), ("ab", "12", 3, 2),
+            ("abcd", "1234", 1, 3), ("aabbc", "12345", 3, 5),
+            ("aaabc", "12345", 3, 3), ("aaabbc", "123456", 3, 5),
+            ("aaaaa", "11123", 3, 3), ("aaabb", "12345", 3, 5),
         ])
-    func coordination(zones: String, hosts: String, replicas: Int, byFormat: [Int]) {
-        let counts = [ClusterFormat.third, .fourth].map {
-            VoterSpread.coordinationVotersCount(
-                among: nodes(zones, hosts: hosts), replicas: replicas, in: $0)
-        }
-        #expect(counts == byFormat)
+    func coordination(zones: String, hosts: String, replicas: Int, count: Int) {
+        let places: [PlacementNode] = nodes(zones, hosts: hosts)
+        #expect(VoterSpread.coordinationVotersCount(among: places, replicas: replicas) == count)
     }
 
     @Test("come to rest where no single move lowers a crowding", arguments: 1...60)

@@ -2,6 +2,7 @@ import Base
 import ClusterNode
 import Configuration
 import Foundation
+import Monitoring
 import Settings
 import SystemIO
 import Testing

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 import ClusterNode
+import Monitoring
 import Testing
 
 @Suite("The verdict on a disk's reads")
@@ -11,7 +12,7 @@ struct SlowReadsTests {
     private var isSlow: Bool { watch.slowReads?.verdict.isSlow == true }
 
     private func symptom(beside syncs: Symptom? = nil) -> Symptom? {
-        watch.slowReads?.symptom(on: NodeID(1), beside: syncs, at: now)
+        watch.slowReads?.symptom(on: NodeID(1), at: now)?.following(syncs)
     }
 
     private mutating func pass(seconds: Int) {

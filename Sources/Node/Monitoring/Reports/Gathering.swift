@@ -1,30 +1,36 @@
 import Admin
 import AdminWire
 import Base
-import Settings
 
 /// An operator's request that waits for the partial answers of all nodes.
-struct Gathering: Sendable {
+public struct Gathering: Sendable {
     /// Requests to this group are for the node itself. Nodes of an earlier version answer that they
     /// do not lead it, whereas a new kind of section would end their connection.
-    static let group = ReplicaGroupID(.max)
-    static let timeout: Duration = .seconds(1)
+    public static let group = ReplicaGroupID(.max)
+    private static let timeout: Duration = .seconds(1)
 
-    /// A node behind a slow link is not silent, but operators should not wait long for it.
-    static func timeout(with delays: DelayTable) -> Duration {
-        if isPlanted(.gatheringTimeoutFixed) { return timeout }
-        return timeout + min(delays.longestRoundTrip, .seconds(3))
-    }
-
-    let connection: ConnectionID
+    public let connection: ConnectionID
     /// Nil for `/metrics`.
-    let request: MonitorRequest?
-    let deadline: Instant
-    var survey: ClusterSurvey
+    public let request: MonitorRequest?
+    @usableFromInline let deadline: Instant
+    public internal(set) var survey: ClusterSurvey
     /// Nodes that were asked and have not answered yet.
     var awaited: [NodeID] = []
     var history: FigureHistory?
     var events = EventList(events: [])
+
+    /// - Parameter moment: with the wall time that the nodes agree on.
+    public init(
+        _ request: MonitorRequest?, for connection: ConnectionID, planned: [PlannedGroup],
+        longestRoundTrip: Duration, at moment: Moment
+    ) {
+        (self.connection, self.request) = (connection, request)
+        // A node behind a slow link is not silent, but operators should not wait long for it.
+        var allowance: Duration = min(longestRoundTrip, .seconds(3))
+        if isPlanted(.gatheringTimeoutFixed) { allowance = .zero }
+        deadline = moment.monotonic + (Self.timeout + allowance)
+        survey = ClusterSurvey(time: moment.wall, planned: planned)
+    }
 
     /// What each node is asked.
     var question: AdminRequest {
@@ -56,7 +62,7 @@ struct Gathering: Sendable {
     }
 
     /// Nil for `/metrics`, which needs the readings of this node as well.
-    func answer(with overview: Overview) -> AdminAnswer? {
+    public func answer(with overview: Overview) -> AdminAnswer? {
         guard let request else { return nil }
         let body: Bytes? =
             switch request {

@@ -13,15 +13,15 @@ import Settings
 ///
 /// It has no timer for samples: the shell sends `sampleRequested`, and a simulated node only
 /// reports.
-struct NodeMonitor: Sendable {
+public struct NodeMonitor: Sendable {
     /// The period of present rates.
     private static let recentSeconds = 10
     private static let eventsMaximum = 10_000
     private static let versionCheckInterval: Duration = .seconds(10)
 
     /// The files of the operator's page.
-    private(set) var pages: [StaticPage] = []
-    private(set) var isOn = false
+    public private(set) var pages: [StaticPage] = []
+    public private(set) var isOn = false
     /// `replicas` of the configuration file.
     private var replicasCount = Int.max
     private var history = SampleHistory()
@@ -36,37 +36,46 @@ struct NodeMonitor: Sendable {
     private var changes = ChangeWatch()
     private var nextVersionCheck = Instant(nanoseconds: 0)
     private var elections = SortedMap<ReplicaGroupID, UInt64>()
-    var commits = CommitTimer()
-    private var gatherings = Gatherings()
+    public var commits = CommitTimer()
+    public var gatherings = Gatherings()
 
-    mutating func begin(pages: [StaticPage], replicasCount: Int) {
+    public init() {}
+
+    public mutating func begin(pages: [StaticPage], replicasCount: Int) {
         (isOn, self.pages, self.replicasCount) = (true, pages, replicasCount)
+    }
+
+    /// The groups that should serve, as long as the tables do not say it.
+    public func planned(inFile groups: [GroupPlan]) -> [PlannedGroup] {
+        groups.map { PlannedGroup($0, replicasCount: replicasCount) }
     }
 
     // MARK: Samples
 
-    mutating func sample(
-        _ readings: NodeReadings, logged: [(time: WallTime, line: LogLine)], plan: NodePlan,
-        replicas: ReplicaSet, peers: PeerLinks
+    /// - Parameter registrations: decoding them costs too much for each sample, so it is seldom done.
+    public mutating func sample(
+        _ readings: NodeReadings, logged: [(time: WallTime, line: LogLine)],
+        registrations: (ReplicaSet) -> SortedMap<NodeID, NodeRegistration>?
     ) {
-        checkVersions(of: replicas, plan: plan, at: readings.moment.monotonic)
+        if nextVersionCheck <= readings.moment.monotonic {
+            nextVersionCheck = readings.moment.monotonic + Self.versionCheckInterval
+            compare(registrations(readings.replicas) ?? SortedMap(), with: readings.formats)
+        }
         for line in logged { lines.append(line) }
         refusals.append(readings.traffic.refusals.map(\.count))
         overload.note(
             shedByGateway: readings.traffic.shedByGatewayCount,
             byRouter: readings.traffic.shedByRouterCount, isBehind: readings.traffic.isOverloaded)
         history.add(readings.totals, at: readings.moment.monotonic)
-        _ = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
+        _ = noteSymptoms(readings)
     }
 
-    /// The check decodes all registrations, which costs too much for each sample. Registrations
-    /// have no commit: `Diagnosis` compares those in the nodes' reports.
-    private mutating func checkVersions(of replicas: ReplicaSet, plan: NodePlan, at now: Instant) {
-        guard nextVersionCheck <= now else { return }
-        nextVersionCheck = now + Self.versionCheckInterval
-        let registrations = replicas.registrations ?? SortedMap()
+    /// Registrations have no commit: `Diagnosis` compares those in the nodes' reports.
+    private mutating func compare(
+        _ registrations: SortedMap<NodeID, NodeRegistration>, with own: ClosedRange<ClusterFormat>
+    ) {
         hasMixedVersions = registrations.values.contains {
-            $0.version != plan.version || $0.formats != plan.formats
+            $0.version != Release.version || $0.formats != own
         }
         // The keys of tokens differ while they are rotated. `secrets_differ` knows when that harms.
         differingFiles =
@@ -84,24 +93,22 @@ struct NodeMonitor: Sendable {
             if let files = registration.files { sides[hash(files), default: []].append(node) }
         }
         let bySize = sides.values.sorted { ($1.count, $0[0]) < ($0.count, $1[0]) }
-        return bySize.dropFirst().map {
-            Symptom(
-                .filesDiffer,
-                detail: "\(section) in the file of \($0.names) differs from that of \(bySize[0][0])"
-            )
+        return bySize.dropFirst().map { nodes in
+            let names: String = nodes.map { "\($0)" }.joined(separator: ", ")
+            let detail = "\(section) in the file of \(names) differs from that of \(bySize[0][0])"
+            return Symptom(.filesDiffer, detail: detail)
         }
     }
 
-    private mutating func noteSymptoms(
-        _ readings: NodeReadings, plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks
-    ) -> [Symptom] {
+    private mutating func noteSymptoms(_ readings: NodeReadings) -> [Symptom] {
         let finder = SymptomFinder(
-            node: plan.node, readings: readings, recent: recentFigures,
+            readings: readings, recent: recentFigures,
             failureCodes: recentRefusals(in: readings.traffic).filter(\.isFailure).map(\.code),
             secondsUntilDiskIsFull: history.secondsUntilDiskIsFull,
-            hasMixedVersions: hasMixedVersions, replicasCount: replicasCount)
-        var (seen, lags) = finder.find(plan: plan, replicas: replicas, peers: peers)
-        if let symptom = overload.symptom(on: plan.node) { seen.append(symptom) }
+            hasMixedVersions: hasMixedVersions,
+            planned: readings.planned ?? planned(inFile: readings.groupsOfFile))
+        var (seen, lags) = finder.find()
+        if let symptom = overload.symptom(on: finder.node) { seen.append(symptom) }
         let now = readings.moment.monotonic
         return ages.note(seen + differingFiles, lags: lags, at: now)
             + changes.note(readings.changes, at: now)
@@ -119,21 +126,21 @@ struct NodeMonitor: Sendable {
 
     // MARK: Replicas
 
-    mutating func becameCandidate(in group: ReplicaGroupID) { elections[group, default: 0] += 1 }
+    public mutating func becameCandidate(in group: ReplicaGroupID) {
+        elections[group, default: 0] += 1
+    }
 
     /// Digests are slow to compute, so reports repeat those that an operator asked for last.
-    mutating func rememberDigests(of groups: [GroupStatus]) { digested = groups }
+    public mutating func rememberDigests(of groups: [GroupStatus]) { digested = groups }
 
     // MARK: Reports
 
     /// Nil if the node does not watch itself.
-    mutating func health(
-        _ readings: NodeReadings, plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks
-    ) -> NodeHealth? {
+    public mutating func health(_ readings: NodeReadings) -> NodeHealth? {
         guard isOn else { return nil }
         var health = NodeHealth()
-        health.commit = plan.commit
-        health.symptoms = noteSymptoms(readings, plan: plan, replicas: replicas, peers: peers)
+        health.commit = readings.commit
+        health.symptoms = noteSymptoms(readings)
         health.groupsLackingHistory = readings.shortfalls.map(\.group)
         health.secrets = readings.vitals.secrets.map {
             SecretPrints(
@@ -141,32 +148,31 @@ struct NodeMonitor: Sendable {
                 accepts: $0.accepted.map { HexDigits.encode($0) })
         }
         health.planned = readings.planned ?? []
-        health.hooks = readings.hooks.hookStates.map {
-            HookStatus($0, readings, replicas: replicas)
-        }
+        health.hooks = readings.hooks.hookStates.map { HookStatus($0, readings) }
         health.bucket = readings.bucket.groups
         health.filesBytes = UInt64(readings.filesBytes)
         health.figures = recentFigures
         health.refusals = recentRefusals(in: readings.traffic).map(\.code)
-        health.digested = digested.filter { $0.replica == replicas.replicaID(of: $0.group) }
+        health.digested = digested.filter {
+            $0.replica == readings.replicas.replicaID(of: $0.group)
+        }
         return health
     }
 
-    func metrics(
-        _ readings: NodeReadings, groups: [GroupStatus], overview: Overview, plan: NodePlan,
-        replicas: ReplicaSet
+    public func metrics(
+        _ readings: NodeReadings, groups: [GroupStatus], overview: Overview
     ) -> AdminAnswer {
         MetricsPage(
             readings: readings, groups: groups, overview: overview, commits: commits.durations,
             elections: elections
-        ).answer(plan: plan, replicas: replicas)
+        ).answer
     }
 
     /// This node's partial answer in a gathering; nil if that is its `StatusReport`.
     ///
     /// A question of a later version gets `notLeader`. The node that asks then lists this one as
     /// unreported.
-    func partialAnswer(for question: RoutedRequest, of node: NodeID, at time: WallTime)
+    public func partialAnswer(for question: RoutedRequest, of node: NodeID, at time: WallTime)
         -> RequestResult?
     {
         let target = question.payload.text ?? ""
@@ -194,39 +200,5 @@ struct NodeMonitor: Sendable {
             }
         }
         return Bytes("{\"events\":[\(found.reversed().joined(separator: ","))]}")
-    }
-
-    // MARK: Gatherings
-
-    /// - Parameters:
-    ///   - request: nil for `/metrics`.
-    ///   - moment: with the wall time that the nodes agree on.
-    mutating func gather(
-        _ request: MonitorRequest?, for connection: ConnectionID, plan: NodePlan,
-        tables: ClusterTables, peers: PeerLinks,
-        at moment: Moment
-    ) -> [Gatherings.Directive] {
-        let planned =
-            tables.plannedGroups
-            ?? plan.groups.map { PlannedGroup($0, replicasCount: replicasCount) }
-        let gathering = Gathering(
-            connection: connection, request: request,
-            deadline: moment.monotonic + Gathering.timeout(with: peers.delays.table),
-            survey: ClusterSurvey(time: moment.wall, planned: planned))
-        return gatherings.begin(
-            gathering, on: plan.node, nodes: tables.nodes.map(\.id), peers: peers,
-            at: moment.monotonic)
-    }
-
-    mutating func receive(
-        _ partial: RequestResult, for request: RequestID, from node: NodeID
-    ) -> [Gatherings.Directive] {
-        gatherings.receive(partial, for: request, from: node)
-    }
-
-    var nextDeadline: Instant? { gatherings.nextDeadline }
-
-    mutating func timeDidAdvance(to now: Instant) -> [Gatherings.Directive] {
-        gatherings.timeDidAdvance(to: now)
     }
 }

@@ -1,6 +1,6 @@
 import AdminWire
 import Base
-import ClusterNode
+import Monitoring
 import Testing
 
 @Suite("A node's history")

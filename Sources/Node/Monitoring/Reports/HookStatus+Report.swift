@@ -12,11 +12,11 @@ import Settings
 extension HookStatus {
     /// Events, notices about accounts and checks of messages reach a hook on separate paths. It
     /// counts as failing if the last request on any of them has failed.
-    init(_ queue: HookState, _ readings: NodeReadings, replicas: ReplicaSet) {
+    init(_ queue: HookState, _ readings: NodeReadings) {
         self.init(name: queue.hook.name, events: queue.hook.events)
-        waitingCount = UInt64(readings.hooks.entriesWaiting(for: name, in: replicas))
+        waitingCount = UInt64(readings.hooks.entriesWaiting(for: name, in: readings.replicas))
         if events.contains(HookSettings.report) {
-            waitingCount += UInt64(readings.hooks.reportsWaiting(for: name, in: replicas))
+            waitingCount += UInt64(readings.hooks.reportsWaiting(for: name, in: readings.replicas))
         }
         let ofCheck = queue.hook.check == nil ? nil : readings.checks.failure
         var failures: [HookFailure] = [readings.noticeFailures[name], ofCheck].compactMap { $0 }

@@ -48,7 +48,7 @@ public struct PushTests: Sendable {
     private var complete: [(connection: ConnectionID, test: PushTest)] = []
 
     public var isFull: Bool { running.count >= Self.runningMaximum }
-    var hasWork: Bool { !unsent.isEmpty || !complete.isEmpty }
+    @usableFromInline var hasWork: Bool { !unsent.isEmpty || !complete.isEmpty }
 
     public mutating func begin(_ test: PushTest, for connection: ConnectionID) {
         for (index, trial) in test.trials.enumerated() {

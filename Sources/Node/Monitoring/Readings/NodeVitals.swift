@@ -1,4 +1,4 @@
-public import Base
+import Base
 
 /// What only the shell knows about the process.
 public struct NodeVitals: Sendable {

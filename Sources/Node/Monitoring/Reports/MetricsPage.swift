@@ -17,19 +17,16 @@ struct MetricsPage {
     let commits: Histogram
     let elections: SortedMap<ReplicaGroupID, UInt64>
 
-    func answer(plan: NodePlan, replicas: ReplicaSet) -> AdminAnswer {
+    var answer: AdminAnswer {
         var text = MetricsText()
-        for metric in Metric.allCases {
-            text.write(metric, read(metric, plan: plan, replicas: replicas))
-        }
+        for metric in Metric.allCases { text.write(metric, read(metric)) }
         var answer = AdminAnswer(status: 200, body: text.take())
         answer.headers = ["Content-Type": MetricsText.contentType]
         return answer
     }
 
-    private func read(
-        _ metric: Metric, plan: NodePlan, replicas: ReplicaSet
-    ) -> MetricsText.Reading {
+    private func read(_ metric: Metric) -> MetricsText.Reading {
+        let (settings, replicas) = (readings.settings, readings.replicas)
         let (counters, traffic, vitals) = (readings.counters, readings.traffic, readings.vitals)
         func waiting(_ destination: String) -> Int {
             readings.hooks.entriesWaiting(for: destination, in: replicas)
@@ -60,12 +57,12 @@ struct MetricsPage {
         case .connections: return .count(counters.connections)
         case .reconnects: return .count(traffic.reconnects)
         case .requestsWaiting: return .count(readings.requestsWaiting)
-        case .hookWaiting: return .counts(plan.settings.hooks.map { ($0.name, waiting($0.name)) })
+        case .hookWaiting: return .counts(settings.hooks.map { ($0.name, waiting($0.name)) })
         case .checks: return .counts(readings.checks.counts)
         case .checkSeconds: return .durations(readings.checks.durations)
         case .notifications: return .samples(readings.pushServices.flatMap(\.samples))
         case .notificationsWaiting:
-            let providers = plan.settings.push.providers
+            let providers = settings.push.providers
             return .counts(providers.map { ($0.rawValue, waiting($0.destinationName)) })
         case .groupLeader: return byGroup { $0.role == .leader ? 1 : 0 }
         case .elections: return byGroup { elections[$0.group] ?? 0 }
@@ -94,7 +91,7 @@ struct MetricsPage {
         case .longestTurnSeconds: return .number(vitals.longestTurn.seconds)
         case .clockOffsetSeconds: return .number(Double(-readings.clockOffsetMilliseconds) / 1_000)
         case .dropped: return .counts(readings.dropped.map { ($0.reason, $0.count) })
-        case .buildInfo: return .samples([([plan.version, plan.commit ?? "unknown"], 1)])
+        case .buildInfo: return .samples([([Release.version, readings.commit ?? "unknown"], 1)])
         }
     }
 

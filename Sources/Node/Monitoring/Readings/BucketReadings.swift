@@ -18,8 +18,7 @@ struct BucketReadings: Sendable {
     /// The reads of cold parts, by their results.
     let reads: [(String, UInt64)]
 
-    init(of node: borrowing NodeInstance) {
-        let (reports, replicas) = (node.bucketUpkeep.read { $0.reports }, node.replicas)
+    init(_ reports: [BucketReport], replicas: ReplicaSet, history: HistoryStore) {
         groups = replicas.messages.compactMap { replica in
             let group = replica.group
             guard let summary = replica.machine.bucket,
@@ -35,12 +34,12 @@ struct BucketReadings: Sendable {
             guard let cause = report.failure, let since = report.failingSince else { return nil }
             return (cause, since, report.isCritical)
         }
-        if let read = node.history.bucketFailure {
-            failures.append((read.reason, read.since, node.history.partLostByBucket != nil))
+        if let read = history.bucketFailure {
+            failures.append((read.reason, read.since, history.partLostByBucket != nil))
         }
         failures.sort { $0.since < $1.since }
         failure = failures.first { $0.isCritical } ?? failures.first
-        let counts = node.history.coldCounts
+        let counts = history.coldCounts
         reads = [
             ("read", counts.readsCount), ("cached", counts.cacheHits),
             ("failed", counts.failuresCount),

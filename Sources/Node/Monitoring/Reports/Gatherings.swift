@@ -7,8 +7,8 @@ import Replication
 /// The operators' requests that wait for the partial answers of all nodes.
 ///
 /// One admin port answers for the whole cluster. Peers are asked only when an operator asks.
-struct Gatherings: Sendable {
-    enum Directive: Sendable {
+public struct Gatherings: Sendable {
+    public enum Directive: Sendable {
         case send(PeerSection, to: NodeID)
         /// Pass this node's own partial answer to `receive`.
         case addOwnAnswer(RoutedRequest)
@@ -16,18 +16,21 @@ struct Gatherings: Sendable {
         case answer(Gathering)
         /// Too many requests wait.
         case refuse(ConnectionID)
-        case observe(Observation)
+        /// A partial answer does not decode.
+        case malformed(from: NodeID, AdminFailure)
     }
 
     private static let countMaximum = 64
-    static let limit = ReachedLimit(of: .node, countMaximum, "requests that wait for other nodes")
+    public static let limit = ReachedLimit(
+        of: .node, countMaximum, "requests that wait for other nodes")
 
     /// They end in this order, even if a later one has a shorter time-out.
-    private var waiting = SortedMap<RequestID, Gathering>()
+    @usableFromInline private(set) var waiting = SortedMap<RequestID, Gathering>()
     private var lastRequest: UInt64 = 0
 
-    mutating func begin(
-        _ new: Gathering, on own: NodeID, nodes: [NodeID], peers: PeerLinks, at now: Instant
+    /// - Parameter silent: the other nodes that are not worth asking.
+    public mutating func begin(
+        _ new: Gathering, on own: NodeID, nodes: [NodeID], silent: [NodeID], at now: Instant
     ) -> [Directive] {
         guard waiting.count < Self.countMaximum else { return [.refuse(new.connection)] }
         var gathering = new
@@ -40,7 +43,7 @@ struct Gatherings: Sendable {
         var directives: [Directive] = []
         gathering.awaited = [own]
         for node in nodes where node != own {
-            if peers.silence(of: node, at: now) == nil {
+            if !silent.contains(node) {
                 gathering.awaited.append(node)
                 directives.append(.send(section, to: node))
             } else {
@@ -51,7 +54,7 @@ struct Gatherings: Sendable {
         return directives + [.addOwnAnswer(question)]
     }
 
-    mutating func receive(
+    public mutating func receive(
         _ result: RequestResult, for request: RequestID, from node: NodeID
     ) -> [Directive] {
         guard var gathering = waiting[request], gathering.awaited.contains(node) else { return [] }
@@ -65,15 +68,15 @@ struct Gatherings: Sendable {
             }
         } catch {
             gathering.survey.unreported.append(node)
-            directives.append(.observe(.nonsense(from: node, what: "report: \(error)")))
+            directives.append(.malformed(from: node, error))
         }
         waiting[request] = gathering
         return gathering.awaited.isEmpty ? directives + end(request) : directives
     }
 
-    var nextDeadline: Instant? { waiting.first?.value.deadline }
+    @inlinable public var nextDeadline: Instant? { waiting.first?.value.deadline }
 
-    mutating func timeDidAdvance(to now: Instant) -> [Directive] {
+    public mutating func timeDidAdvance(to now: Instant) -> [Directive] {
         var directives: [Directive] = []
         while let first = waiting.first, first.value.deadline <= now {
             directives += end(first.key)

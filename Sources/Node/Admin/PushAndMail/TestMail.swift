@@ -30,7 +30,7 @@ public enum MailTest: Sendable {
     case running
     case ended(DeliveryFailure?, for: ConnectionID)
 
-    var hasWork: Bool { if case .running = self { false } else { true } }
+    @usableFromInline var hasWork: Bool { if case .running = self { false } else { true } }
 }
 
 /// The last step of `TestMail`.

@@ -1,6 +1,6 @@
+import Admin
 import AdminWire
 import Base
-import ClusterNode
 import Placement
 import Testing
 

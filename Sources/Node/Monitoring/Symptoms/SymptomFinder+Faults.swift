@@ -3,8 +3,6 @@ import Base
 import HistoryStorage
 import LogStorage
 import Peering
-import Placement
-import Settings
 
 /// What hangs, what is missing, and what will fail later.
 extension SymptomFinder {
@@ -16,7 +14,7 @@ extension SymptomFinder {
     var stallSymptoms: [Symptom] {
         if isPlanted(.stallNotReported) { return [] }
         guard let since = readings.stalls.map(\.since).min() else { return [] }
-        let works = readings.stalls.map(\.work.description).joined(separator: ", ")
+        let works = readings.stalls.map(\.work).joined(separator: ", ")
         return [aged(own(.diskStalled, "no progress in \(works)"), since: since)]
     }
 
@@ -51,8 +49,8 @@ extension SymptomFinder {
     }
 
     /// `Diagnosis` leaves out the links to nodes that are down.
-    func linkSymptoms(_ links: [PeerLinkStatus]) -> [Symptom] {
-        links.compactMap { link in
+    var linkSymptoms: [Symptom] {
+        readings.links.compactMap { link in
             var facts: [String]
             switch link.condition {
             case .works: return nil
@@ -90,10 +88,8 @@ extension SymptomFinder {
         return symptom
     }
 
-    func backupSymptoms(_ settings: NodeSettings) -> [Symptom] {
-        guard let since = readings.lastBackup ?? (settings.expectsBackups ? readings.began : nil),
-            BackupTable(completed: since).overdueAge(at: readings.moment.wall, settings) != nil
-        else { return [] }
+    var backupSymptoms: [Symptom] {
+        guard let since = readings.withoutBackupSince else { return [] }
         let what =
             readings.lastBackup == nil
             ? "the cluster has had no backup since it began" : "the last backup was completed"

@@ -4,7 +4,6 @@ import CrossGroup
 import Gateway
 import Hooks
 import NodeReplicas
-import Peering
 import Placement
 import Raft
 import Replication
@@ -23,7 +22,6 @@ private enum Threshold {
 
 /// What this node sees of itself, its peers and its groups.
 struct SymptomFinder {
-    let node: NodeID
     let readings: NodeReadings
     /// The rates of the last seconds.
     let recent: Figures
@@ -31,28 +29,25 @@ struct SymptomFinder {
     let failureCodes: [String]
     let secondsUntilDiskIsFull: Double?
     let hasMixedVersions: Bool
-    /// `replicas` of the configuration file.
-    let replicasCount: Int
+    /// The groups that should serve.
+    let planned: [PlannedGroup]
+
+    var node: NodeID { readings.status.node }
 
     /// Returns the symptoms, and how many entries each replica lacks that is behind.
-    func find(
-        plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks
-    ) -> (seen: [Symptom], lags: [Symptom: Int]) {
-        let now = readings.moment.monotonic
-        var seen = serviceSymptoms + diskSymptoms(plan.settings.log) + machineSymptoms
+    func find() -> (seen: [Symptom], lags: [Symptom: Int]) {
+        let (now, replicas) = (readings.moment.monotonic, readings.replicas)
+        var seen = serviceSymptoms + diskSymptoms + machineSymptoms
         seen += stallSymptoms + historySymptoms + keptHistorySymptoms + restartSymptoms
-        seen += bucketSymptoms
-        seen += linkSymptoms(peers.statuses.filter { readings.nodes.contains($0.peer) })
-        seen += backupSymptoms(plan.settings) + readings.findings + purgeSymptoms(replicas)
-        for node in readings.nodes where node != plan.node {
-            guard let silence = peers.silence(of: node, at: now) else { continue }
+        seen += bucketSymptoms + linkSymptoms
+        seen += backupSymptoms + readings.findings + purgeSymptoms(replicas)
+        for (node, silence) in readings.silences {
             var symptom = Symptom(.nodeSilent, node: node)
             symptom.seconds = UInt32(clamping: silence.components.seconds)
             seen.append(symptom)
         }
         var lags: [Symptom: Int] = [:]
-        let filed = { plan.groups.map { PlannedGroup($0, replicasCount: replicasCount) } }
-        for planned in readings.planned ?? filed() {
+        for planned in planned {
             let group = planned.group
             // A voter that has lost its replica reports too: all voters may have.
             var isVoter = planned.lastVoters.contains(node)
@@ -69,9 +64,7 @@ struct SymptomFinder {
             let inStep = raft.membersInStep(at: now)
             for follower in raft.followers where !inStep.contains(follower.member) {
                 // The time in which a node was away does not count against its replicas.
-                guard peers.silence(of: follower.member.node, at: now) == nil else {
-                    continue
-                }
+                guard readings.heardPeers.contains(follower.member.node) else { continue }
                 let symptom = Symptom(.replicaBehind, node: follower.member.node, group: group)
                 lags[symptom] = follower.match.distance(to: raft.lastIndex)
                 seen.append(symptom)
@@ -90,18 +83,18 @@ struct SymptomFinder {
 
     private var serviceSymptoms: [Symptom] {
         var seen = readings.hooks.parked.map { Symptom(.hookParked, detail: $0) }
-        if readings.notices.count > seen.count { seen.append(own(.nodeNotice)) }
+        if readings.status.problems.count > seen.count { seen.append(own(.nodeNotice)) }
         seen += readings.pushServices.flatMap(\.problems).map { own(.pushFailing, $0) }
         if let cause = readings.mailProblem { seen.append(own(.mailFailing, cause)) }
         if let cause = readings.checks.problem(at: readings.moment.monotonic) {
             seen.append(own(.checkFailing, cause))
         }
         if readings.isFenced { seen.append(own(.nodeFenced, "fenced, rejects clients")) }
-        if !readings.isFenced, readings.state != .ready { seen.append(own(.nodeNotReady)) }
+        if !readings.isFenced, readings.status.state != .ready { seen.append(own(.nodeNotReady)) }
         if readings.rosterState != .active {
             seen.append(own(.nodeDraining, "is \(readings.rosterState.rawValue)"))
         }
-        if !readings.obstacles.isEmpty { seen.append(own(.replicaDamaged)) }
+        if !readings.status.obstacles.isEmpty { seen.append(own(.replicaDamaged)) }
         if hasMixedVersions {
             seen.append(Symptom(.versionsMixed, detail: "the nodes run different versions"))
         }
@@ -125,8 +118,7 @@ struct SymptomFinder {
         }
         let offset = readings.clockOffsetMilliseconds
         // The clocks of peers seem to be behind by the time that their frames are under way.
-        var transit =
-            offset < 0 ? readings.delays.table.longestRoundTrip.nanoseconds / 1_000_000 : 0
+        var transit = offset < 0 ? readings.longestRoundTrip.nanoseconds / 1_000_000 : 0
         if isPlanted(.transitIsClockOffset) { transit = 0 }
         if abs(offset) > Threshold.clockMilliseconds + transit {
             let direction = offset < 0 ? "ahead" : "behind"
@@ -135,15 +127,16 @@ struct SymptomFinder {
         return seen
     }
 
-    private func diskSymptoms(_ log: LogStorageSettings) -> [Symptom] {
+    private var diskSymptoms: [Symptom] {
         var seen: [Symptom] = []
         switch readings.spaceLevel {
-        case .full: seen.append(own(.diskFull, shortage(log)))
+        case .full: seen.append(own(.diskFull, shortage))
         case .low:
             let effect: String = readings.refusesUploads ? "uploads are refused: " : ""
-            var symptom = own(.diskFullSoon, effect + shortage(log))
+            var symptom = own(.diskFullSoon, effect + shortage)
             // A disk that others have filled counts as full only when the log needs its next file.
-            symptom.isCritical = readings.space?.usableBytes ?? .max < 2 * log.segmentBytes
+            symptom.isCritical =
+                readings.space?.usableBytes ?? .max < 2 * readings.settings.log.segmentBytes
             symptom.stopsUploads = readings.refusesUploads
             seen.append(symptom)
         case .ample:
@@ -153,14 +146,12 @@ struct SymptomFinder {
             }
         }
         let syncs: Symptom? = slowSyncSymptom
-        let slow: Symptom? =
-            readings.slowReads?.symptom(on: node, beside: syncs, at: readings.moment.monotonic)
-        if let symptom = slow ?? syncs { seen.append(symptom) }
+        if let symptom = readings.slowReads?.following(syncs) ?? syncs { seen.append(symptom) }
         return seen
     }
 
     private var slowSyncSymptom: Symptom? {
-        if let symptom = readings.delays.diskSymptom { return symptom }
+        if let symptom = readings.slowSyncs { return symptom }
         let uptime = readings.moment.monotonic - readings.vitals.startedAt
         guard uptime > Threshold.startDuration, let seconds = recent.meanSyncSeconds,
             seconds > Threshold.syncSeconds
@@ -169,13 +160,12 @@ struct SymptomFinder {
     }
 
     /// What the disk lacks.
-    private func shortage(_ log: LogStorageSettings) -> String {
+    private var shortage: String {
         if let inodes = readings.scarceInodes {
             return "only \(inodes) inodes are free on the disk"
         }
         let free = "\((readings.space?.freeBytes ?? 0) >> 20) MiB are free"
-        guard readings.space?.lacksBytes(segmentBytes: log.segmentBytes, after: .low) == false
-        else {
+        guard readings.space?.lacksBytes == false else {
             return readings.spaceLevel == .full ? "\(free) on its disk" : "only \(free) on the disk"
         }
         return "the disk has refused a write although \(free): check its quotas. On ext4 with"
@@ -184,5 +174,16 @@ struct SymptomFinder {
 
     func own(_ code: ProblemCode, _ detail: String = "") -> Symptom {
         Symptom(code, node: node, detail: detail)
+    }
+}
+
+extension Symptom {
+    /// One symptom for both delays of a disk. Only `first` can make it critical.
+    package func following(_ first: Symptom?) -> Symptom {
+        guard var both = first else { return self }
+        both.detail += ", \(detail)"
+        both.milliseconds = max(milliseconds ?? 0, both.milliseconds ?? 0)
+        both.seconds = max(seconds, both.seconds)
+        return both
     }
 }

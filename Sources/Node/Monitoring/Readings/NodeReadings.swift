@@ -1,0 +1,116 @@
+import AdminWire
+import Base
+import ClusterRequests
+import CrossGroup
+import Gateway
+import HistoryStorage
+import Hooks
+import NodeReplicas
+import Peering
+import Placement
+import Settings
+
+/// The state and the counters of a node's components at one moment. The samples, the symptoms and
+/// the metrics are made from them.
+///
+/// The initializer reads the components that have modules of their own, and the node sets the
+/// variables. Do not keep readings: the next change of a replica would copy its state.
+public struct NodeReadings: Sendable {
+    let moment: Moment
+    public let status: NodeStatus
+    let replicas: ReplicaSet
+    let hooks: HookDispatcher
+    let noticeFailures: SortedMap<String, HookFailure>
+    let pushServices: [PushServiceState]
+    let mailProblem: String?
+    let bucket: BucketReadings
+    let checks: CheckStatistics
+    let counters: GatewayCounters
+    let traffic: GatewayTraffic
+    let shortfalls: [HistoryShortfall]
+    let keptHistory: [HistoryFile]
+
+    public var settings: NodeSettings = NodeSettings()
+    /// The formats that this program reads, and the commit from which it was built.
+    public var formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
+    public var commit: String?
+    public var vitals: NodeVitals = NodeVitals()
+    public var isFenced: Bool = false
+    public var requestsWaiting: Int = 0
+
+    public var segmentsCount: Int = 0
+    /// Nil until the shell has measured it.
+    public var space: (freeBytes: Int, usedBytes: Int, usableBytes: Int, lacksBytes: Bool)?
+    public var spaceLevel: NodeStatus.Disk = .ample
+    /// What the log, snapshots, runs and attachments take.
+    public var filesBytes: Int = 0
+    public var refusesUploads: Bool = false
+    /// The free inodes, if they are too few.
+    public var scarceInodes: Int?
+    public var stalls: [(work: String, since: Instant)] = []
+    public var slowReads: Symptom?
+    public var slowSyncs: Symptom?
+
+    /// The links to the other nodes that are not gone, and how long the silent ones have been so.
+    public var links: [PeerLinkStatus] = []
+    public var silences: [(node: NodeID, time: Duration)] = []
+    /// The peers that are connected and not silent.
+    public var heardPeers: [NodeID] = []
+    public var roundTrips: [(node: NodeID, time: Duration)] = []
+    public var longestRoundTrip: Duration = .zero
+    public var dropped: [DroppedCount] = []
+    /// How far the time that all nodes agree on is ahead of this node's clock.
+    public var clockOffsetMilliseconds: Int64 = 0
+
+    /// When the cluster's last backup was completed; nil if none was.
+    public var lastBackup: WallTime?
+    /// That time, or else when the cluster began, if the next backup is overdue.
+    public var withoutBackupSince: WallTime?
+    /// This node's state in the roster.
+    public var rosterState: NodeRecord.State = .active
+    /// The groups that should serve. Nil until the tables say it, and those of the file stand in.
+    public var planned: [PlannedGroup]?
+    public var groupsOfFile: [GroupPlan] = []
+    public var changes: [RunningChange] = []
+    /// Symptoms of groups that are large or badly placed, of slow links, and of other clusters.
+    public var findings: [Symptom] = []
+
+    public init(
+        _ status: NodeStatus, gateway: borrowing GatewayInstance, hooks: HookDispatcher,
+        replicas: ReplicaSet, history: HistoryStore, bucket reports: [BucketReport],
+        at moment: Moment
+    ) {
+        (self.moment, self.status, self.replicas, self.hooks) = (moment, status, replicas, hooks)
+        noticeFailures = gateway.noticeFailures
+        pushServices = hooks.services(at: moment.monotonic)
+        mailProblem = gateway.mailProblem(at: moment.monotonic)
+        bucket = BucketReadings(reports, replicas: replicas, history: history)
+        (checks, counters, traffic) = (gateway.checkStatistics, gateway.counters, gateway.traffic)
+        (shortfalls, keptHistory) = (history.shortfalls, history.keptHistory(at: moment.monotonic))
+    }
+
+    /// Counted since the start. Two of them give the rates between.
+    var totals: Figures {
+        let refusals = traffic.refusals
+        var totals = Figures()
+        totals.count(sends: traffic.sends)
+        totals[.requests] = Double(counters.requests + counters.frames)
+        totals[.refused] = refusals.reduce(0) { $0 + Double($1.count) }
+        totals[.failed] = refusals.reduce(0) { $0 + ($1.isFailure ? Double($1.count) : 0) }
+        totals[.pushes] = Double(counters.delivered)
+        totals[.reconnects] = Double(traffic.reconnects)
+        totals[.cpuSeconds] = vitals.cpu.seconds
+        totals[.syncs] = Double(vitals.syncs.count)
+        totals[.syncSeconds] = Double(vitals.syncs.sumMicroseconds) / 1e6
+        totals[.users] = Double(traffic.usersCount)
+        totals[.sessions] = Double(counters.sessions)
+        totals[.memoryBytes] = Double(vitals.residentBytes)
+        totals[.diskFreeBytes] = Double(space?.freeBytes ?? 0)
+        totals[.diskUsedBytes] = Double(space?.usedBytes ?? 0)
+        return totals
+    }
+}
+
+extension Duration {
+    public var seconds: Double { Double(nanoseconds) / 1e9 }
+}
