@@ -18,9 +18,9 @@ public enum AwaitedResult: Sendable {
 /// What the bucket has said about the future of an object.
 public struct ObjectLifecycle: Sendable {
     /// The date at which a rule deletes the object, and that rule's name.
-    let expiry: String?
+    public let expiry: String?
     /// Whether the bucket keeps the object as an old version when it is deleted.
-    let isVersioned: Bool
+    public let isVersioned: Bool
 
     public init(expiry: String? = nil, isVersioned: Bool = false) {
         (self.expiry, self.isVersioned) = (expiry, isVersioned)

@@ -2,7 +2,6 @@ import AdminWire
 import Base
 import ChatTypes
 import ClusterRequests
-import Hooks
 import MembershipWire
 
 extension AdminOperations {

@@ -2,7 +2,6 @@ import AdminWire
 import Base
 import ClientOperations
 import ClusterRequests
-import HTTPWire
 import MessageWire
 import Placement
 

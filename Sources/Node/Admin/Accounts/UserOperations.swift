@@ -2,13 +2,9 @@ import AdminWire
 import Base
 import ChatTypes
 import ClusterRequests
-import Credentials
-import CrossGroup
-import Gateway
 import MembershipWire
 import MessageWire
 import Placement
-import Settings
 
 extension AdminOperations {
     /// Accounts, their devices and tokens.
@@ -238,7 +234,7 @@ struct IssueToken: AdminOperation {
 
 extension AdminDirective {
     /// Asks for an account.
-    static func lookUp(_ user: UserReference) -> AdminDirective {
+    public static func lookUp(_ user: UserReference) -> AdminDirective {
         switch user {
         case .id(let id): .ask(.lookUp(.user(id)))
         case .name(let name): .ask(.lookUp(.account(name: name)))

@@ -5,14 +5,13 @@ import MessageWire
 import Placement
 
 extension AdminOperations {
-    /// The steps of `clusterctl bucket check`. Each may be interrupted and repeated.
+    /// The steps of `clusterctl bucket check`. The node keeps nothing from one to the next, so each
+    /// may be interrupted and repeated.
     public static let bucketChecks: [any AdminOperation.Type] = [
         ListColdParts.self, ListObjects.self, FindStandings.self, ReadLocalPart.self,
         VerifyObject.self, RepairPart.self,
     ]
 }
-
-// The steps of `clusterctl bucket check`. The node keeps nothing from one to the next.
 
 struct ListColdParts: AdminOperation {
     static let route = AdminRoutes.coldParts

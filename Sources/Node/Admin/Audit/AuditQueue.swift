@@ -1,5 +1,4 @@
 import Base
-import ChatTypes
 import ClusterRequests
 import MembershipWire
 

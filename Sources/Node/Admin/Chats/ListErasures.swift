@@ -94,3 +94,10 @@ struct ListErasures: AdminOperation {
         }
     }
 }
+
+extension ClusterRequest {
+    /// A cheap linearizable read of exactly this group.
+    public static func counts(of group: ReplicaGroupID) -> ClusterRequest {
+        GroupNumbers.storesAccounts(group) ? .lookUpIn(.counts, group) : .groupQuery(.counts, group)
+    }
+}

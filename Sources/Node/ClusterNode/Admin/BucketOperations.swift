@@ -6,6 +6,7 @@ import Controller
 import CrossGroup
 import HistoryStorage
 import MessageWire
+import Monitoring
 import NodeReplicas
 import Placement
 import Settings
@@ -173,15 +174,5 @@ extension AdminDirective {
             TellEveryGroup(
                 .attachment(.bucket(command)), as: .bucket(action: action),
                 then: SurveyBucket(to: .show)))
-    }
-}
-
-extension BucketStatus.Group {
-    init(_ group: ReplicaGroupID, _ summary: BucketSummary?, waitingBytes: UInt64) {
-        self.init(group, address: summary?.address)
-        guard let summary else { return }
-        (isLeaving, deletionsCount) = (summary.isLeaving, UInt64(summary.doomedCount))
-        (coldBytes, localBytes) = (UInt64(summary.coldBytes), UInt64(summary.localBytes))
-        self.waitingBytes = waitingBytes
     }
 }

@@ -421,13 +421,6 @@ extension BackupStatus {
     }
 }
 
-extension ClusterRequest {
-    /// A cheap linearizable read of exactly this group.
-    static func counts(of group: ReplicaGroupID) -> ClusterRequest {
-        GroupNumbers.storesAccounts(group) ? .lookUpIn(.counts, group) : .groupQuery(.counts, group)
-    }
-}
-
 extension AdminAnswer {
     /// `clusterctl` checks the hash of each part.
     fileprivate static func object(_ result: ObjectResult) -> Self {

@@ -1,0 +1,42 @@
+import Base
+import ClusterRequests
+import MessageWire
+import Placement
+
+/// Gives a command to one message group after the other. The command may be repeated, so an
+/// operator who gets an error asks again. If a group has ended, its successors get the command.
+public struct TellEveryGroup: AdminSteps {
+    public let change: AuditedChange.Request?
+    private let command: MessageCommand
+    private let last: any AdminSteps
+    private var left: [ReplicaGroupID] = []
+    private var asked: [ReplicaGroupID] = []
+
+    public init(
+        _ command: MessageCommand, as change: AuditedChange.Request, then last: any AdminSteps
+    ) {
+        (self.command, self.change, self.last) = (command, change, last)
+    }
+
+    public mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        left = node.partitions.messageGroups
+        return tellNext()
+    }
+
+    public mutating func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]?
+    {
+        let groups = node.partitions.messageGroups
+        if response == .failed(.groupEnded), let ended = asked.last, !groups.contains(ended) {
+            left = groups.filter { !asked.contains($0) }
+            return tellNext()
+        }
+        return response == .message(.marked) ? tellNext() : nil
+    }
+
+    private mutating func tellNext() -> [AdminDirective] {
+        guard !left.isEmpty else { return [.audit, .run(last)] }
+        let group = left.removeFirst()
+        asked.append(group)
+        return [.ask(.groupCommand(command, group))]
+    }
+}
