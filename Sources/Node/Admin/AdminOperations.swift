@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import HTTPWire
 
 /// The lists of operations. Each family declares its own, and `ClusterNode` joins them.
 public enum AdminOperations {

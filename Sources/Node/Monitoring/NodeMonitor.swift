@@ -52,7 +52,7 @@ public struct NodeMonitor: Sendable {
 
     // MARK: Samples
 
-    /// - Parameter registrations: decoding them costs too much for each sample, so it is seldom done.
+    /// - Parameter registrations: seldom called, because it costs too much for each sample.
     public mutating func sample(
         _ readings: NodeReadings, logged: [(time: WallTime, line: LogLine)],
         registrations: (ReplicaSet) -> SortedMap<NodeID, NodeRegistration>?

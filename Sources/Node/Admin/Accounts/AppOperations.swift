@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import ChatTypes
 import ClusterRequests
+import Hooks
 import MembershipWire
 
 extension AdminOperations {

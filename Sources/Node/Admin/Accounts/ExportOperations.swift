@@ -2,6 +2,7 @@ import AdminWire
 import Base
 import ClientOperations
 import ClusterRequests
+import HTTPWire
 import MessageWire
 import Placement
 

@@ -2,6 +2,8 @@ import AdminWire
 import Base
 import ChatTypes
 import ClusterRequests
+import CrossGroup
+import Gateway
 import MembershipWire
 import MessageWire
 import Placement

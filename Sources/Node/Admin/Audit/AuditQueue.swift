@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import ClusterRequests
 import MembershipWire
 

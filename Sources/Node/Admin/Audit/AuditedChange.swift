@@ -1,6 +1,6 @@
-public import Base
-public import AdminWire
-public import ChatTypes
+import AdminWire
+import Base
+import ChatTypes
 
 /// A change that an operator asked for with the admin token, and how it ended.
 public struct AuditedChange: Hashable, Sendable {

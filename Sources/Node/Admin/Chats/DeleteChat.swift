@@ -3,6 +3,7 @@ import Base
 import ClusterRequests
 import MembershipWire
 import MessageWire
+import Placement
 
 /// Deletes a chat with the rights of a key that manages all chats. No user is the actor.
 struct DeleteChat: AdminOperation {

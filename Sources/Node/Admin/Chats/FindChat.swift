@@ -1,8 +1,10 @@
 import AdminWire
 import Base
+import ChatTypes
 import ClusterRequests
 import MembershipWire
 import MessageWire
+import Placement
 
 /// Finds a chat by either id. The membership groups know the other id, and the chat's message group
 /// knows the rest.

@@ -2,6 +2,8 @@ import AdminWire
 import Base
 import ClusterRequests
 import Membership
+import MembershipWire
+import MessageWire
 import Messages
 import NodeReplicas
 import Placement
