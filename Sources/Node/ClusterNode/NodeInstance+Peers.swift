@@ -4,6 +4,7 @@ import CrossGroup
 import EntryDelivery
 import Gateway
 import Hooks
+import Monitoring
 import NodeReplicas
 internal import NodeRoster
 import Peering
@@ -34,18 +35,15 @@ extension NodeInstance {
             gateway.call { $0.peerLinked(node, at: moment, into: &$1) }
             // A piece of a snapshot that was due while there was no connection is lost.
             driveAll(.bulkLinkLost(node), at: moment)
-        case .opened(let node, .consensus):
-            peers.noteGreeting(of: node)
-            peerConnected(node, at: moment)
+        case .opened(let node, .consensus): peerConnected(node, at: moment)
         case .lost(let node, .bulk): bulkLost(to: node, at: moment)
         case .lost(let node, .consensus):
             followDelays(at: moment.monotonic, isCorrection: true)
             driveAll(.peerUnreachable(node), at: moment)
         case .refused(let node):
             rollback.peerIsSilent(node)
-            processSeemsGone(on: node, at: moment)
-        // This precedes `opened`, so the last greeting is still that of the replaced process.
-        case .replaced(let node): processSeemsGone(on: node, at: moment)
+            driveAll(.peerRefused(node), at: moment)
+        case .replaced(let node): driveAll(.peerRefused(node), at: moment)
         case .received(let node, _, let sections, let progress):
             if peers.reported(progress.wall, by: node, at: moment) { followClocks(at: moment) }
             rollback.peerReached(
@@ -71,15 +69,6 @@ extension NodeInstance {
         coordinationPeerLost(node, at: moment)
         delivery.peerLost(node, at: moment.monotonic)
         driveAll(.bulkLinkLost(node), at: moment)
-    }
-
-    /// The process may live on behind a firewall or a dead proxy. If it has read leases, a quick
-    /// election would make its answers stale, so its followers wait for their election timeout.
-    private mutating func processSeemsGone(on node: NodeID, at moment: Moment) {
-        let mayHaveLeases: Bool = peers.mayHaveReadLeases(node)
-        for group in replicas.groups where !mayHaveLeases || replicas.leader(of: group) != node {
-            drive(group, .peerRefused(node), at: moment)
-        }
     }
 
     private mutating func driveAll(_ event: ReplicaEvent, at moment: Moment) {
@@ -149,9 +138,6 @@ extension NodeInstance {
         case .reply:
             let (request, result) = try RequestResult.decode(section.body)
             router.received(result, for: request, to: group, from: node, at: moment.monotonic)
-        case .subscribe where peers.format(of: node) == .first,
-            .connectedUsers where peers.format(of: node) == .first:
-            break
         case .subscribe, .delivery, .streamEnd:
             try delivery.receive(section, from: node, replicas: replicas, at: moment.monotonic)
         case .revocationsKnown:
@@ -215,7 +201,7 @@ extension NodeInstance {
     }
 
     mutating func readRoster() {
-        guard tables.format >= .third else { return }
+        guard format.has(.roster) else { return }
         roster.call { [isCurrent] in $0.learn(tables.roster, isCurrent: isCurrent) }
     }
 

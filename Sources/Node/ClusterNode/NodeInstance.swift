@@ -1,3 +1,4 @@
+import Admin
 public import Base
 import Controller
 import CrossGroup
@@ -6,6 +7,7 @@ import Gateway
 import HistoryStorage
 import Hooks
 import LogStorage
+import Monitoring
 import NodeReplicas
 internal import NodeRoster
 public import Placement
@@ -70,7 +72,7 @@ public struct NodeInstance: Sendable {
     var vitals: NodeVitals { storedVitals ?? NodeVitals() }
     @OnHeap private var storedVitals: NodeVitals?
     var random: SeededRandom
-    /// The life that this node gives its cluster if it is the first controller in format 4.
+    /// The life that this node gives its cluster if it is the controller while the cluster has none.
     let newLife: UInt64
     var work = PendingWork()
     var buffers = NodeBuffers()
@@ -331,7 +333,7 @@ public struct NodeInstance: Sendable {
         consider("changes", reconciler.read { $0.changes.nextDeadline })
         consider("admin", admin.read { $0.nextDeadline })
         consider("tree reads", treeReads.nextDeadline)
-        consider("gatherings", monitor.read { $0.nextDeadline })
+        consider("gatherings", monitor.read { $0.gatherings.nextDeadline })
         consider("stop", nextStopDeadline)
     }
 }

@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
@@ -5,6 +6,7 @@ import Controller
 import CrossGroup
 import HistoryStorage
 import MessageWire
+import Monitoring
 import NodeReplicas
 import Placement
 import Settings
@@ -13,8 +15,6 @@ extension AdminOperations {
     /// The bucket for old attachments. Each operation may be interrupted and repeated.
     static let bucket: [any AdminOperation.Type] = [
         ShowBucket.self, TurnBucketOn.self, TurnBucketOff.self, TestBucket.self,
-        ListColdParts.self, ListObjects.self, FindStandings.self, ReadLocalPart.self,
-        VerifyObject.self, RepairPart.self,
     ]
 }
 
@@ -60,7 +60,6 @@ struct TestBucket: AdminOperation, ResumedSteps {
     init(input: BucketOrder) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         guard case .object(let found, let lifecycle) = result else {
             return [.request(.read(key: ObjectRequest.ownerKey), at: input.address, self)]
         }
@@ -105,7 +104,6 @@ private struct SurveyBucket: AdminSteps {
     }
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .fifth else { return [.bucketNeedsUpgrade] }
         let age = node.plan.settings.bucket.after.components.seconds
         let due = node.agreed(moment).wall.milliseconds - age * 1_000
         dueBy = dueBy ?? WallTime(milliseconds: max(0, due))
@@ -169,8 +167,6 @@ private struct SurveyBucket: AdminSteps {
 }
 
 extension AdminDirective {
-    static var bucketNeedsUpgrade: Self { .requireUpgrade(to: .fifth, for: "a bucket") }
-
     /// All orders go through the groups in the same sequence. So of two that name different
     /// addresses, the later one fails at the first group.
     static func tellGroups(_ command: BucketCommand, as action: String) -> Self {
@@ -178,41 +174,5 @@ extension AdminDirective {
             TellEveryGroup(
                 .attachment(.bucket(command)), as: .bucket(action: action),
                 then: SurveyBucket(to: .show)))
-    }
-
-    /// Refuses for any result but the expected one.
-    init(failing result: ObjectResult) {
-        var cause = "the bucket does not return what was written to it"
-        if case .failure(let sentence) = result { cause = sentence }
-        self = .refuse(503, AdminError(code: "unreachable", message: cause))
-    }
-
-    /// Refuses because a read of the object `owner` has not given this cluster's id.
-    init(wrongOwner result: ObjectResult, of address: String, expecting id: ClusterID) {
-        switch result {
-        case .bytes:
-            self = .refusing("\(address) belongs to another cluster: its owner is not \(id)")
-        case .missing:
-            self = .refusing(
-                "\(address)/owner is missing. If the nodes use the right server, create that"
-                    + " object with the line \(id)")
-        case .done, .exists, .page, .failure: self.init(failing: result)
-        }
-    }
-}
-
-extension ClusterResponse {
-    var bucketAnswer: BucketAnswer? {
-        if case .page(.attachment(.bucket(let answer))) = self { answer } else { nil }
-    }
-}
-
-extension BucketStatus.Group {
-    init(_ group: ReplicaGroupID, _ summary: BucketSummary?, waitingBytes: UInt64) {
-        self.init(group, address: summary?.address)
-        guard let summary else { return }
-        (isLeaving, deletionsCount) = (summary.isLeaving, UInt64(summary.doomedCount))
-        (coldBytes, localBytes) = (UInt64(summary.coldBytes), UInt64(summary.localBytes))
-        self.waitingBytes = waitingBytes
     }
 }

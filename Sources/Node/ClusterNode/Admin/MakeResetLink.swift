@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
@@ -18,9 +19,6 @@ struct MakeResetLink: AdminOperation {
     var change: AuditedChange.Request? { user.map { .account($0, action: "reset-link") } }
 
     mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        guard node.tables.format >= .third else {
-            return [.oldFormat(.refusing("links work once the cluster's upgrade is finished"))]
-        }
         let now = node.clientTime(at: moment)
         expires = WallTime(milliseconds: now.milliseconds + Int64(input.body.minutes) * 60_000)
         return [.lookUp(input.subject)]
@@ -38,12 +36,5 @@ struct MakeResetLink: AdminOperation {
         let link = ResetLink(
             link: made.url, name: account.name, code: made.code, expires: expires)
         return [.audit, respond(link, status: 201)]
-    }
-}
-
-extension AdminDirective {
-    /// For a request that the state of an account or of the cluster does not allow.
-    static func refusing(_ reason: String) -> AdminDirective {
-        .refuse(409, AdminError(code: "not_allowed", message: reason))
     }
 }

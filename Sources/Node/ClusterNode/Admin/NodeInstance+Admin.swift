@@ -1,16 +1,21 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
 import CrossGroup
 import Gateway
 import HistoryStorage
+import Monitoring
 import NodeReplicas
 
 /// What the operations of the admin port want from the rest of the node.
 extension NodeInstance {
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
         let answerer = Answerer(plan.node, of: peers.clusterID)
-        admin.call { $0.sendResponses(as: answerer, at: moment.wall, into: &directives) }
+        var output: [AdminServer.Directive] = []
+        admin.call { $0.sendResponses(as: answerer, at: moment.wall, into: &output) }
+        directives += output.map(NodeDirective.init)
+        output = []
         for (key, notice) in admin.call({ $0.pushTests.takeNotices() }) {
             startWork(.push(notice), for: .pushTest(key), into: &directives)
         }
@@ -19,7 +24,8 @@ extension NodeInstance {
             startWork(.bucket(request), for: .admin(connection), into: &directives)
         }
         let (pages, now) = (monitor.read { $0.pages }, agreed(moment))
-        let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &directives) }
+        let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &output) }
+        directives += output.map(NodeDirective.init)
         guard let (connection, steps) = next else { return }
         guard servesFormat || AdminOperations.worksInAnyFormat(steps) else {
             let message: String = upgradeAdvice ?? "this node has not read all tables yet"
@@ -33,10 +39,10 @@ extension NodeInstance {
     }
 
     private mutating func start(
-        _ steps: any AdminSteps, for connection: ConnectionID, at moment: Moment
+        _ steps: some AdminSteps, for connection: ConnectionID, at moment: Moment
     ) {
         var steps = steps
-        let wanted = steps.start(on: self, at: moment)
+        let wanted = steps.start(on: view(for: steps, at: moment), at: moment)
         carryOut(wanted, of: steps, for: connection, at: moment)
     }
 
@@ -46,11 +52,41 @@ extension NodeInstance {
         // The user is told of a change also if the operator has left.
         var response = response
         gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
-        guard var steps = admin.call({ $0.takeWaiting(of: connection) }) else { return }
-        let wanted = steps.next(response, on: self) ?? [AdminDirective(failing: response)]
+        guard let steps = admin.call({ $0.takeWaiting(of: connection) }) else { return }
+        continueSteps(steps, of: connection, with: response, at: moment)
+    }
+
+    private mutating func continueSteps(
+        _ steps: some AdminSteps, of connection: ConnectionID, with response: ClusterResponse,
+        at moment: Moment
+    ) {
+        var steps = steps
+        let wanted =
+            steps.next(response, on: view(for: steps, at: moment)) ?? [
+                AdminDirective(failing: response)
+            ]
         // If the operator has left, the operation ends. What it has changed is still audited.
         let kept = admin.read { $0.has(connection) } ? wanted : wanted.filter(\.isAudited)
         carryOut(kept, of: steps, for: connection, at: moment)
+    }
+
+    /// What the steps read. The module `Admin` cannot name the node's type, so its steps get facts.
+    private func view<Steps: AdminSteps>(for steps: Steps, at moment: Moment) -> Steps.Node {
+        guard let view = self as? Steps.Node ?? adminFacts(at: moment) as? Steps.Node else {
+            unreachable("\(Steps.self) reads neither the node nor its facts")
+        }
+        return view
+    }
+
+    private func adminFacts(at moment: Moment) -> AdminFacts {
+        var facts = AdminFacts(
+            of: plan.node, plan.settings, replicas: replicas, ring: ring,
+            partitions: tables.partitions, accounts: tables.accounts, limits: limits)
+        (facts.clusterID, facts.format) = (tables.clusterID, tables.format)
+        (facts.agreedTime, facts.clientTime) = (agreed(moment).wall, clientTime(at: moment))
+        facts.isTestingMail = admin.read { $0.mailTest != nil }
+        facts.hasAllPushTests = admin.read { $0.pushTests.isFull }
+        return facts
     }
 
     private mutating func carryOut(
@@ -84,11 +120,6 @@ extension NodeInstance {
             case .refuse(let status, let error):
                 note(steps.change, .failed(error.message))
                 respond(AdminAnswer(status: status, body: error.encoded()), toOperator: connection)
-            case .oldFormat(let refusal) where tables.areComplete:
-                carryOut([refusal], of: steps, for: connection, at: moment)
-            case .oldFormat:
-                let message = "this node has not read all tables yet"
-                respond(.refusal(503, "not_ready", message), toOperator: connection)
             case .run(let other): start(other, for: connection, at: moment)
             case .runSoon(let other): admin.call { $0.postpone(other, of: connection, at: now) }
             case .beginScrub: history.beginScrub(at: now)
@@ -159,9 +190,7 @@ extension NodeInstance {
     private mutating func serve(
         _ request: BackupRequest, for connection: ConnectionID, at moment: Moment
     ) {
-        let facts = BackupSource.Facts(
-            isRegistered: isReady && !isFenced, format: tables.format,
-            led: ledGroups)
+        let facts = BackupSource.Facts(isRegistered: isReady && !isFenced, led: ledGroups)
         backup.serve(request, for: connection, facts, history, replicas, at: moment.monotonic)
         history.isMergingPaused = backup.isOpen
     }
@@ -208,6 +237,15 @@ extension NodeInstance {
                     into: &directives)
             case .release(let state): startWork(.release(state), for: .release, into: &directives)
             }
+        }
+    }
+}
+
+extension NodeDirective {
+    fileprivate init(_ directive: AdminServer.Directive) {
+        switch directive {
+        case .send(let connection, let bytes): self = .sendToClient(connection, bytes)
+        case .close(let connection): self = .closeClient(connection)
         }
     }
 }

@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterRequests
@@ -8,10 +9,10 @@ import Placement
 import Settings
 
 extension AdminOperations {
-    /// Chats, files and backups.
+    /// This node's chats, files and backups.
     static let storage: [any AdminOperation.Type] = [
         ShowChat.self, ShowStorage.self, BeginScrub.self, Purge.self, ServeBackup.self,
-        ListErasures.self, ApplyErasure.self, AcceptTime.self, DeleteChat.self, FindChat.self,
+        AcceptTime.self,
     ]
 }
 
@@ -97,14 +98,12 @@ struct Purge: AdminOperation {
     init(input: NoInput) { self.input = input }
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        if let group = Self.groupWithOldRetention(on: node) { return [wait(for: group)] }
         var (command, last) = (MessageCommand.purge, ShowStorage(input: input))
-        if node.tables.format >= .third {
-            if let group = Self.groupWithOldRetention(on: node) { return [wait(for: group)] }
-            if let time = node.peers.reachedTime(at: moment) {
-                command = .expiry(.purge(ExpiryOrder(through: time, graceSeconds: nil)))
-            } else {
-                last.lacksClocks = true
-            }
+        if let time = node.peers.reachedTime(at: moment) {
+            command = .expiry(.purge(ExpiryOrder(through: time, graceSeconds: nil)))
+        } else {
+            last.lacksClocks = true
         }
         return [.run(TellEveryGroup(command, as: .purge, then: last))]
     }
@@ -134,8 +133,6 @@ struct AcceptTime: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         let last = ShowStorage(input: input)
-        // Before format 3 nothing expires, so no purge waits.
-        guard node.tables.format >= .third else { return [.run(last)] }
         return [.run(TellEveryGroup(.expiry(.acceptTime), as: .acceptTime, then: last))]
     }
 }
@@ -146,42 +143,5 @@ struct ServeBackup: AdminOperation {
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         [.backup(input)]
-    }
-}
-
-/// Gives a command to one message group after the other. The command may be repeated, so an
-/// operator who gets an error asks again. If a group has ended, its successors get the command.
-struct TellEveryGroup: AdminSteps {
-    let change: AuditedChange.Request?
-    private let command: MessageCommand
-    private let last: any AdminSteps
-    private var left: [ReplicaGroupID] = []
-    private var asked: [ReplicaGroupID] = []
-
-    init(_ command: MessageCommand, as change: AuditedChange.Request, then last: any AdminSteps) {
-        (self.command, self.change, self.last) = (command, change, last)
-    }
-
-    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        left = node.tables.partitions.messageGroups
-        return tellNext()
-    }
-
-    mutating func next(_ response: ClusterResponse, on node: borrowing NodeInstance)
-        -> [AdminDirective]?
-    {
-        let groups = node.tables.partitions.messageGroups
-        if response == .failed(.groupEnded), let ended = asked.last, !groups.contains(ended) {
-            left = groups.filter { !asked.contains($0) }
-            return tellNext()
-        }
-        return response == .message(.marked) ? tellNext() : nil
-    }
-
-    private mutating func tellNext() -> [AdminDirective] {
-        guard !left.isEmpty else { return [.audit, .run(last)] }
-        let group = left.removeFirst()
-        asked.append(group)
-        return [.ask(.groupCommand(command, group))]
     }
 }

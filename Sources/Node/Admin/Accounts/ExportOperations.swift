@@ -1,0 +1,101 @@
+import AdminWire
+import Base
+import ClientOperations
+import ClusterRequests
+import HTTPWire
+import MessageWire
+import Placement
+
+/// What a reading call of the client API gives a user.
+struct ShowUserView: AdminOperation {
+    static let route = AdminRoutes.userView
+    private var view: UserView
+
+    init(input: ViewQuery) {
+        view = UserView(
+            of: input.user, target: Bytes(input.target), offsetBytes: input.offsetBytes)
+    }
+
+    mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        [Self.directive(for: view.start(at: moment.wall))]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
+        -> [AdminDirective]?
+    {
+        [Self.directive(for: view.next(response))]
+    }
+
+    private static func directive(for progress: UserView.Progress) -> AdminDirective {
+        switch progress {
+        case .ask(let request): return .ask(request)
+        case .found(let body):
+            var answer = AdminAnswer(status: 200, body: body)
+            answer.headers.append("Content-Type", "application/octet-stream")
+            return .respond(answer)
+        // A node of an earlier version answers this path with 404.
+        case .missing: return .respond(AdminAnswer(status: 204, body: Bytes()))
+        case .refused(let status, let code, let message):
+            return .respond(.refusal(status, code, message))
+        }
+    }
+}
+
+/// A page of the entries that a user has added. The pages go through all message groups.
+struct ListUserEntries: AdminOperation {
+    static let route = AdminRoutes.userEntries
+    private let input: EntriesQuery
+    /// The group that was asked. The map may change before it answers.
+    private var asked: GroupShare?
+
+    init(input: EntriesQuery) { self.input = input }
+
+    /// An export changes nothing, but the audit log must show who has read a user's data.
+    var change: AuditedChange.Request? {
+        input.cursor == nil ? .export(input.user) : nil
+    }
+
+    mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        let first = ask(by: node.partitions)
+        return asked == nil ? [first] : [.audit, first]
+    }
+
+    private mutating func ask(by map: PartitionMap) -> AdminDirective {
+        switch ExportPlace(of: input.cursor, in: map) {
+        case .unknown:
+            return .respond(.refusal(400, "invalid_field", "\"from\" names no message group"))
+        case .within(let share) where share != asked:
+            asked = share
+            let place = input.cursor.flatMap { cursor in
+                cursor.chat.map { AuthoredPlace(chat: $0, seq: cursor.seq) }
+            }
+            let query = MessageQuery.authored(AuthoredEntries(of: input.user, after: place))
+            return .ask(.groupQuery(query, share.group))
+        case .within, .ahead:
+            return .respond(.refusal(503, "not_ready", "a group was just split: ask again"))
+        }
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
+        -> [AdminDirective]?
+    {
+        guard let asked else { return nil }
+        let (group, map) = (asked.group, node.partitions)
+        switch response {
+        case .failed(.groupEnded): return [ask(by: map)]
+        case .page(.authored(let page)):
+            let next =
+                page.next.map { EntriesCursor(group: group, chat: $0.chat, seq: $0.seq) }
+                ?? ExportPlace.cursor(after: asked, in: map)
+            let entries = page.entries.map { String(decoding: $0.document.array, as: UTF8.self) }
+            return [respond(EntriesPage(entries, next: next))]
+        case .page(.refused(.undecodable)):
+            let message = "the leader of \(group) runs an earlier version"
+            return [.respond(.refusal(409, EntriesPage.earlierLeaderCode, message))]
+        case .page(.refused(.unreadable)):
+            let message = "a run of \(group) cannot be read: see \"clusterctl storage\""
+            return [.respond(.refusal(503, EntriesPage.unreadableCode, message))]
+        default: return nil
+        }
+    }
+}

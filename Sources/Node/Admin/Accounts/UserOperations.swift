@@ -1,0 +1,278 @@
+import AdminWire
+import Base
+import ChatTypes
+import ClusterRequests
+import CrossGroup
+import Gateway
+import MembershipWire
+import MessageWire
+import Placement
+
+extension AdminOperations {
+    /// Accounts, their devices and tokens.
+    public static let users: [any AdminOperation.Type] = [
+        ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
+        IssueToken.self, VoidTokens.self, ShowUserView.self, ListUserEntries.self, TestPush.self,
+        TestMail.self, ListAccounts.self, ListLogIns.self, ListIdentities.self,
+    ]
+}
+
+struct ShowUser: AdminOperation {
+    static let route = AdminRoutes.userInPath
+    let input: UserReference
+    /// Still without its chats.
+    private var status: AdminWire.UserStatus?
+
+    init(input: UserReference) { self.input = input }
+
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        [.lookUp(input)]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
+        -> [AdminDirective]?
+    {
+        guard case .found(let answer) = response else { return nil }
+        if var status {
+            if case .chatList(let list) = answer { status.chats = list.count }
+            return [respond(status)]
+        }
+        guard case .account(let account) = answer else { return nil }
+        status = UserStatus(
+            user: account.user, name: account.name, displayName: account.displayName,
+            devices: account.devices, chats: 0, home: node.ring.owner(of: account.user))
+        status?.isDisabled = account.isDisabled
+        status?.external = account.app.external.isEmpty ? nil : account.app.external.text
+        status?.data = account.app.data?.json
+        status?.access = AccessSummary(account)
+        // This node may have no replica of the user's group.
+        return [.ask(.lookUp(.chatList(user: account.user, since: LogIndex(.max))))]
+    }
+}
+
+struct FindUser: AdminOperation {
+    static let route = AdminRoutes.userInQuery
+    let input: UserQuery
+
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        [.run(ShowUser(input: input.user))]
+    }
+}
+
+struct ListDevices: AdminOperation {
+    static let route = AdminRoutes.userDevices
+    let input: UserReference
+
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        [.lookUp(input)]
+    }
+
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
+        switch response {
+        case .found(.account(let account)): [.ask(.lookUp(.devices(of: account.user)))]
+        case .found(.devices(let devices)):
+            [respond(DeviceList(devices: devices.map(DeviceStatus.init)))]
+        default: nil
+        }
+    }
+}
+
+/// An erasure repeats its command until the user has left all group chats, and then goes on in each
+/// message group.
+struct ChangeUser: AdminOperation {
+    static let route = AdminRoutes.changeUser
+    let input: ChangeOf<UserReference, AccountChange>
+    private var user: UserID?
+
+    init(input: ChangeOf<UserReference, AccountChange>) { self.input = input }
+
+    var change: AuditedChange.Request? {
+        user.map { .account($0, action: input.body.action.rawValue) }
+    }
+
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        return [.lookUp(input.subject)]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
+        -> [AdminDirective]?
+    {
+        if case .found(.account(let account)) = response {
+            user = account.user
+            if input.body.action == .resetPassword, account.belongsToIssuer {
+                return account.resetObstacle.map { [.refusing($0)] }
+            }
+        }
+        let isNotFound: Bool =
+            response == .found(.refused(.notFound)) || response == .membership(.refused(.notFound))
+        if isNotFound, [.revoke, .revokeLogIn, .erase].contains(input.body.action) {
+            let hasUnknownID = user != nil && input.body.id != nil
+            let refusal = hasUnknownID ? unknownID : AdminDirective(failing: response)
+            return [.run(AwaitRevocations(user: user, change: change, then: [refusal]))]
+        }
+        guard let user, let change else { return nil }
+        let show = ShowUser(input: .id(user))
+        guard let wanted = AccessChange(input.body) else { return [unknownID] }
+        return switch response {
+        case .found(.account), .membership(.unfinished):
+            [.ask(.decide(.access(.change(user, wanted, by: .trusted))))]
+        case .membership(.refused(.notFound)) where input.body.id != nil: [unknownID]
+        case .membership(.revoked) where input.body.action == .erase:
+            [.run(TellEveryGroup(.erase(user), as: change, then: show))]
+        case .membership(.recorded) where input.body.action == .removePassword:
+            [.run(AwaitRevocations(user: user, change: change, then: [.audit, .run(show)]))]
+        case .membership(.revoked), .membership(.recorded): [.audit, .run(show)]
+        default: nil
+        }
+    }
+
+    private var unknownID: AdminDirective {
+        let (what, list) =
+            input.body.action == .unlink ? ("identity", "identities") : ("log-in", "logins")
+        let message = "the user has no such \(what): see \"clusterctl user \(list)\""
+        return .refuse(404, AdminError(code: "not_found", message: message))
+    }
+}
+
+struct ImportUser: AdminOperation {
+    static let route = AdminRoutes.importUser
+    let input: UserImport
+
+    var change: AuditedChange.Request? {
+        .userImport(name: input.name)
+    }
+
+    /// A line break in an address would add a header to a mail. The account is still created, since
+    /// the `clusterctl` of earlier releases passes such a text on.
+    private var email: String? {
+        input.email.flatMap { EmailAddress.hasControlCharacter($0) ? nil : $0 }
+    }
+
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        let hash = Bytes(input.hash)
+        guard let external = input.external else {
+            let command = MembershipCommand.register(
+                name: input.name, displayName: input.displayName.asShownName, email: email ?? "",
+                hash: hash)
+            return [.ask(.decide(command))]
+        }
+        var user = AppUser(external: Bytes(external))
+        user.profile = ProfileChange(displayName: input.displayName.asShownName, email: email)
+        return [.ask(.decide(.app(.createUser(user, name: input.name, hash: hash))))]
+    }
+
+    func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
+        switch response {
+        case .membership(.registered(let user)), .membership(.app(.user(let user, isNew: true))):
+            var imported = UserImported(user: user)
+            imported.isEmailLeftOut = email != input.email
+            return [.audit, respond(imported, status: 201)]
+        case .membership(.app(.user(let user, isNew: false))):
+            let message = "the account \(user) has this external id, and stays as it is"
+            return [.refuse(409, AdminError(code: "name_taken", message: message))]
+        default: return nil
+        }
+    }
+}
+
+struct IssueToken: AdminOperation {
+    static let route = AdminRoutes.issueToken
+    let input: TokenRequest
+    private var user: UserID?
+    private var device: DeviceID?
+    /// The group that was asked for its epoch.
+    private var asked: ReplicaGroupID?
+
+    init(input: TokenRequest) { self.input = input }
+
+    var change: AuditedChange.Request? {
+        user.map { .tokenOfUser($0) } ?? .token(name: input.name)
+    }
+
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        [.lookUp(.name(input.name))]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
+        -> [AdminDirective]?
+    {
+        switch (response, user) {
+        case (.found(.account(let account)), _):
+            user = account.user
+            return [.ask(.decide(.access(.issueToken(account.user, PasswordMark(account.hash)))))]
+        case (.membership(.deviceOpened(let device)), let user?):
+            return [.audit, .issueToken(user, device, .first)]
+        case (.membership(.loggedIn(let device, _, _)), let user?):
+            return name(device, of: user, on: node)
+        case (.membership(.opened(let logIn)), let user?):
+            return name(logIn.id.device, of: user, on: node)
+        case (.failed(.groupEnded), let user?) where asked != nil:
+            let successor = node.accounts.accountsGroup(of: user)
+            return successor == asked ? nil : [askEpoch(of: successor)]
+        case (.found(let answer), let user?):
+            guard let device, let epoch = answer.revocationsPage?.epoch else { return nil }
+            return [.audit, .issueToken(user, device, epoch)]
+        default: return nil
+        }
+    }
+
+    /// The list of devices shows the operator's name for the new one.
+    private mutating func name(_ device: DeviceID, of user: UserID, on node: AdminFacts)
+        -> [AdminDirective]
+    {
+        let client = ClientDescription(name: input.device, version: "")
+        let naming = AccountCommand(user, .describeDevice(device, client))
+        self.device = device
+        let group = node.accounts.accountsGroup(of: user)
+        return [.tell(.record(.account(naming))), askEpoch(of: group)]
+    }
+
+    /// Each membership group has its own epoch of tokens.
+    private mutating func askEpoch(of group: ReplicaGroupID) -> AdminDirective {
+        asked = group
+        return .ask(.lookUpIn(.revocations(after: LogIndex(.max)), group))
+    }
+}
+
+extension AdminDirective {
+    /// Asks for an account.
+    public static func lookUp(_ user: UserReference) -> AdminDirective {
+        switch user {
+        case .id(let id): .ask(.lookUp(.user(id)))
+        case .name(let name): .ask(.lookUp(.account(name: name)))
+        }
+    }
+}
+
+extension AccessChange {
+    /// Nil for an id that no log-in or identity can have.
+    fileprivate init?(_ change: AccountChange) {
+        switch change.action {
+        case .disable: self = .account(.setDisabled(true))
+        case .enable: self = .account(.setDisabled(false))
+        case .resetPassword:
+            let hash = Bytes(change.hash ?? "")
+            self = .account(.setPassword(hash: hash, replacing: nil, keeping: nil))
+        case .erase: self = .account(.erase)
+        case .revoke: self = .account(change.device.map { .removeDevice($0) } ?? .removeDevices)
+        case .revokeLogIn:
+            guard let id = LogInID(text: change.id ?? "") else { return nil }
+            self = .endLogIn(id)
+        case .resetFactor: self = .removeFactor
+        case .removePassword: self = .removePassword
+        case .unlink:
+            guard let id = change.id, id.utf8.count <= AccessBounds.labelBytesMaximum else {
+                return nil
+            }
+            self = .unlink(id: id)
+        }
+    }
+}
+
+extension DeviceStatus {
+    fileprivate init(_ device: DeviceDescription) {
+        self.init(
+            device: device.device, client: device.client?.label ?? "",
+            lastSeen: device.lastSeen ?? WallTime(milliseconds: 0), hasPush: device.hasPush)
+    }
+}

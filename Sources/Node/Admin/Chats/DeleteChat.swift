@@ -1,0 +1,63 @@
+import AdminWire
+import Base
+import ClusterRequests
+import MembershipWire
+import MessageWire
+import Placement
+
+/// Deletes a chat with the rights of a key that manages all chats. No user is the actor.
+struct DeleteChat: AdminOperation {
+    static let route = AdminRoutes.deleteChat
+    private static let actor = UserID(0)
+
+    private let chat: ChatID
+    private let isDryRun: Bool
+    /// The version of the chat's last change in its message group; nil if that has no such chat.
+    private var version: UInt64?
+    /// Whether the chat's message group has applied a deletion already.
+    private var wasDeleted = false
+
+    init(input: ChatID) { self.init(input, isDryRun: false) }
+
+    init(_ chat: ChatID, isDryRun: Bool) { (self.chat, self.isDryRun) = (chat, isDryRun) }
+
+    var change: AuditedChange.Request? { isDryRun ? nil : .chatDeletion(chat) }
+
+    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        return [.ask(.query(.describe(chat: chat), chat: chat))]
+    }
+
+    mutating func next(_ response: ClusterResponse, on node: AdminFacts)
+        -> [AdminDirective]?
+    {
+        switch response {
+        case .page(.description(let found)):
+            version = found.membersVersion
+            return [isDryRun ? .result(.pending) : decision]
+        case .page(.refused(.notFound)):
+            // A deleted chat has no description either, but its group does not call it missing.
+            let group = node.partitions.group(of: chat)
+            return [.ask(.groupQuery(.survey(.missing(among: [chat])), group))]
+        case .page(.surveyed(let missing)):
+            wasDeleted = missing.chats.isEmpty
+            return [isDryRun ? nothingToDo : decision]
+        case .membership(.settled(_, _, _, let isNew)):
+            return isNew ? [.audit, .result(.applied)] : [.result(.unchanged)]
+        case .membership(.refused(.notFound)):
+            guard let version else { return [nothingToDo] }
+            return [.ask(.deleteLostChat(chat, after: version, by: Self.actor))]
+        case .message(.changed): return [.audit, .result(.applied)]
+        default: return nil
+        }
+    }
+
+    private var decision: AdminDirective {
+        var command = GroupCommand(.delete, in: chat, by: Self.actor)
+        command.isByKey = true
+        return .ask(.decide(.group(command)))
+    }
+
+    private var nothingToDo: AdminDirective {
+        wasDeleted ? .result(.unchanged) : .result(.absent, "the cluster has no such chat")
+    }
+}

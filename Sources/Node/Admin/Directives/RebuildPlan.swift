@@ -1,0 +1,83 @@
+import AdminWire
+import Base
+import HistoryStorage
+import Membership
+import Messages
+import Placement
+import Replication
+
+/// What the first replica of a lost group is made from.
+public struct RebuildPlan: Sendable {
+    public let rebuild: UInt64
+    public let share: GroupShare
+    /// Nil if the group begins empty.
+    public let saved: SavedGroup?
+    public let runs: [Run]
+    public let rules: MachineRules
+    public let node: NodeID
+    public let replica: ReplicaID
+
+    public init(
+        rebuild: UInt64, share: GroupShare, saved: SavedGroup?, runs: [Run], rules: MachineRules,
+        node: NodeID, replica: ReplicaID
+    ) {
+        (self.rebuild, self.share, self.saved, self.runs) = (rebuild, share, saved, runs)
+        (self.rules, self.node, self.replica) = (rules, node, replica)
+    }
+
+    public var group: ReplicaGroupID { share.group }
+
+    /// - Parameter state: the backup's, if there is one.
+    public func making(from state: Bytes) -> any MachineRestoration {
+        guard GroupNumbers.storesAccounts(group) else {
+            return making(from: state, or: MessageMachine(group: group))
+        }
+        let first = MembershipMachine(group: GroupNumbers.membership)
+        return making(from: state, or: group == first.group ? first : first.successor(share))
+    }
+
+    private func making<Machine: ReplicatedMachine>(
+        from state: Bytes, or empty: Machine
+    ) -> any MachineRestoration {
+        RebuiltImageMaking<Machine>(
+            share, from: saved.map { .captured(state, at: $0.index) } ?? .empty(empty, newDescent),
+            under: rules, voter: (node, replica))
+    }
+
+    /// Only its descent tells a successor its partitions. An empty one inherits nothing, so it
+    /// names the one group that has neither runs nor partitions as its parent.
+    private var newDescent: Descent? {
+        guard GroupNumbers.isSuccessor(group) else { return nil }
+        let none = GroupShare(GroupNumbers.coordination, partitions: .allPartitions)
+        return Descent(of: share, from: [Ancestor(none, lastIndex: .zero, lastSeal: .none)])
+    }
+
+    /// The parts that the operator can supply.
+    public func parts(of image: RebuiltImage) -> [AttachmentPart] {
+        let lost = Set((saved?.lostParts ?? []).compactMap(AttachmentPart.init(name:)))
+        return image.parts.filter { !lost.contains($0) }
+    }
+
+    /// Why the state and the runs are not those of the group; nil if they are.
+    public func flaw(of image: RebuiltImage) -> String? {
+        guard (image.descent != nil) == GroupNumbers.isSuccessor(group) else {
+            return "\(RebuildFailure.otherGroup)"
+        }
+        let scope = RunScope(of: group, descent: image.descent)
+        guard let holes = runs.holes(through: image.seal, in: scope),
+            holes.isEmpty || saved?.lacksRuns == true
+        else {
+            return "the runs are not those that the state of \(group) needs"
+        }
+        return nil
+    }
+}
+
+/// One step of an operator who rebuilds a lost group.
+public enum RebuildStep: Sendable {
+    case begin(RebuildPlan)
+    case poll(UInt64)
+    case take(RebuildPiece)
+    /// The tree has the recovery.
+    case install(UInt64, Era)
+}

@@ -1,0 +1,94 @@
+import Admin
+package import AdminWire
+package import Base
+import HistoryStorage
+import NodeReplicas
+import Placement
+import Raft
+import Settings
+
+extension ReplicaReadiness {
+    mutating func judge(_ reports: [StatusReport], on node: borrowing NodeInstance) {
+        // A node with an empty disk learns its groups from the tables. Its file may name others.
+        guard !isWhole, node.isCurrent, node.tables.publishedPartitions != nil else { return }
+        let facts = GrowthFacts(of: node, reports: reports)
+        let roles = facts.tables.nodes.first { $0.id == facts.node }?.roles ?? []
+        // The successors of a group that splits have its voters, and will have its data.
+        for group in facts.tables.groups
+        where facts.tables.assignments[group.id]?.successors.isEmpty != false {
+            var duty = ReplicaDuty(of: group, facts, on: node, beganEmpty: beganEmpty)
+            duty.mayBeSubstitute = beganEmpty && roles.contains(NodeRole(votingIn: group.id))
+            guard duty.isMet else { return }
+        }
+        isWhole = true
+    }
+}
+
+/// What one group needs of a node before another machine may go.
+package struct ReplicaDuty: Sendable {
+    package let node: NodeID
+    /// The voters that the group shall have.
+    package var assigned: [NodeID]
+    /// The voters that its leader has written into the tables.
+    package var written: [NodeID]
+    /// The configuration as the leader reports it; nil if no leader has answered.
+    package var members: [GroupMember]?
+    /// The node's replica, if it knows that its vote is committed and lacks no run or part.
+    package var wholeReplica: ReplicaID?
+    /// Whether the controller may still give the group to this node, in place of a lost voter.
+    package var mayBeSubstitute = false
+
+    package init(of node: NodeID, assigned: [NodeID], written: [NodeID]) {
+        (self.node, self.assigned, self.written) = (node, assigned, written)
+    }
+
+    package var isMet: Bool {
+        let voters = members?.filter { $0.standing != .learner } ?? []
+        // After the loss of a disk, the voter on this node is a replica that no longer exists.
+        if written.contains(node) || voters.contains(where: { $0.node == node }) {
+            return voters.allSatisfy { $0.standing == .voter }
+                && voters.contains {
+                    $0.node == node && $0.replica == wholeReplica && $0.isInStep == true
+                }
+        }
+        guard assigned.contains(node) || mayBeSubstitute else { return true }
+        // A move for balance may take hours, and the group is complete meanwhile.
+        return voters.count >= assigned.count && voters.allSatisfy { $0.isInStep == true }
+    }
+}
+
+extension ReplicaDuty {
+    fileprivate init(
+        of group: GroupPlan, _ facts: GrowthFacts, on node: borrowing NodeInstance, beganEmpty: Bool
+    ) {
+        self.init(of: facts.node, assigned: group.voters, written: facts.voters(of: group.id))
+        members = facts.leading(group.id)?.members
+        guard let raft = node.replicas.raft(of: group.id), !raft.configuration.isJoint,
+            raft.configuration.isVoter(raft.identity.member),
+            raft.configurationIndex <= raft.commitIndex
+        else { return }
+        // A restart takes no copy away, so it need not wait for a voter that is down. A new disk
+        // must, or the next machine to be replaced could be the one with the last copy.
+        var asked = raft.configuration.voterNodes.filter { beganEmpty || facts.answers($0) }
+        if isPlanted(.probeAwaitsAbsentVoter) { asked = raft.configuration.voterNodes }
+        if let shortfall = node.history.shortfall(of: group.id),
+            !shortfall.isLostForGood(among: asked, facts)
+        {
+            return
+        }
+        wholeReplica = raft.identity.replica
+    }
+}
+
+extension HistoryShortfall {
+    /// Whether no voter has what is missing here. To wait for such a file would keep all of them
+    /// out of service after a restart.
+    fileprivate func isLostForGood(among voters: [NodeID], _ facts: GrowthFacts) -> Bool {
+        let sealsCount = { (ranges: [ClosedRange<UInt64>]) in ranges.reduce(0) { $0 + $1.count } }
+        return !isCatchingUp && unsuppliedParts.count == partsCount
+            && sealsCount(unsuppliedSeals) == sealsCount(seals)
+            && voters.allSatisfy {
+                facts.report(of: $0)?.health?.groupsLackingHistory.contains(group) == true
+            }
+    }
+}

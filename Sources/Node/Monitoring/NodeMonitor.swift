@@ -1,0 +1,204 @@
+import Admin
+import AdminWire
+import Base
+import Gateway
+import HistoryStorage
+import Hooks
+import NodeReplicas
+import Placement
+import Replication
+import Settings
+
+/// What a node remembers for operators. Nothing here changes what the node does.
+///
+/// It has no timer for samples: the shell sends `sampleRequested`, and a simulated node only
+/// reports.
+public struct NodeMonitor: Sendable {
+    /// The period of present rates.
+    private static let recentSeconds = 10
+    private static let eventsMaximum = 10_000
+    private static let versionCheckInterval: Duration = .seconds(10)
+
+    /// The files of the operator's page.
+    public private(set) var pages: [StaticPage] = []
+    public private(set) var isOn = false
+    /// `replicas` of the configuration file.
+    private var replicasCount = Int.max
+    private var history = SampleHistory()
+    private var lines = RecentValues<(time: WallTime, line: LogLine)>(capacity: eventsMaximum)
+    private var ages = SymptomAges()
+    /// The counts of all error codes at the last samples.
+    private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
+    private var digested: [GroupStatus] = []
+    private var hasMixedVersions = false
+    private var overload: OverloadWatch = OverloadWatch()
+    private var differingFiles: [Symptom] = []
+    private var changes = ChangeWatch()
+    private var nextVersionCheck = Instant(nanoseconds: 0)
+    private var elections = SortedMap<ReplicaGroupID, UInt64>()
+    public var commits = CommitTimer()
+    public var gatherings = Gatherings()
+
+    public init() {}
+
+    public mutating func begin(pages: [StaticPage], replicasCount: Int) {
+        (isOn, self.pages, self.replicasCount) = (true, pages, replicasCount)
+    }
+
+    /// The groups that should serve, as long as the tables do not say it.
+    public func planned(inFile groups: [GroupPlan]) -> [PlannedGroup] {
+        groups.map { PlannedGroup($0, replicasCount: replicasCount) }
+    }
+
+    // MARK: Samples
+
+    /// - Parameter registrations: seldom called, because it costs too much for each sample.
+    public mutating func sample(
+        _ readings: NodeReadings, logged: [(time: WallTime, line: LogLine)],
+        registrations: (ReplicaSet) -> SortedMap<NodeID, NodeRegistration>?
+    ) {
+        if nextVersionCheck <= readings.moment.monotonic {
+            nextVersionCheck = readings.moment.monotonic + Self.versionCheckInterval
+            compare(registrations(readings.replicas) ?? SortedMap(), with: readings.formats)
+        }
+        for line in logged { lines.append(line) }
+        refusals.append(readings.traffic.refusals.map(\.count))
+        overload.note(
+            shedByGateway: readings.traffic.shedByGatewayCount,
+            byRouter: readings.traffic.shedByRouterCount, isBehind: readings.traffic.isOverloaded)
+        history.add(readings.totals, at: readings.moment.monotonic)
+        _ = noteSymptoms(readings)
+    }
+
+    /// Registrations have no commit: `Diagnosis` compares those in the nodes' reports.
+    private mutating func compare(
+        _ registrations: SortedMap<NodeID, NodeRegistration>, with own: ClosedRange<ClusterFormat>
+    ) {
+        hasMixedVersions = registrations.values.contains {
+            $0.version != Release.version || $0.formats != own
+        }
+        // The keys of tokens differ while they are rotated. `secrets_differ` knows when that harms.
+        differingFiles =
+            Self.differences(in: "hooks", \.hooks, among: registrations)
+            + Self.differences(in: "accounts.appKeys", \.appKeys, among: registrations)
+    }
+
+    /// Names the nodes that differ from most others. All nodes find the same sentence.
+    private static func differences(
+        in section: String, _ hash: (FileHashes) -> UInt64,
+        among registrations: SortedMap<NodeID, NodeRegistration>
+    ) -> [Symptom] {
+        var sides = SortedMap<UInt64, [NodeID]>()
+        for (node, registration) in registrations {
+            if let files = registration.files { sides[hash(files), default: []].append(node) }
+        }
+        let bySize = sides.values.sorted { ($1.count, $0[0]) < ($0.count, $1[0]) }
+        return bySize.dropFirst().map { nodes in
+            let names: String = nodes.map { "\($0)" }.joined(separator: ", ")
+            let detail = "\(section) in the file of \(names) differs from that of \(bySize[0][0])"
+            return Symptom(.filesDiffer, detail: detail)
+        }
+    }
+
+    private mutating func noteSymptoms(_ readings: NodeReadings) -> [Symptom] {
+        let finder = SymptomFinder(
+            readings: readings, recent: recentFigures,
+            failureCodes: recentRefusals(in: readings.traffic).filter(\.isFailure).map(\.code),
+            secondsUntilDiskIsFull: history.secondsUntilDiskIsFull,
+            hasMixedVersions: hasMixedVersions,
+            planned: readings.planned ?? planned(inFile: readings.groupsOfFile))
+        var (seen, lags) = finder.find()
+        if let symptom = overload.symptom(on: finder.node) { seen.append(symptom) }
+        let now = readings.moment.monotonic
+        return ages.note(seen + differingFiles, lags: lags, at: now)
+            + changes.note(readings.changes, at: now)
+    }
+
+    private var recentFigures: Figures {
+        history.figures(overSeconds: Self.recentSeconds) ?? Figures()
+    }
+
+    private func recentRefusals(in traffic: GatewayTraffic) -> [(code: String, isFailure: Bool)] {
+        zip(traffic.refusals, refusals.first ?? [])
+            .filter { now, earlier in now.count > earlier }
+            .map { now, _ in (now.code, now.isFailure) }
+    }
+
+    // MARK: Replicas
+
+    public mutating func becameCandidate(in group: ReplicaGroupID) {
+        elections[group, default: 0] += 1
+    }
+
+    /// Digests are slow to compute, so reports repeat those that an operator asked for last.
+    public mutating func rememberDigests(of groups: [GroupStatus]) { digested = groups }
+
+    // MARK: Reports
+
+    /// Nil if the node does not watch itself.
+    public mutating func health(_ readings: NodeReadings) -> NodeHealth? {
+        guard isOn else { return nil }
+        var health = NodeHealth()
+        health.commit = readings.commit
+        health.symptoms = noteSymptoms(readings)
+        health.groupsLackingHistory = readings.shortfalls.map(\.group)
+        health.secrets = readings.vitals.secrets.map {
+            SecretPrints(
+                name: $0.name, signs: HexDigits.encode($0.signing),
+                accepts: $0.accepted.map { HexDigits.encode($0) })
+        }
+        health.planned = readings.planned ?? []
+        health.hooks = readings.hooks.hookStates.map { HookStatus($0, readings) }
+        health.bucket = readings.bucket.groups
+        health.filesBytes = UInt64(readings.filesBytes)
+        health.figures = recentFigures
+        health.refusals = recentRefusals(in: readings.traffic).map(\.code)
+        health.digested = digested.filter {
+            $0.replica == readings.replicas.replicaID(of: $0.group)
+        }
+        return health
+    }
+
+    public func metrics(
+        _ readings: NodeReadings, groups: [GroupStatus], overview: Overview
+    ) -> AdminAnswer {
+        MetricsPage(
+            readings: readings, groups: groups, overview: overview, commits: commits.durations,
+            elections: elections
+        ).answer
+    }
+
+    /// This node's partial answer in a gathering; nil if that is its `StatusReport`.
+    ///
+    /// A question of a later version gets `notLeader`. The node that asks then lists this one as
+    /// unreported.
+    public func partialAnswer(for question: RoutedRequest, of node: NodeID, at time: WallTime)
+        -> RequestResult?
+    {
+        let target = question.payload.text ?? ""
+        do throws(AdminFailure) {
+            if try AdminRoutes.status.input(in: target) != nil { return nil }
+            if let span = try AdminRoutes.history.input(in: target) {
+                return .done(history.points(spanSeconds: span.seconds, at: time).encoded())
+            }
+            if let filter = try AdminRoutes.events.input(in: target) {
+                return .done(events(filter, of: node))
+            }
+        } catch {
+            // The question has a parameter that this version does not accept.
+        }
+        return .notLeader(leader: nil)
+    }
+
+    /// As JSON.
+    private func events(_ filter: EventFilter, of node: NodeID) -> Bytes {
+        var found: [String] = []
+        for (time, line) in lines.reversed() {
+            guard found.count < filter.limit else { break }
+            if filter.admits(line, at: time) {
+                found.append(line.json(from: node, at: time))
+            }
+        }
+        return Bytes("{\"events\":[\(found.reversed().joined(separator: ","))]}")
+    }
+}

@@ -1,0 +1,28 @@
+import Base
+
+/// Measures the time from a proposal to its apply at the leader, for one batch of each group at a
+/// time.
+public struct CommitTimer: Sendable {
+    private(set) var durations = Histogram()
+    @usableFromInline private(set) var batches = SortedMap<
+        ReplicaGroupID, (last: LogIndex, since: Instant)
+    >()
+
+    @inlinable public func isTiming(_ group: ReplicaGroupID) -> Bool { batches[group] != nil }
+
+    /// The group's leader has proposed a batch that ends at `last`.
+    public mutating func begin(_ group: ReplicaGroupID, through last: LogIndex, at now: Instant) {
+        batches[group] = (last, now)
+    }
+
+    /// - Parameter applied: what the leader has applied; nil if the replica no longer leads.
+    public mutating func end(_ group: ReplicaGroupID, applied: LogIndex?, at now: Instant) {
+        guard let (last, since) = batches[group] else { return }
+        if let applied {
+            guard last <= applied else { return }
+            let nanoseconds = now.nanoseconds - since.nanoseconds
+            durations.record(microseconds: UInt64(clamping: nanoseconds / 1_000))
+        }
+        batches.removeValue(forKey: group)
+    }
+}
