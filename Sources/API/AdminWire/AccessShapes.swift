@@ -86,10 +86,6 @@ public struct LogInStatus: AdminShape {
 
 /// The response to `GET /admin/v1/users/<id or name>/logins`.
 public struct LogInStatusList: AdminShape {
-    /// The message of the refusal, here and for the changes that need format 4.
-    public static let upgradeAdvice =
-        "this works once the cluster's upgrade is finished: see \"clusterctl upgrade\""
-
     public var logIns: [LogInStatus]
 
     public init(logIns: [LogInStatus]) { self.logIns = logIns }

@@ -20,14 +20,6 @@ public struct AccountChange: AdminShape {
         case removePassword = "remove-password"
         /// Remove an outside identity.
         case unlink
-
-        /// Whether the cluster must have finished its upgrade to format 4.
-        public var needsFourthFormat: Bool {
-            switch self {
-            case .disable, .enable, .resetPassword, .revoke, .erase: false
-            case .revokeLogIn, .resetFactor, .removePassword, .unlink: true
-            }
-        }
     }
 
     public var action: Action

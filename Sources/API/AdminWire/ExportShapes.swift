@@ -93,8 +93,6 @@ public struct EntriesQuery: AdminShape, AdminInput {
 
 /// The response to an `EntriesQuery`.
 public struct EntriesPage: AdminShape {
-    /// The code of the refusal while the group's leader runs an earlier version.
-    public static let earlierLeaderCode = "unknown_op"
     /// The code of the 503 if no replica can read the entry right after the cursor.
     public static let unreadableCode = "internal"
 

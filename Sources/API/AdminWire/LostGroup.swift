@@ -6,8 +6,6 @@ public enum LostGroup {
         "no backup has the coordination group. If a node has a replica of it, stop all nodes and"
         + " start that one with chatnode --recover-coordination. Otherwise restore the whole"
         + " cluster with clusterctl restore"
-    public static let adviceForFormat =
-        "--backup and --empty need format 4: finish the upgrade first: clusterctl upgrade finish"
 
     /// Says which node still has data of the group; nil if none has.
     ///

@@ -38,8 +38,7 @@ public struct AdminAnswer: Error, Sendable {
         case .failed(.overloaded): (503, "overloaded", "too many requests are waiting")
         case .failed(.diskFull): (503, "overloaded", "the disk of the group's leader is full")
         case .failed(.groupEnded): (503, "not_ready", "a group was just split: ask again")
-        case .failed(.notReady):
-            (503, "not_ready", "the cluster still writes format 1: see \"clusterctl upgrade\"")
+        case .failed(.notReady): (503, "not_ready", "this node is not ready: ask another one")
         case .found(.refused(.notFound)): (404, "not_found", "no such user")
         case .membership(.refused(.notFound)): (404, "not_found", "no such user or device")
         case .membership(.refused(.nameTaken)): (409, "name_taken", "the name is taken")

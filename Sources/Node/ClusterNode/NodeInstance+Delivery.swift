@@ -116,7 +116,8 @@ extension NodeInstance {
             case .serve: fenceGateway(at: moment)
             case .acknowledge(let index, let group, let isPeriodic):
                 acknowledge(index, to: group, isPeriodic: isPeriodic)
-            case .askTreeIndex(let requester): askTreeIndex(for: requester, at: moment)
+            case .askTreeIndex(let requester):
+                submit(.treeIndex, for: .registrations(requester), at: moment)
             case .reply(let result, let requester, let group):
                 router.reply(result, to: requester, in: group, at: moment.monotonic)
             }
@@ -134,20 +135,12 @@ extension NodeInstance {
             isDeferrable: isPeriodic && isLarge)
     }
 
-    /// Without a coordination group, every configured node must know of a revocation.
-    private mutating func askTreeIndex(for requester: Requester, at moment: Moment) {
-        guard coordination != nil else { return revocations.mustApply(.zero, for: requester) }
-        submit(.treeIndex, for: .registrations(requester), at: moment)
-    }
-
     /// Answers the calls whose revocations are known everywhere.
     mutating func settleRevocations(at moment: Moment) {
         guard revocations.hasCalls else { return }
-        let isAlone = coordination == nil
         revocations.settle(
-            registered: isAlone
-                ? tables.nodes.map(\.id) : registeredNodes ?? tables.nodes.map(\.id),
-            applied: isAlone ? .zero : replicas.applied(of: GroupNumbers.coordination),
+            registered: registeredNodes ?? tables.nodes.map(\.id),
+            applied: replicas.applied(of: GroupNumbers.coordination),
             at: moment.monotonic, hasEnded: { [replicas] in replicas.end(of: $0) != nil })
     }
 }

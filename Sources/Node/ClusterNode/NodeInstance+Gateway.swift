@@ -22,7 +22,6 @@ extension NodeInstance {
             tellGatewayReadiness()
             gateway.call { $0.clientConnected(connection, from: client, at: moment, into: &$1) }
         case .coordinationClientConnected(let connection, let address):
-            guard coordination != nil else { return directives.append(.closeClient(connection)) }
             coordinationConnected(connection, from: address, at: moment)
         case .clientReceived(let connection, let bytes) where coordination?.has(connection) == true:
             coordination?.received(bytes, on: connection, machine: replicas.tree, at: moment)
@@ -169,7 +168,7 @@ extension NodeInstance {
 
     mutating func askForBlocks(at moment: Moment) {
         for (group, query) in blockChecks.takeQueries() {
-            submit(.lookUp(query.query(in: tables.format)), for: .blocks(group), at: moment)
+            submit(.lookUp(query), for: .blocks(group), at: moment)
         }
     }
 

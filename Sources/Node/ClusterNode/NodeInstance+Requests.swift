@@ -28,22 +28,17 @@ extension NodeInstance {
             router.submit(payload, to: place, as: kind, handling, for: purpose, at: now)
         }
         func call(_ wanted: AccountCall.Request) {
-            accountRequests.begin(wanted, for: purpose, in: tables.format, tables.accounts, at: now)
+            accountRequests.begin(wanted, for: purpose, tables.accounts, at: now)
         }
         switch request {
         case .decide(let command): call(.decide(command))
         case .record(let command): call(.record(command))
-        case .recordIn(let wanted, let group):
-            guard let command = wanted.command(in: tables.format) else {
-                return finish(purpose, with: .failed(.notReady), at: moment)
-            }
+        case .recordIn(let command, let group):
             route(
                 command.encoded(), to: group, as: .command,
                 command.isRepeatable ? .harmless : .harmful)
         case .lookUp(let query): call(.lookUp(query))
         case .lookUpIn(let query, let group): route(query.encoded(), to: group, as: .query)
-        case .groupCommand(let command, _) where !command.fits(tables.format):
-            finish(purpose, with: .failed(.notReady), at: moment)
         case .command(let command, let chat):
             submit(command, about: chat, for: purpose, at: moment)
         case .groupCommand(let command, let group):
@@ -68,7 +63,7 @@ extension NodeInstance {
         case .list(let wanted):
             guard case .gateway(let number) = purpose else { unreachable("a list for \(purpose)") }
             chatRequests.askList(
-                wanted, in: tables.format, among: tables.accounts, for: number,
+                wanted, among: tables.accounts, for: number,
                 at: clientTime(at: moment))
         case .coldBytes(let range): readCold(range, for: purpose, at: moment)
         case .treeIndex: route(Bytes(), to: GroupNumbers.coordination, as: .query)
@@ -79,9 +74,6 @@ extension NodeInstance {
         _ command: MessageCommand, about chat: ChatID, for purpose: RequestPurpose,
         at moment: Moment
     ) {
-        guard command.fits(tables.format) else {
-            return finish(purpose, with: .failed(.notReady), at: moment)
-        }
         let payload = buffers.commands.encode(command)
         let place = tables.partitions.place(of: chat)
         let repetition: Repetition = command.isRepeatable ? .harmless : .harmful
@@ -221,7 +213,7 @@ extension NodeInstance {
     /// Before the tables exist, the rules of the first commands are not known. The coordination
     /// group creates the tables.
     private func mayLead(_ group: ReplicaGroupID) -> Bool {
-        tables.areComplete || coordination == nil || group == GroupNumbers.coordination
+        tables.areComplete || group == GroupNumbers.coordination
     }
 
     private mutating func requestFinished(

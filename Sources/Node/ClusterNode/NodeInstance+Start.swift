@@ -68,11 +68,8 @@ extension NodeInstance {
         revocations = RevocationGuard(first: plan.membershipGroup?.id, at: now)
         gateway = Component(
             plan.gateway(ring: ring, urls: roster.clientURLs, random: random.stream(2)))
-        if plan.coordinationGroup != nil {
-            coordination = plan.coordinationServer(incarnation: log.incarnation, at: moment)
-            controller = Component(plan.controller)
-        }
-        isFenced = coordination != nil
+        coordination = plan.coordinationServer(incarnation: log.incarnation, at: moment)
+        controller = Component(plan.controller)
         reconciler = Boxed(GroupReconciler(at: now))
         accountRequests = AccountRequests(timeout: plan.settings.router.requestTimeout)
         chatRequests = ChatRequests(

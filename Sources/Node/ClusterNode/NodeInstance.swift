@@ -78,7 +78,7 @@ public struct NodeInstance: Sendable {
     var buffers = NodeBuffers()
     var stopping: Stopping?
     /// Whether this node rejects clients because it cannot confirm its registration.
-    public internal(set) var isFenced = false
+    public internal(set) var isFenced: Bool = true
     /// Whether it has accepted clients since its start. Every node begins fenced.
     var hasServed = false
     /// What was noticed where no directives are at hand. `dispatch` passes it on.

@@ -82,7 +82,7 @@ public struct NodePlan: Sendable {
     /// The ring of the configuration file, which may name other nodes than the cluster's has. So it
     /// is older than any in the tree.
     var ringAtStart: Ring {
-        coordinationGroup == nil ? ring : Ring(epoch: RingEpoch(0), owners: ring.owners)
+        Ring(epoch: RingEpoch(0), owners: ring.owners)
     }
 
     /// The group as the file plans it. Of any other group the node knows only the kind.

@@ -296,13 +296,9 @@ public struct Diagnosis {
         for symptom in seen(code) { causes[symptom.detail, default: []].append(symptom) }
         return causes.map { cause, symptoms in
             let ids = Set(symptoms.compactMap(\.group)).sorted()
-            var found = problem(
+            return problem(
                 code, ids.isEmpty ? cause : "\(Self.names(ids)): \(cause)", on: nil,
                 seconds: symptoms.map(\.seconds).max())
-            if symptoms.allSatisfy(\.isNotice) {
-                found.severity = ProblemCode.Severity.notice.rawValue
-            }
-            return found
         }
     }
 

@@ -15,8 +15,6 @@ public struct Symptom: AdminShape {
     public var isCritical = false
     /// A low disk stops uploads. That is critical for users, but the node can still store entries.
     public var stopsUploads: Bool = false
-    /// It is only a notice, although its code is a warning: the cluster cannot mend it yet.
-    public var isNotice = false
     /// The measured time of a disk or link that is slow enough to cost the node its leaderships.
     public var milliseconds: UInt32?
 
@@ -38,7 +36,6 @@ public struct Symptom: AdminShape {
         json.member("seconds", UInt64(seconds))
         if isCritical { json.member("critical", true) }
         if stopsUploads { json.member("stops_uploads", true) }
-        if isNotice { json.member("notice", true) }
         json.member("milliseconds", ifAny: milliseconds.map { UInt64($0) })
         json.endObject()
     }
@@ -52,7 +49,6 @@ public struct Symptom: AdminShape {
         seconds = try fields.number("seconds")
         isCritical = try fields.flagIfAny("critical")
         stopsUploads = try fields.flagIfAny("stops_uploads")
-        isNotice = try fields.flagIfAny("notice")
         if fields.value("milliseconds") != nil {
             milliseconds = try fields.number("milliseconds", UInt32.self)
         }

@@ -54,9 +54,6 @@ public struct PushOptions: Hashable, Sendable {
 
     public var isEmpty: Bool { self == PushOptions() }
 
-    /// The name in JSON of the first option that is set.
-    public var firstField: String? { firstFieldOfAPNs ?? firstFieldOfFCM }
-
     /// The first option that is malformed, or belongs to another provider.
     public func fault(for provider: String) -> Fault? {
         for (field, owner) in [(firstFieldOfAPNs, "apns"), (firstFieldOfFCM, "fcm")] {

@@ -89,9 +89,6 @@ struct ListUserEntries: AdminOperation {
                 ?? ExportPlace.cursor(after: asked, in: map)
             let entries = page.entries.map { String(decoding: $0.document.array, as: UTF8.self) }
             return [respond(EntriesPage(entries, next: next))]
-        case .page(.refused(.undecodable)):
-            let message = "the leader of \(group) runs an earlier version"
-            return [.respond(.refusal(409, EntriesPage.earlierLeaderCode, message))]
         case .page(.refused(.unreadable)):
             let message = "a run of \(group) cannot be read: see \"clusterctl storage\""
             return [.respond(.refusal(503, EntriesPage.unreadableCode, message))]

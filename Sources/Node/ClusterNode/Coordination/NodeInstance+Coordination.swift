@@ -29,7 +29,7 @@ extension NodeInstance {
     }
 
     mutating func coordinationTimeDidAdvance(at moment: Moment) {
-        guard isReady, coordination != nil else { return }
+        guard isReady else { return }
         noteCoordinationLeader(at: moment)
         if replicas.hasReplica(of: GroupNumbers.coordination) {
             carryOutSession(coordination?.advanceSession(to: moment.monotonic), at: moment)

@@ -13,7 +13,7 @@ enum GroupBootstrap {
     /// The initial voters that count before this node has read the coordination tree.
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
         guard plan.seeds.isEmpty, !plan.isOutgrown, !plan.isFounded else { return [] }
-        var counts = group.kind == .coordination || plan.coordinationGroup == nil
+        var counts = group.kind == .coordination
         if isPlanted(.groupsCreatedFromFile) { counts = true }
         return counts && plan.groups.contains(group) ? group.initialVoters : []
     }
@@ -28,7 +28,7 @@ enum GroupBootstrap {
     /// An unfenced node has read everything that was in the tree when it registered. A successor
     /// comes from its parent's state, so nobody creates one, or a parent again.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
-        guard group.node.coordinationGroup != nil, group.node.isRunning, !group.node.isFenced,
+        guard group.node.isRunning, !group.node.isFenced,
             !GroupNumbers.isSuccessor(group.id),
             group.id != GroupNumbers.coordination, group.writtenVoters == nil, !group.wasRemoved,
             !group.isOutgrown,

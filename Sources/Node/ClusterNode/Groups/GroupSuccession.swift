@@ -23,8 +23,8 @@ import Settings
 /// their own rules.
 enum GroupSuccession {
     static func check(_ group: GroupFacts) -> [GroupDirective] {
-        guard group.id != GroupNumbers.coordination, group.node.coordinationGroup != nil,
-            group.node.isRunning, !group.node.isFenced, let raft = group.raft
+        guard group.id != GroupNumbers.coordination, group.node.isRunning, !group.node.isFenced,
+            let raft = group.raft
         else { return [] }
         // A replica without entries cannot know its partitions, and has nothing to lose.
         if group.isRetired || group.plan == nil && raft.lastIndex == .zero {

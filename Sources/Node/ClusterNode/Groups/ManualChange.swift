@@ -19,7 +19,7 @@ enum ManualChange: Sendable {
         at now: Instant
     ) {
         self = .propose
-        guard group.node.coordinationGroup != nil, var trial = group.raft else { return }
+        guard var trial = group.raft else { return }
         // A copy tells whether Raft would take the change, so a refused one leaves no assignment.
         let before = trial.configuration.voterNodes
         var unused: [RaftDirective] = []

@@ -106,7 +106,7 @@ extension NodeInstance {
     mutating func keepFence(at moment: Moment) {
         let until = coordination?.session.confirmedUntil
         let isUp = Fence.isUp(wasUp: isFenced, confirmedUntil: until, at: moment.monotonic)
-        guard isUp != isFenced, coordination != nil else { return }
+        guard isUp != isFenced else { return }
         isFenced = isUp
         followClocks(at: moment)
         observations.append(isUp ? .fenced : .unfenced)
