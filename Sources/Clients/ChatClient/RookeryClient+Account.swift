@@ -13,7 +13,7 @@ extension RookeryClient {
     public func changeAccount(
         _ change: ProfileRequest, proof: Proof
     ) async throws(ChatClientFailure) {
-        if change.privacy != PrivacyChange() { try await requireThirdFormat() }
+        if change.privacy != PrivacyChange() { try await requirePrivacyCalls() }
         try await perform(.changeOwnUser, body: change.encoded().addingMembers(of: proof.encoded()))
     }
 

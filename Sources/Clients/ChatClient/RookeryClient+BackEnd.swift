@@ -23,7 +23,7 @@ extension RookeryClient {
         external: String, displayName: String? = nil, email: String? = nil, avatar: String? = nil,
         data: JSONValue?
     ) async throws(ChatClientFailure) -> UserID {
-        try await requireFourthFormat()
+        try await requireThreadCalls()
         let request: JSONValue = [
             "external": .text(external), "display_name": .text(ifAny: displayName),
             "email": .text(ifAny: email), "avatar": .text(ifAny: avatar), "data": data ?? .null,
@@ -50,7 +50,7 @@ extension RookeryClient {
 
     /// The chat with this id of the app. Nil if there is none, or if the key may not read it.
     public func findChat(external: String) async throws(ChatClientFailure) -> ConversationHead? {
-        try await requireFourthFormat()
+        try await requireThreadCalls()
         do {
             return try await perform("GET", "/v1/chats/ext:\(external.percentEncoded)")
                 .value(ConversationHead.self)
@@ -62,14 +62,14 @@ extension RookeryClient {
 
     /// Merges the fields of an object into the chat's `data`. A field that is null is removed.
     public func changeData(of chat: ChatID, _ fields: JSONValue) async throws(ChatClientFailure) {
-        try await requireFourthFormat()
+        try await requireThreadCalls()
         let request: JSONValue = ["data": fields]
         try await perform("PATCH", "/v1/chats/\(chat.digits)", request.encoded())
     }
 
     /// Merges the fields of an object into the user's `data`. A field that is null is removed.
     public func changeData(of user: UserID, _ fields: JSONValue) async throws(ChatClientFailure) {
-        try await requireFourthFormat()
+        try await requireThreadCalls()
         let request: JSONValue = ["data": fields]
         try await perform(.changeOwnUser, body: request.encoded()) { $0.onBehalfOf = user }
     }

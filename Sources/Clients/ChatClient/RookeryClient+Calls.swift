@@ -85,8 +85,8 @@ extension RookeryClient {
             isSealed = group.isSealed || group.settings.isSealed
         }
         // A node of an earlier release would create an ordinary group.
-        if isSealed { try await requireThirdFormat() }
-        if data != nil { try await requireFourthFormat() }
+        if isSealed { try await requirePrivacyCalls() }
+        if data != nil { try await requireThreadCalls() }
         var body = request.encoded()
         for (name, value) in [("external", external.map(JSONValue.text)), ("data", data)] {
             guard let value else { continue }
@@ -176,7 +176,7 @@ extension RookeryClient {
         limit: Int = 50
     ) async throws(ChatClientFailure) -> EntryPage {
         guard limit > 0 else { throw .invalid("limit is \(limit), and must be at least 1") }
-        try await requireThirdFormat()
+        try await requirePrivacyCalls()
         keepHistory(of: chat)
         let filter =
             switch threads {

@@ -49,7 +49,7 @@ extension RookeryClient {
     }
 
     public func changePrivacy(_ change: PrivacyChange) async throws(ChatClientFailure) {
-        try await requireThirdFormat()
+        try await requirePrivacyCalls()
         var request = ProfileRequest()
         request.privacy = change
         try await perform(.changeOwnUser, body: request.encoded())
@@ -95,7 +95,7 @@ extension RookeryClient {
 
     /// The same for an account that may have a second factor.
     public func deleteAccount(proof: Proof) async throws(ChatClientFailure) {
-        if proof.password != nil { try await requireThirdFormat() }
+        if proof.password != nil { try await requirePrivacyCalls() }
         try await perform(.deleteOwnUser, body: proof.encoded())
         end(.loggedOut)
     }
@@ -105,9 +105,9 @@ extension RookeryClient {
     /// A node of an earlier release ignores the fields that it does not know, and reports success.
     /// So a call that relies on a new field first makes a new call, which every node refuses until
     /// no such node is left.
-    func requireThirdFormat() async throws(ChatClientFailure) {
-        guard !hasThirdFormat else { return }
+    func requirePrivacyCalls() async throws(ChatClientFailure) {
+        guard !hasPrivacyCalls else { return }
         try await perform(.uploads(cursor: nil))
-        hasThirdFormat = true
+        hasPrivacyCalls = true
     }
 }

@@ -17,7 +17,7 @@ extension RookeryClient {
     public func turnOnPush(
         provider: String, token: String, options: PushOptions
     ) async throws(ChatClientFailure) {
-        if !options.isEmpty { try await requireFourthFormat() }
+        if !options.isEmpty { try await requireThreadCalls() }
         let request = PushRequest(provider: provider, token: token, options: options)
         try await perform(.setPush(of: device), body: request.encoded())
     }

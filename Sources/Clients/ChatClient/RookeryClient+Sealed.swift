@@ -13,7 +13,7 @@ extension RookeryClient {
         expires: WallTime? = nil
     ) async throws(ChatClientFailure) -> KeyPackagesAnswer {
         try require(packages.count, "key packages", atMost: KeyPackageBounds.oneTimeMaximum)
-        if suite != nil || expires != nil { try await requireFourthFormat() }
+        if suite != nil || expires != nil { try await requireThreadCalls() }
         let body = KeyPackagesRequest(
             packages: packages, lastResort: lastResort, suite: suite, expires: expires)
         return try await perform("PUT", "/v1/devices/\(device.digits)/keys", body.encoded())
@@ -28,7 +28,7 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) -> [ClaimedKey] {
         try require(users.count, "users", atMost: KeyPackageBounds.usersMaximum)
         guard !users.isEmpty else { return [] }
-        if suite != nil { try await requireFourthFormat() }
+        if suite != nil { try await requireThreadCalls() }
         let body = ClaimKeysRequest(users: users, suite: suite)
         return try await perform("POST", "/v1/keys", body.encoded()).value(ClaimKeysAnswer.self)
             .keys
@@ -82,7 +82,7 @@ extension RookeryClient {
     ) async throws(ChatClientFailure) -> SendReceipt {
         var draft = try draft(of: OutgoingMessage(sealed: sealed, inEpoch: inEpoch))
         draft.extras?.ciphertext?.isProposal = true
-        try await requireFourthFormat()
+        try await requireThreadCalls()
         return try await send(draft, to: chat)
     }
 
@@ -106,7 +106,7 @@ extension RookeryClient {
         extras.ciphertext?.groupInfo = groupInfo
         draft.extras = extras
         try require(valid: .send(SendFrame(id: .number(0), chat: chat, draft: draft)))
-        if groupInfo != nil { try await requireFourthFormat() }
+        if groupInfo != nil { try await requireThreadCalls() }
         return try await send(draft, to: chat)
     }
 

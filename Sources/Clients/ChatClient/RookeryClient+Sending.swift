@@ -50,7 +50,7 @@ extension RookeryClient {
         if mentions != nil { given.insert(.mentions) }
         if mentionsAll != nil { given.insert(.mentionsAll) }
         if attachments != nil { given.insert(.attachments) }
-        if !given.isEmpty { try await requireThirdFormat() }
+        if !given.isEmpty { try await requirePrivacyCalls() }
         var draft = MessageDraft(
             clientID: makeClientID(), Amendment(.edit, of: seq), text: Bytes(text))
         draft.extras?.editedFields = given
@@ -77,7 +77,7 @@ extension RookeryClient {
         _ emoji: String, of user: UserID, from seq: SequenceNumber, in chat: ChatID
     ) async throws(ChatClientFailure) -> SendReceipt {
         try require(emoji: Bytes(emoji))
-        try await requireThirdFormat()
+        try await requirePrivacyCalls()
         let removal = Amendment(.react(emoji: Bytes(emoji), isOn: false), of: seq)
         var draft = MessageDraft(clientID: makeClientID(), removal)
         draft.extras?.reactor = user
@@ -122,7 +122,7 @@ extension RookeryClient {
     func send(
         _ draft: MessageDraft, to chat: ChatID
     ) async throws(ChatClientFailure) -> SendReceipt {
-        // The client may have ended while a call waited for `requireThirdFormat`.
+        // The client may have ended while a call waited for `requirePrivacyCalls`.
         if let ending { throw ending }
         if isClosing { throw .closed }
         if folder != nil {

@@ -8,7 +8,7 @@ extension RookeryClient {
         _ chat: ChatID, through seq: SequenceNumber, in threads: ThreadFilter
     ) async throws(ChatClientFailure) {
         // A node of an earlier release would mark the whole chat as read.
-        if case .replies = threads { try await requireFourthFormat() }
+        if case .replies = threads { try await requireThreadCalls() }
         var marks = MarksRequest(delivered: seq, read: seq)
         marks.threads = threads
         try await mark(chat, marks)
@@ -59,9 +59,9 @@ extension RookeryClient {
     }
 
     /// Throws `unknown_op` until the cluster has finished its upgrade to format 4.
-    func requireFourthFormat() async throws(ChatClientFailure) {
-        guard !hasFourthFormat else { return }
+    func requireThreadCalls() async throws(ChatClientFailure) {
+        guard !hasThreadCalls else { return }
         _ = try await threads(limit: 1)
-        hasFourthFormat = true
+        hasThreadCalls = true
     }
 }

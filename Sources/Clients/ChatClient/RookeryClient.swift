@@ -57,9 +57,9 @@ public actor RookeryClient {
     var inboxAlarms: [AsyncStream<Void>.Continuation] = []
     var watched: [UserID] = []
     /// Whether the cluster is known to have finished its upgrade to format 3.
-    var hasThirdFormat = false
+    var hasPrivacyCalls = false
     /// The same for format 4.
-    var hasFourthFormat = false
+    var hasThreadCalls = false
 
     /// Without a folder, `outbox` and `cache` stay empty.
     let folder: UserFolder?

@@ -142,8 +142,8 @@ public struct LogMarks: Equatable, Sendable {
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 32 + peers.count * 24)
         // The oldest format that can express the file, so that going back stays possible.
-        var format: ClusterFormat = roster.isEmpty ? .first : Feature.rosterInMarks.format
-        if clusterID.needsFourthFormat { format = Feature.storedClusterID.format }
+        var format: ClusterFormat = roster.isEmpty ? .first : Feature.roster.format
+        if clusterID.mustBeStored { format = Feature.clusterID.format }
         FileHeader.begin(magic: Self.magic, format: format, into: &writer)
         writer.write(log)
         writer.write(isLeft)
@@ -152,8 +152,8 @@ public struct LogMarks: Equatable, Sendable {
             writer.write(node.rawValue)
             writer.write(mark)
         }
-        if format.has(.rosterInMarks) { writer.writeCounted(roster) }
-        if format.has(.storedClusterID) {
+        if format.has(.roster) { writer.writeCounted(roster) }
+        if format.has(.clusterID) {
             writer.write(clusterID)
             writer.write(optional: verdict)
         }

@@ -65,7 +65,7 @@ struct SegmentHeader {
             writer.write(groups.keys[position].rawValue)
             groups.values[position].encode(into: &writer)
         }
-        if format.has(.storedClusterID) { writer.write(clusterID) }
+        if format.has(.clusterID) { writer.write(clusterID) }
         while (writer.count - start) % 8 != 0 { writer.write(UInt8(0)) }
         return FileHeader.finish(from: start, in: &writer)
     }
@@ -128,7 +128,7 @@ struct SegmentHeader {
             groups[group] = try GroupSummary(from: &reader)
         }
         self.groups = groups
-        if format.has(.storedClusterID) { clusterID = try reader.read() }
+        if format.has(.clusterID) { clusterID = try reader.read() }
     }
 
     init(

@@ -169,9 +169,9 @@ public struct WriteAheadLog: Sendable {
     public mutating func identify(as id: ClusterID) {
         invariant(
             id.completed(by: clusterID) == id && id.fits(clusterID), "\(id) after \(clusterID)")
-        guard id != clusterID, id.needsFourthFormat else { return }
+        guard id != clusterID, id.mustBeStored else { return }
         clusterID = id
-        raiseFormat(to: Feature.storedClusterID.format)
+        raiseFormat(to: Feature.clusterID.format)
         requestBatch()
     }
 

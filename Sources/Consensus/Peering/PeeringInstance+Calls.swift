@@ -103,7 +103,7 @@ extension PeeringInstance {
             dialerIncarnation: identity.incarnation, acceptorIncarnation: challenge.sender,
             dialerNonce: call.nonce, acceptorNonce: proof.nonce)
         guard isRight(proof, from: .acceptor, over: transcript) else { return .otherSecret }
-        self.call?.acceptorID = proof.clusterID ?? .beforeFourthFormat
+        self.call?.acceptorID = proof.clusterID ?? .legacy
         extendCall(at: moment.monotonic)
         let own = self.proof(
             as: .dialer, of: proof.clusterID == nil ? nil : clusterID, over: transcript)
@@ -158,7 +158,7 @@ extension PeeringInstance {
         unauthenticated[connection] = UnauthenticatedConnection(
             deadline: callDeadline(at: moment.monotonic), caller: transcript)
         let format = min(hello.formats.upperBound, identity.formats.upperBound)
-        let id: ClusterID? = format.has(.clusterIDsInCalls) ? clusterID : nil
+        let id: ClusterID? = format.has(.clusterID) ? clusterID : nil
         let proof = proof(as: .acceptor, of: id, over: transcript)
         directives.append(sending(.challenge, proof.encoded(), over: connection, at: moment))
     }
@@ -189,7 +189,7 @@ extension PeeringInstance {
             return reject(connection, reason, at: moment, into: &directives)
         }
         let caller = PeerCaller(
-            transcript.dialer, of: id ?? .beforeFourthFormat,
+            transcript.dialer, of: id ?? .legacy,
             calling: addressee == Self.anyNode ? nil : addressee)
         directives.append(.call(.asked(connection, by: caller, question)))
     }

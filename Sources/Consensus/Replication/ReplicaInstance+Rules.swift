@@ -16,7 +16,7 @@ extension ReplicaInstance {
     /// What `apply` follows at the next index.
     var rules: MachineRules {
         if isPlanted(.limitsTakenFromFile) { return MachineRules(limits: limits) }
-        return loggedRules ?? MachineRules(limits: limits.ofFirstFormat)
+        return loggedRules ?? MachineRules(limits: limits.withoutLoggedRules)
     }
 
     /// The first commands of a new group wait for its first rules.

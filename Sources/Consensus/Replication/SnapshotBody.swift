@@ -22,7 +22,7 @@ struct SnapshotBody {
             time = WallTime(milliseconds: first)
         } else {
             try reader.expect(
-                first.magnitude >= ClusterFormat.rules.rawValue
+                first.magnitude >= Feature.loggedRules.format.rawValue
                     && first.magnitude <= ClusterFormat.newest.rawValue,
                 "a snapshot of format \(first.magnitude)")
             time = WallTime(milliseconds: try reader.read())

@@ -62,7 +62,7 @@ package struct AdmissionFacts: Sendable {
         if fits, known[node]?.isGone == true { return (.removed, nil) }
         // A cluster that waits for its upgrade has tables in an older format than its links.
         let linkFormat: ClusterFormat = max(format, .oldestServed)
-        if ids.own.needsFourthFormat, !caller.formats.upperBound.has(.clusterIDsInCalls) {
+        if ids.own.mustBeStored, !caller.formats.upperBound.has(.clusterID) {
             return (.format(linkFormat), nil)
         }
         guard fits else { return (.otherClusterID, nil) }
@@ -77,7 +77,7 @@ package struct AdmissionFacts: Sendable {
         }
         guard let current else { return (.later(known), nil) }
         guard caller.formats.contains(linkFormat) else { return (.format(linkFormat), nil) }
-        guard format.has(.joiningThroughSeeds) else { return (.format(format), nil) }
+        guard format.has(.roster) else { return (.format(format), nil) }
         let record = current[node]
         if let record, !record.isReserved {
             if record.describes(caller) { return (.admitted(known), nil) }

@@ -19,8 +19,8 @@ public struct MachineLimits: Hashable, Sendable {
 
     public init() {}
 
-    /// The limits that programs of format 1 also follow: they know none of the tree.
-    public var ofFirstFormat: MachineLimits {
+    /// The limits of a group whose log has no rules. They include none for the tree.
+    public var withoutLoggedRules: MachineLimits {
         var limits = known(in: .first)
         limits.treeBytesMaximum = .max
         limits.znodesMaximum = .max
@@ -66,7 +66,7 @@ public struct MachineLimits: Hashable, Sendable {
 
     public static let retention: MachineLimit = MachineLimit(
         "chats.retentionSeconds", \.retentionSeconds, 0...Int64(Limits.lifetimeSecondsMaximum),
-        of: "seconds", since: .third,
+        of: "seconds", since: Feature.expiry.format,
         "All messages and their files expire at this age, also earlier ones; 0 keeps them. The next"
             + " purge destroys them.")
 

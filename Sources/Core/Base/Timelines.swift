@@ -35,7 +35,7 @@ public struct TimelineID: Identifier, ByteCodable {
 ///   decides who is in a chat, even if it is the group that has lost entries.
 ///
 /// Lost messages and accounts do not come back. An `Era` solves the other half of the problem: it
-/// keeps the old replicas from going on. Timelines exist since format 3.
+/// keeps the old replicas from going on.
 public struct Timeline: Hashable, Sendable {
     public enum Cause: UInt8, Hashable, Sendable, ByteCodable {
         /// The group is new. An earlier cluster may have had the same secrets and clients.

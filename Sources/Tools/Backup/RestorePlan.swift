@@ -188,7 +188,7 @@ public struct RestorePlan: Sendable {
         // The origin keeps out the nodes from before the restore, whose origin is another or 0.
         return WriteAheadLog.begin(
             StoredFiles(), identity: identity, settings: settings,
-            format: Feature.clusterIDs.format,
+            format: Feature.clusterID.format,
             clusterID: ClusterID(origin: max(1, statesHash)))
     }
 

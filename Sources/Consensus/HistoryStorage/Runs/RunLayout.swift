@@ -20,7 +20,7 @@ enum RunLayout {
 
     static func header(of name: RunName, cluster: UInt64) -> Bytes {
         var writer = ByteWriter(reserving: 64)
-        FileHeader.begin(magic: magic, format: .rules, into: &writer)
+        FileHeader.begin(magic: magic, format: .second, into: &writer)
         writer.write(cluster)
         writer.write(name)
         _ = FileHeader.finish(from: 0, in: &writer)

@@ -2,22 +2,7 @@
 ///
 /// Only a log entry changes them, so all replicas of a group switch at the same index.
 public struct MachineRules: Hashable, Sendable {
-    /// The rules of commit 66b1e09.
-    public static let firstVersion: UInt32 = 1
-    /// The rules of format 3: groups have timelines, and can end.
-    public static let secondVersion: UInt32 = 2
-    /// The rules of format 4: only messages that concern a member are unread, and threads have
-    /// read positions.
-    public static let thirdVersion: UInt32 = 3
-    /// The rules of format 5: a message can end the archiving of a chat, and members who are
-    /// mentioned in a thread's first message follow the thread.
-    public static let fourthVersion: UInt32 = 4
-    /// The rules of format 6: an account's updates record all that can outdate a row of its chat
-    /// list, deleted accounts count towards no limits, and a join is no activity in a channel.
-    public static let fifthVersion: UInt32 = 5
-    /// The rules of format 7.
-    public static let sixthVersion: UInt32 = 6
-
+    /// One less than the number of the format that has introduced these rules.
     public var version: UInt32
     /// The revision of the cluster's settings that the limits are of. 0 for those of a
     /// configuration file.
@@ -25,7 +10,7 @@ public struct MachineRules: Hashable, Sendable {
     /// How many message groups the cluster began with; 0 if the log does not say it.
     public var shardsCount: UInt16
     public var limits: MachineLimits
-    /// Each group has its own. There are none before the second version.
+    /// Each group has its own. Rules without `Feature.timelines` have none.
     public var timelines = Timelines()
     /// Nil for a group with which the cluster began.
     public var descent: Descent?
@@ -33,7 +18,7 @@ public struct MachineRules: Hashable, Sendable {
     public var end: GroupEnd?
 
     public init(
-        version: UInt32 = firstVersion, revision: UInt64 = 0, shardsCount: UInt16 = 0,
+        version: UInt32 = 1, revision: UInt64 = 0, shardsCount: UInt16 = 0,
         limits: MachineLimits = MachineLimits()
     ) {
         self.version = version
@@ -44,14 +29,7 @@ public struct MachineRules: Hashable, Sendable {
 
     /// The newest version that every program which reads `format` knows.
     public static func newestVersion(in format: ClusterFormat) -> UInt32 {
-        switch format {
-        case ..<ClusterFormat.third: firstVersion
-        case .third: secondVersion
-        case .fourth: thirdVersion
-        case .fifth: fourthVersion
-        case .sixth: fifthVersion
-        default: sixthVersion
-        }
+        UInt32(min(max(format.rawValue, 2), ClusterFormat.newest.rawValue)) - 1
     }
 
     /// The oldest format that can express these rules.
@@ -77,13 +55,13 @@ extension MachineRules: ByteCodable {
         writer.write(revision)
         writer.write(shardsCount)
         for limit in MachineLimits.all(in: format) { writer.write(limits[limit]) }
-        if version >= Self.secondVersion { writer.write(timelines, descent, end) }
+        if has(.timelines) { writer.write(timelines, descent, end) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         version = try reader.read()
         try reader.expect(
-            (Self.firstVersion...Self.sixthVersion).contains(version),
+            (1...Self.newestVersion(in: .newest)).contains(version),
             "rules of version \(version)")
         revision = try reader.read()
         shardsCount = try reader.read()
@@ -93,6 +71,6 @@ extension MachineRules: ByteCodable {
             try reader.expect(value >= 0, "\(limit.key) of \(value)")
             limits[limit] = value
         }
-        if version >= Self.secondVersion { (timelines, descent, end) = try reader.readFields() }
+        if has(.timelines) { (timelines, descent, end) = try reader.readFields() }
     }
 }

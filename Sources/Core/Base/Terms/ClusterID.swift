@@ -6,12 +6,12 @@
 public struct ClusterID: Hashable, Sendable {
     /// After a restore a hash of the backup, and otherwise 0. An empty disk does not know it.
     public let origin: UInt64?
-    /// The random number that the first controller in format 4 has chosen.
+    /// The random number that the first controller has chosen.
     public let life: UInt64?
 
     public static let unknown = ClusterID(origin: nil, life: nil)
-    /// The id of every disk and every program from before format 4.
-    public static let beforeFourthFormat = ClusterID(origin: 0)
+    /// The id of every disk and every program from before `Feature.clusterID`.
+    public static let legacy = ClusterID(origin: 0)
 
     public init(origin: UInt64, life: UInt64? = nil) { (self.origin, self.life) = (origin, life) }
 
@@ -27,8 +27,8 @@ public struct ClusterID: Hashable, Sendable {
         ClusterID(origin: origin ?? other.origin, life: life ?? other.life)
     }
 
-    /// Whether a file can store this id only in format 4.
-    public var needsFourthFormat: Bool { self != .unknown && self != .beforeFourthFormat }
+    /// Whether the id says more than a file without one does, so that files must store it.
+    public var mustBeStored: Bool { self != .unknown && self != .legacy }
 }
 
 /// The known halves in hexadecimal digits with a hyphen between them, or `none`.

@@ -13,8 +13,6 @@ public enum Limits {
     public static let clientMessageBytesMaximum = 2 << 20
     /// Nodes of a cluster. Each is a voter or a learner of the coordination group.
     public static let nodesMaximum = 256
-    /// The limit while programs may run that read at most 100 learners.
-    public static let nodesMaximumBeforeFifthFormat = 100
     /// A cluster with more nodes is large: its nodes batch and index the work that they would
     /// otherwise repeat for each peer. In a small cluster that would cost more than it saves.
     public static let smallClusterNodesMaximum = 16
@@ -34,6 +32,6 @@ public enum Limits {
     public static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
 
     public static func nodesMaximum(in format: ClusterFormat) -> Int {
-        format >= .fifth ? nodesMaximum : nodesMaximumBeforeFifthFormat
+        format.has(.largeClusters) ? nodesMaximum : 100
     }
 }

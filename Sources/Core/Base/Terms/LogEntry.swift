@@ -7,12 +7,12 @@ public struct LogEntry: Hashable, Sendable {
         case command = 1
         /// A set of voters.
         case configuration = 2
-        /// What the state machine follows from here on: a `RulesEntry`. Since format 2.
+        /// What the state machine follows from here on: a `RulesEntry`.
         case rules = 3
     }
 
     /// The oldest format that can express the entry.
-    public var format: ClusterFormat { kind == .rules ? .rules : .first }
+    public var format: ClusterFormat { kind == .rules ? Feature.loggedRules.format : .first }
 
     public let index: LogIndex
     public let term: Term

@@ -15,7 +15,7 @@ public struct DataFolder: Sendable {
         case flat
         case nested
 
-        public init(_ format: ClusterFormat) { self = format >= .nestedParts ? .nested : .flat }
+        public init(_ format: ClusterFormat) { self = format.has(.nestedParts) ? .nested : .flat }
     }
 
     public static let partsName = "attachments"
@@ -91,8 +91,4 @@ public struct DataFolder: Sendable {
 
 extension Folder {
     fileprivate func has(_ name: String) -> Bool { access(path(of: name), F_OK) == 0 }
-}
-
-extension ClusterFormat {
-    fileprivate static let nestedParts: ClusterFormat = .sixth
 }

@@ -24,7 +24,7 @@ extension NodeStatus {
         rssBytes = vitals.residentBytes
         connections = UInt64(node.gateway.read { $0.counters.connections })
         obstacles = Self.obstacles(on: node)
-        if node.peers.clusterID.needsFourthFormat { clusterID = node.peers.clusterID }
+        if node.peers.clusterID.mustBeStored { clusterID = node.peers.clusterID }
         dropped = node.peers.droppedCounts.filter { $0.count > 0 }
         if let space = node.storage.space {
             disk = Disk(node.storage.level)

@@ -23,7 +23,7 @@ struct StartingPoint {
         }
         (marks, roster) = found
         clusterID = recovery.log.clusterID.completed(by: marks?.clusterID ?? .unknown)
-            .completed(by: recovery.hasActed ? .beforeFourthFormat : .unknown)
+            .completed(by: recovery.hasActed ? .legacy : .unknown)
     }
 }
 

@@ -173,7 +173,7 @@ package struct RollbackGuard: Sendable {
     /// The node knows more of its cluster's id. A cluster with a life has been founded already.
     package mutating func follow(_ id: ClusterID, at now: Instant) {
         saved.clusterID = id
-        if id.needsFourthFormat, phase != .leaving { saveAt = now }
+        if id.mustBeStored, phase != .leaving { saveAt = now }
         if id.life != nil { wouldFound = false }
         decideIfAllAnswered()
     }

@@ -40,7 +40,7 @@ extension NodeInstance {
         let servedFormat: Bool = servesFormat
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
         // A node with tables is no longer empty, also if they have no id.
-        if tables.areComplete { peers.adopt(tables.clusterID ?? .beforeFourthFormat, at: moment) }
+        if tables.areComplete { peers.adopt(tables.clusterID ?? .legacy, at: moment) }
         readRoster()
         router.follow(tables, replicas: replicas, at: moment.monotonic)
         delivery.leaveRetiredGroups(

@@ -43,7 +43,7 @@ struct AppDataTests {
     @Test("a new chat has its data in its first change, and a change carries the whole result")
     func chats() throws {
         var registry = try Registry.upgraded(users: 2)
-        registry.rules.version = MachineRules.thirdVersion
+        registry.rules.version = MachineRules.newestVersion(in: .fourth)
         var chat = AppChat(.direct(actor: UserID(1), other: UserID(2)), external: nil)
         chat.data = data(#"{"a":1,"b":null}"#)
         #expect(try registry.apply(.app(chat.command)) == pending(1, 1, isNew: true))
@@ -67,7 +67,7 @@ struct AppDataTests {
     @Test("data that is too long after the merge changes nothing, and members of a group set none")
     func refusals() throws {
         var registry = try Registry.upgraded(users: 2)
-        registry.rules.version = MachineRules.thirdVersion
+        registry.rules.version = MachineRules.newestVersion(in: .fourth)
         _ = try registry.group(by: 1, [2])
         #expect(try registry.edit(filler("a", bytes: 1_024), by: 2) == .refused(.notAllowed))
         #expect(try registry.edit(filler("a", bytes: 1_024), by: 1) == pending(1, 2))
@@ -81,7 +81,7 @@ struct AppDataTests {
         "a user's data outlasts snapshots and splits, is not in people, and ends with the account")
     func users() throws {
         var cluster = SplitRegistry()
-        cluster.groups[0].registry.rules.version = MachineRules.thirdVersion
+        cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: .fourth)
         var new = AppUser(external: "4711")
         new.data = data(#"{"tier":"gold"}"#)
         let reply = try cluster.decide(.app(.createUser(new, name: "", hash: Bytes())))

@@ -34,7 +34,7 @@ struct ExpirySettingTests {
     @Test("since format 4, a user who has blocked the other sets no expiry", arguments: [1, 4])
     func blocker(groupsCount: Int) throws {
         var cluster = SplitRegistry()
-        cluster.groups[0].registry.rules.version = MachineRules.thirdVersion
+        cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: .fourth)
         let users = try cluster.register(0..<2)
         try cluster.decide(.createDirect(actor: users[0], other: users[1]))
         for place in [0, 1, 0].prefix(groupsCount - 1) { try cluster.split(place) }

@@ -20,7 +20,7 @@ struct KeyPackageTests {
 
         init(groupsCount: Int, isFourthFormat: Bool = false) throws {
             if isFourthFormat {
-                cluster.groups[0].registry.rules.version = MachineRules.thirdVersion
+                cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: .fourth)
             }
             let users = try cluster.register(0..<18)
             let isLow = { (user: UserID) in PartitionID.inAccounts(user).rawValue < 512 }

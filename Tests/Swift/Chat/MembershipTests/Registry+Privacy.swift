@@ -14,7 +14,7 @@ extension Registry {
     }
 
     mutating func upgrade() {
-        rules.version = MachineRules.secondVersion
+        rules.version = MachineRules.newestVersion(in: .third)
         rules.timelines.begin(
             Timeline(
                 id: TimelineID(1), cause: .upgrade, era: .first, shared: .zero,

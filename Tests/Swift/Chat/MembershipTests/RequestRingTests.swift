@@ -8,7 +8,7 @@ import Testing
 struct RequestRingTests {
     private static func registry() throws -> Registry {
         var registry = try Registry.upgraded(users: 3)
-        registry.rules.version = MachineRules.thirdVersion
+        registry.rules.version = MachineRules.newestVersion(in: .fourth)
         registry.machine.follow(registry.rules)
         return registry
     }

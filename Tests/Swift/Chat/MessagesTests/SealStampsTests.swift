@@ -7,7 +7,7 @@ import Testing
 struct SealStampsTests {
     @Test func `are kept from format 7 on, also through snapshots and a split`() throws {
         var group = try TestGroup(users: [1, 2])
-        group.rules.version = MachineRules.fifthVersion
+        group.rules.version = MachineRules.newestVersion(in: .sixth)
         group.seal()
         #expect(group.machine.stamps.isEmpty)
         group.rules.version = MachineRules.newestVersion(in: Feature.recordedStamps.format)

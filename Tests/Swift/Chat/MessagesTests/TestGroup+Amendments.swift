@@ -7,7 +7,7 @@ import Testing
 extension TestGroup {
     /// The same state under the rules of format 3, a millisecond later.
     init(upgrading old: TestGroup) {
-        rules = MachineRules(version: MachineRules.secondVersion)
+        rules = MachineRules(version: MachineRules.newestVersion(in: .third))
         machine = old.machine
         machine.follow(rules)
         (index, now, chunks) = (old.index, old.now + 1, old.chunks)

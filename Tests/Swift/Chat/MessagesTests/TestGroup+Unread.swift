@@ -17,14 +17,14 @@ extension TestGroup {
     }
 
     mutating func beginFourthFormat(recentCount: Int = 128, positionsMaximum: Int = 64) {
-        rules.version = MachineRules.thirdVersion
+        rules.version = MachineRules.newestVersion(in: .fourth)
         rules.limits.recentMessagesCount = recentCount
         rules.limits.threadPositionsMaximum = positionsMaximum
         machine.follow(rules)
     }
 
     mutating func beginFifthFormat() {
-        rules.version = MachineRules.fourthVersion
+        rules.version = MachineRules.newestVersion(in: .fifth)
         machine.follow(rules)
     }
 

@@ -13,7 +13,7 @@ struct UploadTests {
     private var group: TestGroup
 
     init() throws {
-        let rules = MachineRules(version: MachineRules.secondVersion)
+        let rules = MachineRules(version: MachineRules.newestVersion(in: .third))
         group = TestGroup(following: rules)
         try create(Self.file)
         try apply(.append(Self.file, by: Self.owner, offset: 0, "abc", chunkEnd: 3))

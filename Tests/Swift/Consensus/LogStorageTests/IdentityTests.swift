@@ -9,11 +9,11 @@ struct IdentityTests {
     @Test("an id from before format 4 leaves the files to older programs")
     func earlierFormat() throws {
         var disk = try LoggedDisk()
-        disk.log.identify(as: .beforeFourthFormat)
+        disk.log.identify(as: .legacy)
         disk.write(.entries(g1, entries(1...3)))
         #expect(try disk.restarted().log.format == .first)
         var marks = LogMarks(log: 1)
-        marks.clusterID = .beforeFourthFormat
+        marks.clusterID = .legacy
         #expect(marks.encoded() == LogMarks(log: 1).encoded())
     }
 

@@ -26,7 +26,7 @@ struct ClusterIDTests {
     @Test(
         "nodes that fit take the halves that they lack before their link opens",
         arguments: [
-            (life, life), (life, .unknown), (life, .beforeFourthFormat), (restored, .unknown),
+            (life, life), (life, .unknown), (life, .legacy), (restored, .unknown),
         ] as [(ClusterID, ClusterID)], [0, 1])
     func fitting(ids: (known: ClusterID, partial: ClusterID), learner: Int) throws {
         var pair = self.pair(learner == 0 ? [ids.partial, ids.known] : [ids.known, ids.partial])
@@ -39,7 +39,7 @@ struct ClusterIDTests {
 
     @Test(
         "a misfit gets no link, and both sides say so",
-        arguments: [[life, otherLife], [life, restored], [restored, .beforeFourthFormat]])
+        arguments: [[life, otherLife], [life, restored], [restored, .legacy]])
     func misfits(ids: [ClusterID]) {
         var pair = self.pair(ids)
         pair.pass(seconds: 2)
@@ -60,7 +60,7 @@ struct ClusterIDTests {
 
     @Test("an open link tells a new id")
     func openLink() {
-        var pair = self.pair([.beforeFourthFormat, .beforeFourthFormat])
+        var pair = self.pair([.legacy, .legacy])
         pair.advance(.milliseconds(1))
         pair.run(nodes[0]) { $0.adopt(Self.life, at: $1, into: &$2) }
         #expect(isLinked(pair) && pair.learnt.contains("n2 is of \(Self.life)"))
@@ -88,7 +88,7 @@ struct ClusterIDTests {
         let now = pair.now.monotonic
         let dialled = pair.nodes[nodes[1]]?.beginCall(to: nodes[0], asking: "may I?", at: now)
         pair.dial(try #require(dialled), from: nodes[1], to: nodes[0])
-        let told = ids.contains(nil) ? [.beforeFourthFormat, .beforeFourthFormat] : ids
+        let told = ids.contains(nil) ? [.legacy, .legacy] : ids
         guard case .asked(let connection, let caller, "may I?") = try #require(pair.calls.first)
         else {
             Issue.record("\(pair.calls)")

@@ -8,10 +8,10 @@ struct ClusterIDTests {
     @Test(
         "fits another one if each half is equal, or unknown to one",
         arguments: [
-            (.unknown, life, true), (.beforeFourthFormat, life, true), (life, life, true),
+            (.unknown, life, true), (.legacy, life, true), (life, life, true),
             (ClusterID(origin: 0, life: 8), life, false), (ClusterID(origin: 5), life, false),
             (ClusterID(origin: 5, life: 7), life, false),
-            (ClusterID(origin: 5), .beforeFourthFormat, false),
+            (ClusterID(origin: 5), .legacy, false),
         ] as [(ClusterID, ClusterID, Bool)])
     func fits(one: ClusterID, other: ClusterID, fits: Bool) {
         #expect(one.fits(other) == fits && other.fits(one) == fits)
@@ -21,14 +21,14 @@ struct ClusterIDTests {
     @Test(
         "is read as it was written",
         arguments: [
-            (.unknown, "none", false), (.beforeFourthFormat, "0000000000000000", false),
+            (.unknown, "none", false), (.legacy, "0000000000000000", false),
             (ClusterID(origin: 255), "00000000000000ff", true),
             (life, "0000000000000000-0000000000000007", true),
         ] as [(ClusterID, String, Bool)])
-    func forms(id: ClusterID, text: String, needsFourthFormat: Bool) throws {
+    func forms(id: ClusterID, text: String, mustBeStored: Bool) throws {
         #expect("\(id)" == text && ClusterID(text) == id)
         #expect(try ClusterID(decoding: id.encoded()) == id)
-        #expect(id.needsFourthFormat == needsFourthFormat)
+        #expect(id.mustBeStored == mustBeStored)
     }
 
     @Test(

@@ -12,7 +12,8 @@ import Testing
 @Suite("Downloads")
 struct DownloadTests {
     private static let partitions = PartitionMap.balanced(shardsCount: 64)
-    private static let rules = MachineRules(version: MachineRules.secondVersion, shardsCount: 64)
+    private static let rules = MachineRules(
+        version: MachineRules.newestVersion(in: .third), shardsCount: 64)
     private static let owner = UserID(500)
     private static let file = AttachmentID(from: 77, for: owner)
 

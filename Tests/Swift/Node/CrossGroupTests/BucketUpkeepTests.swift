@@ -53,7 +53,7 @@ struct BucketUpkeepTests {
 
     private mutating func apply(_ command: AttachmentCommand) {
         index += 1
-        let rules = MachineRules(version: MachineRules.fourthVersion)
+        let rules = MachineRules(version: MachineRules.newestVersion(in: .fifth))
         let position = AppliedPosition(index: LogIndex(index), time: now.wall, rules: rules)
         var effects: [AppliedChange] = []
         _ = machine.apply(

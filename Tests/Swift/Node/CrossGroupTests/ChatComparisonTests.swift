@@ -29,7 +29,7 @@ private struct Groups {
     }
 
     static func rules(_ id: UInt32, _ cause: Timeline.Cause) -> MachineRules {
-        var rules = MachineRules(version: MachineRules.secondVersion, shardsCount: 1)
+        var rules = MachineRules(version: MachineRules.newestVersion(in: .third), shardsCount: 1)
         rules.timelines.begin(
             Timeline(id: TimelineID(id), cause: cause, era: .first, shared: .zero, time: now))
         return rules

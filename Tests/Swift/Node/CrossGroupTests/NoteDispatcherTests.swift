@@ -20,7 +20,7 @@ private struct Accounts {
     private var index: UInt64 = 0
 
     static func rules(_ id: UInt32 = 1, _ cause: Timeline.Cause = .creation) -> MachineRules {
-        var rules = MachineRules(version: MachineRules.secondVersion, shardsCount: 1)
+        var rules = MachineRules(version: MachineRules.newestVersion(in: .third), shardsCount: 1)
         rules.timelines.begin(
             Timeline(id: TimelineID(id), cause: cause, era: .first, shared: .zero, time: time))
         return rules

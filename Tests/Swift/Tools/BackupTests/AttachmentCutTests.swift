@@ -11,7 +11,7 @@ import Testing
 /// Anna has a group chat and an upload, which are in different message groups.
 private struct Scene {
     static let now = WallTime(milliseconds: 1_800_000_000_000)
-    static let rules = MachineRules(version: MachineRules.secondVersion, shardsCount: 2)
+    static let rules = MachineRules(version: MachineRules.newestVersion(in: .third), shardsCount: 2)
     static let (anna, chat) = (UserID(1), ChatID(1))
     static let shares = [
         GroupShare(ReplicaGroupID(100), partitions: 0..<512),

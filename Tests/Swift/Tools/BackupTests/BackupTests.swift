@@ -213,7 +213,7 @@ struct RestorePlanTests {
                 random: SeededRandom(seed: 2))
             #expect(recovery.log.format == .fourth)
             // The origin keeps out the nodes from before the restore.
-            #expect(!recovery.log.clusterID.fits(.beforeFourthFormat))
+            #expect(!recovery.log.clusterID.fits(.legacy))
             #expect(recovery.log.clusterID.life == nil)
             ids.insert(recovery.log.clusterID)
             #expect(recovery.damage.isEmpty && recovery.groups.keys.map(\.rawValue) == expected)
@@ -276,7 +276,8 @@ struct ContinuationTests {
     private func backUp(stamps: [UInt64], over previous: BackupManifest? = nil) throws
         -> BackupManifest
     {
-        let rules = MachineRules(version: MachineRules.sixthVersion, revision: 3, shardsCount: 1)
+        let rules = MachineRules(
+            version: MachineRules.newestVersion(in: .seventh), revision: 3, shardsCount: 1)
         var groups = Groups()
         let position = AppliedPosition(index: LogIndex(50), time: Groups.now, rules: rules)
         for stamp in stamps {

@@ -9,7 +9,7 @@ import Testing
 struct ColdBackup {
     static let address = "s3://files/chat"
     static let share = GroupShare(ReplicaGroupID(100), partitions: .allPartitions)
-    static let rules = MachineRules(version: MachineRules.fourthVersion, shardsCount: 1)
+    static let rules = MachineRules(version: MachineRules.newestVersion(in: .fifth), shardsCount: 1)
 
     let cold: [(part: AttachmentPart, bytes: Bytes)]
     let local: AttachmentPart

@@ -17,7 +17,7 @@ struct DeletedAccountLimitTests {
     private let newcomers: [UserID]
 
     init() throws {
-        cluster.groups[0].registry.rules.version = MachineRules.fourthVersion
+        cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: .fifth)
         resident = try cluster.register(0..<1)[0]
         newcomers = try cluster.register(1..<10)
     }
@@ -162,8 +162,8 @@ struct DeletedAccountLimitTests {
 
     private mutating func finishUpgrade() {
         for place in cluster.groups.indices {
-            cluster.groups[place].registry.rules.version = MachineRules.fifthVersion
-            cluster.groups[place].twin?.rules.version = MachineRules.fifthVersion
+            cluster.groups[place].registry.rules.version = MachineRules.newestVersion(in: .sixth)
+            cluster.groups[place].twin?.rules.version = MachineRules.newestVersion(in: .sixth)
         }
     }
 

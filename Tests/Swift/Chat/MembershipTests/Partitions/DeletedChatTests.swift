@@ -13,7 +13,7 @@ struct DeletedChatTests {
     private let users: [UserID]
 
     init() throws {
-        cluster.groups[0].registry.rules.version = MachineRules.thirdVersion
+        cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: .fourth)
         users = try cluster.register(0..<4)
     }
 

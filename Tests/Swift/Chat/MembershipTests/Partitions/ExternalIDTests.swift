@@ -12,7 +12,7 @@ struct ExternalIDTests {
         var users: [UserID] = []
 
         init(splitsCount: Int) throws {
-            cluster.groups[0].registry.rules.version = MachineRules.thirdVersion
+            cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: .fourth)
             for place in 0..<splitsCount { try cluster.split(place) }
             users = try cluster.register(0..<4)
         }

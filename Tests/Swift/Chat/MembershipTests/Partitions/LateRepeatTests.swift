@@ -14,7 +14,7 @@ struct LateRepeatTests {
     private var sent: [SplitRegistry.Exchange] = []
 
     init() throws {
-        cluster.groups[0].registry.rules.version = MachineRules.thirdVersion
+        cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: .fourth)
         users = try cluster.register(0..<4)
     }
 

@@ -52,7 +52,7 @@ struct AdmissionTests {
     @Test(
         "gives a record only to an empty node, or to one with the cluster's life",
         arguments: [
-            (.unknown, true), (ClusterID(origin: 0, life: 7), true), (.beforeFourthFormat, false),
+            (.unknown, true), (ClusterID(origin: 0, life: 7), true), (.legacy, false),
             (ClusterID(origin: 0, life: 8), false), (ClusterID(origin: 5), false),
         ] as [(ClusterID, Bool)])
     func ids(id: ClusterID, isTaken: Bool) {
@@ -69,7 +69,7 @@ struct AdmissionTests {
         var (facts, caller) = (
             self.facts(with: NodeRecord(state: .gone), format: .fourth), self.caller
         )
-        facts.ids = (ClusterID(origin: 5, life: 7), .beforeFourthFormat)
+        facts.ids = (ClusterID(origin: 5, life: 7), .legacy)
         #expect(facts.decide(on: caller, of: node).answer == .otherClusterID)
         caller.formats = .first ... .third
         #expect(facts.decide(on: caller, of: node).answer == .format(.oldestServed))

@@ -177,7 +177,7 @@ struct RosterKeeperTests {
 
     @Test("a member of a cluster without an id calls its peers only while it is not registered")
     func earlierFormat() {
-        var node = Caller(id: .beforeFourthFormat, isMember: true)
+        var node = Caller(id: .legacy, isMember: true)
         let whileFenced = node.call(times: 2)
         node.standing.isRegistered = true
         let whileRegistered = node.call(times: 2)
@@ -199,9 +199,9 @@ struct RosterKeeperTests {
         "a node with data takes a life and a roster only from a cluster that names it",
         arguments: [
             (.unknown, life, [2], [.adopt(life), .follow]),
-            (.beforeFourthFormat, life, [1, 2], [.adopt(life), .follow]),
-            (.beforeFourthFormat, life, [2], []), (life, otherLife, [1, 2], []),
-            (life, .beforeFourthFormat, [1, 2], []), (life, life, [1, 2], [.follow]),
+            (.legacy, life, [1, 2], [.adopt(life), .follow]),
+            (.legacy, life, [2], []), (life, otherLife, [1, 2], []),
+            (life, .legacy, [1, 2], []), (life, life, [1, 2], [.follow]),
         ] as [(ClusterID, ClusterID, [UInt16], [RosterKeeper.Directive])])
     func adoption(
         own: ClusterID, answerer: ClusterID, named: [UInt16], expected: [RosterKeeper.Directive]
@@ -215,7 +215,7 @@ struct RosterKeeperTests {
     @Test(
         "an empty node joins through a member that calls it by its number",
         arguments: [
-            (1, life, true), (3, life, false), (nil, life, false), (1, .beforeFourthFormat, false),
+            (1, life, true), (3, life, false), (nil, life, false), (1, .legacy, false),
         ]
             as [(UInt16?, ClusterID, Bool)])
     func claimed(addressee: UInt16?, id: ClusterID, joins: Bool) {

@@ -147,7 +147,7 @@ struct FormatAccessTests {
     func rows() throws {
         var machine = MembershipMachine(group: ReplicaGroupID(1))
         var effects: [MembershipEffect] = []
-        var rules = MachineRules(version: MachineRules.secondVersion)
+        var rules = MachineRules(version: MachineRules.newestVersion(in: .third))
         rules.timelines.begin(
             Timeline(
                 id: TimelineID(1), cause: .upgrade, era: .first, shared: .zero, time: Self.time))

@@ -34,7 +34,8 @@ struct FormatArchiveTests {
 
     @Test("a row with a mention in a first message is read and written the same")
     func row() throws {
-        var replica = RecordedReplica(rules: MachineRules(version: MachineRules.fourthVersion))
+        var replica = RecordedReplica(
+            rules: MachineRules(version: MachineRules.newestVersion(in: .fifth)))
         let members = [Self.anna, Self.ben].map { ChatMember(user: $0, role: .member) }
         let creation = MembershipChange(
             chat: Self.chat, version: 1, actor: Self.anna,

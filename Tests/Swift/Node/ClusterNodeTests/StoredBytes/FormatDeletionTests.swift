@@ -10,7 +10,7 @@ struct FormatDeletionTests {
     private let anna = FormatValues.anna
     private let ben = FormatValues.ben
     private let chat = FormatValues.chat
-    private let rules = MachineRules(version: MachineRules.thirdVersion)
+    private let rules = MachineRules(version: MachineRules.newestVersion(in: .fourth))
 
     private func change(_ version: UInt64, _ action: MembershipChange.Action) -> MessageCommand {
         .change(MembershipChange(chat: chat, version: version, actor: anna, action: action))

@@ -32,7 +32,8 @@ struct FormatLimitTests {
 
     private static func machine(after commands: [MembershipCommand]) -> MembershipMachine {
         var (machine, effects) = (MembershipMachine(group: ReplicaGroupID(1)), [MembershipEffect]())
-        let rules = MachineRules(version: MachineRules.fifthVersion, revision: 1, shardsCount: 1)
+        let rules = MachineRules(
+            version: MachineRules.newestVersion(in: .sixth), revision: 1, shardsCount: 1)
         for (index, command) in zip(UInt64(1)..., commands) {
             let position = AppliedPosition(
                 index: LogIndex(index), time: FormatValues.time, rules: rules)

@@ -7,7 +7,7 @@ import Testing
 @Suite("Bytes that format 4 adds for requests")
 struct FormatRequestTests {
     private static let (anna, ben, chat) = (FormatValues.anna, FormatValues.ben, FormatValues.chat)
-    private static let rules = MachineRules(version: MachineRules.thirdVersion)
+    private static let rules = MachineRules(version: MachineRules.newestVersion(in: .fourth))
 
     @Test("queries and answers are read and written the same")
     func cases() throws {

@@ -10,7 +10,7 @@ struct FormatSealedTests {
     private static let chat = FormatValues.chat
     private static let anna = FormatValues.anna
     private static let ben = FormatValues.ben
-    private static let rules = MachineRules(version: MachineRules.thirdVersion)
+    private static let rules = MachineRules(version: MachineRules.newestVersion(in: .fourth))
     private static let devices = DeviceChange(added: [FormatValues.device], removed: [DeviceID(11)])
     private static let label = KeyPackageLabel(suite: 12, expires: FormatValues.laterTime)
 

@@ -102,7 +102,8 @@ struct FormatThirdTests {
     @Test("rules and the state that follows them are read and written the same")
     func rows() throws {
         var recording = FormatRecording()
-        var rules = MachineRules(version: MachineRules.secondVersion, revision: 3, shardsCount: 4)
+        var rules = MachineRules(
+            version: MachineRules.newestVersion(in: .third), revision: 3, shardsCount: 4)
         rules.timelines.begin(Self.timeline)
         rules.timelines.markRestored(at: LogIndex(50))
         #expect(try MachineRules(decoding: rules.encoded()) == rules)
@@ -126,7 +127,8 @@ struct FormatThirdTests {
         let parent = Ancestor(
             share(100, 0..<256), lastIndex: LogIndex(52),
             lastSeal: Seal(lineage: 53, number: 54, stamp: 55))
-        var rules = MachineRules(version: MachineRules.secondVersion, revision: 3, shardsCount: 4)
+        var rules = MachineRules(
+            version: MachineRules.newestVersion(in: .third), revision: 3, shardsCount: 4)
         rules.descent = Descent(of: own, from: [parent])
         rules.end = GroupEnd(
             of: own, successors: [share(2_002, 128..<192), share(2_003, 192..<256)],
@@ -140,7 +142,7 @@ struct FormatThirdTests {
 
     @Test("expiry, threads and commits are read and written the same")
     func expiryRows() throws {
-        var rules = MachineRules(version: MachineRules.secondVersion)
+        var rules = MachineRules(version: MachineRules.newestVersion(in: .third))
         rules.limits.retentionSeconds = 1
         var replica = RecordedReplica(rules: rules)
         replica.recording.add("rules", rules.encoded())
@@ -159,7 +161,7 @@ struct FormatThirdTests {
 
     @Test("requests, choices, the tree of amendments and holds are read and written the same")
     func privacyRows() throws {
-        let rules = MachineRules(version: MachineRules.secondVersion)
+        let rules = MachineRules(version: MachineRules.newestVersion(in: .third))
         var replica = RecordedReplica(rules: rules)
         for command in FormatValues.messageHistory + FormatValues.presentHistory {
             try replica.apply(command)

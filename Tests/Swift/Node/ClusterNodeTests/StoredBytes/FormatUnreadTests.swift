@@ -23,7 +23,7 @@ struct FormatUnreadTests {
         clientID: FormatValues.clientID(1), body: MessageBody(text: "first"), users: [], digest: 18)
 
     private static var rules: MachineRules {
-        var rules = MachineRules(version: MachineRules.thirdVersion)
+        var rules = MachineRules(version: MachineRules.newestVersion(in: .fourth))
         (rules.limits.recentMessagesCount, rules.limits.threadPositionsMaximum) = (2, 3)
         return rules
     }
@@ -184,7 +184,7 @@ struct FormatUnreadTests {
             }
             return if case .totals(let all) = try MessageAnswer(decoding: bytes) { all } else { [] }
         }
-        machine.follow(MachineRules(version: MachineRules.secondVersion))
+        machine.follow(MachineRules(version: MachineRules.newestVersion(in: .third)))
         let before = try totals()
         #expect(before.contains { $0.messages > 0 })
         machine.follow(Self.rules)
