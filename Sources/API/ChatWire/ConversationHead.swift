@@ -7,11 +7,11 @@ public struct ConversationHead: Hashable, Sendable {
     public var kind: ChatKind
     public var title: String?
     /// The app's id for the chat. Only server keys see it, and only in the answer about one chat.
-    @Indirect public var external: String?
+    @OnHeap public var external: String?
     /// Whether the user owns this group and may delete it. Only the answer about one chat says so.
     public var isDeletable = false
     /// Chat lists have only the avatar, the expiry, `data`, and whether the chat is sealed.
-    @Indirect public var groupSettings: GroupSettings?
+    @OnHeap public var groupSettings: GroupSettings?
     public var head: SequenceNumber
     /// The number of messages up to and including `head`.
     public var ord: UInt64
@@ -37,10 +37,10 @@ public struct ConversationHead: Hashable, Sendable {
     /// Of a group.
     public var membersCount: UInt64?
     /// The newest entry, as a preview if it is long.
-    @Indirect public var last: EntryFrame?
+    @OnHeap public var last: EntryFrame?
     /// The newest message, if `last` is another entry and the user may read it. It has no
     /// reactions, and is a preview if it is long.
-    @Indirect public var lastMessage: EntryFrame?
+    @OnHeap public var lastMessage: EntryFrame?
     public var membersVersion: UInt64 = 0
     /// The pinned messages. Chat lists leave them out.
     public var pins: [SequenceNumber] = []

@@ -17,7 +17,7 @@ public struct MessageDraft: Hashable, Sendable {
     public var attachments: [String] = []
     /// The sender's previous message, which must be in the chat before this one.
     public var follows: ClientMessageID?
-    @Indirect public var extras: MessageExtras?
+    @OnHeap public var extras: MessageExtras?
 
     public static let mentionsMaximum = 100
     public static let attachmentsMaximum = 16

@@ -21,5 +21,5 @@ struct RequestContext: Hashable, Sendable {
     var ignored: [String]?
     /// The name of the caller's server key, for the audit log. The request keeps it, since its
     /// connection may close before the answer.
-    @Indirect var keyName: String?
+    @OnHeap var keyName: String?
 }

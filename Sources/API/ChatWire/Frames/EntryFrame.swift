@@ -56,16 +56,16 @@ public struct EntryFrame: Hashable, Sendable {
     /// Of a reply: the first message of its thread.
     public var thread: SequenceNumber?
     /// Of the first message of a thread. Only pages and search results have it.
-    @Indirect public var replies: Replies?
+    @OnHeap public var replies: Replies?
     /// The content of a message or an edit in a sealed chat.
-    @Indirect public var sealed: Bytes?
+    @OnHeap public var sealed: Bytes?
     /// Of a commit: how many commits the chat had before.
     public var epoch: UInt64?
     /// Whether `sealed` is a proposal of MLS. Like a commit, it is never unread and never ends.
     public var isProposal = false
     /// In a sealed chat: the devices of `from` that have come or gone. The entry's kind is
     /// `settings`.
-    @Indirect public var devices: DeviceChange?
+    @OnHeap public var devices: DeviceChange?
     public var emoji: String?
     /// Whether a reaction or a pin is added or removed.
     public var isOn: Bool?
@@ -74,7 +74,7 @@ public struct EntryFrame: Hashable, Sendable {
     public var role: ChatRole?
     public var title: String?
     /// Those of a group's settings that changed.
-    @Indirect public var settings: GroupSettings?
+    @OnHeap public var settings: GroupSettings?
     /// The user who left cannot return through an invite.
     public var isBanned = false
     /// All members have left, because the chat was deleted. Only hooks get such an entry.

@@ -1,7 +1,6 @@
-/// Keeps a rare value of a component on the heap, so that the node stays small.
+/// Keeps a large optional value on the heap, so that a copy of its owner costs one reference count.
 ///
-/// `Indirect` does the same with an enumeration, but Swift 6.3 crashes where it borrows a node that
-/// contains one.
+/// It uses an array, because Swift 6.3 crashes where it borrows a node with an indirect enumeration.
 @propertyWrapper
 public struct OnHeap<Value: Sendable>: Sendable {
     /// One element, or none.

@@ -37,7 +37,7 @@ public struct OperationRequest: Sendable {
     /// The refresh token of a page of this cluster.
     public var refreshCookie: Bytes?
     /// The key of an HTTP request. `identity` is then its bot, or the user of `On-Behalf-Of`.
-    @Indirect public var serverKey: ServerKey?
+    @OnHeap public var serverKey: ServerKey?
 
     public init(
         ids: [Bytes] = [], query: Query = Query(Bytes()), body: RequestBody = .value(nil),

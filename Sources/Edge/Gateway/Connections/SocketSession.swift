@@ -41,7 +41,7 @@ struct SocketSession: Sendable {
     /// `hello` had a server key, so the stage is `greeting` until the key is looked up.
     var isCheckingKey = false
     /// The name of the server key that has begun the session.
-    @Indirect var keyName: String?
+    @OnHeap var keyName: String?
     /// Whether every message is sent back, for tests of the framing.
     private(set) var isEcho = false
     /// The user's home node when this node last looked.
