@@ -14,7 +14,6 @@ public struct AdminFacts: Sendable {
     let accounts: PartitionMap
     let limits: MachineLimits
     public var clusterID: ClusterID?
-    public var format: ClusterFormat = .oldestServed
     /// The wall time that the nodes agree on, and the one by which tokens and codes expire.
     public var agreedTime: WallTime = WallTime(milliseconds: 0)
     public var clientTime: WallTime = WallTime(milliseconds: 0)

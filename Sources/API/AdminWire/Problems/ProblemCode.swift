@@ -92,7 +92,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .otherCluster:
             "A node with the cluster's name and secret, but another cluster id, was heard in the last 30 s. It is critical if that node's cluster is older and had nodes of this one, unless this one is restored."
         case .badlyPlaced:
-            "A group needs one node, host or zone, although other voters would not. In older formats it is a notice."
+            "A group needs one node, host or zone, although other voters would not."
         case .singlePoint:
             "A group or the clients need one of several nodes, hosts or zones, and no other choice of voters would help. It also appears if pods in Kubernetes do not know their zones."
         case .groupLeaderless: "A group has had no leader for 2 s."

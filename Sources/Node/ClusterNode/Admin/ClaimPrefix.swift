@@ -28,7 +28,7 @@ struct ClaimPrefix: ResumedSteps {
             return [.respond(.refusal(503, "not_ready", "the cluster has no id yet"))]
         }
         guard case .object(let found, _) = result else { return go(to: .reading, .read(key: key)) }
-        let newClaim = OwnerClaim(of: address, for: own, in: node.tables.format)
+        let newClaim = OwnerClaim(of: address, for: own)
         switch (phase, found) {
         case (.readingOuter(let outer), .bytes(let owner)) where owner.count == own.count:
             return [.refusing("\(address) is inside \(outer), a cluster's prefix: choose another")]

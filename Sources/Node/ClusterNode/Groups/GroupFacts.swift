@@ -21,7 +21,6 @@ struct GroupFacts: Sendable {
         let isDrained: Bool
         /// As the configuration file plans them.
         let filedGroups: [GroupPlan]
-        let coordinationGroup: ReplicaGroupID?
         let isReady: Bool
         let isStopping: Bool
         let isFenced: Bool
@@ -45,7 +44,6 @@ struct GroupFacts: Sendable {
             isClusterLarge = clusterNodes.count > plan.settings.peering.smallClusterNodesMaximum
             (roster, isDrained) = (tables.roster, tables.isDrained(plan.node))
             filedGroups = plan.groups
-            coordinationGroup = plan.coordinationGroup?.id
             self.isReady = isReady
             self.isStopping = isStopping
             self.isFenced = isFenced
@@ -152,7 +150,7 @@ struct GroupFacts: Sendable {
     }
 
     var preferredLeader: NodeID? { plan?.preferredLeader }
-    var isCoordinationGroup: Bool { id == node.coordinationGroup }
+    var isCoordinationGroup: Bool { id == GroupNumbers.coordination }
 }
 
 extension ReplicaSet {

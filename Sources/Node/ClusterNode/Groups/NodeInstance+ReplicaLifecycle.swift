@@ -158,7 +158,7 @@ extension NodeInstance {
         router.replicaFollows(nil, in: group)
         stopSending(for: group)
         revocations.leadershipEnded(of: group)
-        if plan.coordinationGroup?.id == group { closeCoordinationClients(into: &directives) }
+        if group == GroupNumbers.coordination { closeCoordinationClients(into: &directives) }
         answerOperators(
             reconciler.call { $0.changes.leadershipEnded(of: group, under: raft.leader) })
         delivery.replicaRemoved(group)

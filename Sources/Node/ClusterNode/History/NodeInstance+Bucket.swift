@@ -39,7 +39,7 @@ extension NodeInstance {
             let owner = tables.clusterID?.ownerObject
         else { return }
         var given = BucketUpkeep.Circumstances(
-            owner: owner, format: tables.format, plan.settings.bucket)
+            owner: owner, plan.settings.bucket)
         (given.mayDelete, given.lostPart) = (!backup.isOpen, history.partLostByBucket)
         let now = agreed(moment)
         bucketUpkeep.call { $0.advance(led, given, at: now, into: &$1) }

@@ -362,13 +362,12 @@ struct BadDayTests {
     @Test(
         "only a bad placement that the cluster could mend costs redundancy",
         arguments: [
-            (.badlyPlaced, false, "warning", false), (.badlyPlaced, true, "notice", true),
-            (.singlePoint, false, "notice", true), (.otherCluster, false, "warning", true),
-        ] as [(ProblemCode, Bool, String, Bool)])
-    func placement(code: ProblemCode, isNotice: Bool, severity: String, isGreen: Bool) throws {
+            (.badlyPlaced, "warning", false), (.singlePoint, "notice", true),
+            (.otherCluster, "warning", true),
+        ] as [(ProblemCode, String, Bool)])
+    func placement(code: ProblemCode, severity: String, isGreen: Bool) throws {
         var cluster = Cluster()
-        var symptom = Symptom(code, group: Self.group, detail: "zone a must not fail")
-        symptom.isNotice = isNotice
+        let symptom = Symptom(code, group: Self.group, detail: "zone a must not fail")
         for node in 0..<2 { cluster.survey.reports[node].health?.symptoms = [symptom] }
         let problems = Diagnosis.problems(in: try ClusterSurvey.decode(cluster.survey.encoded()))
         #expect(problems.map(\.severity) == [severity])

@@ -22,7 +22,7 @@ enum ShapeSamples {
         IssuedToken(token: "token", user: UserID(1), device: DeviceID(2), expires: time),
         UpgradeStatus(
             node: NodeID(3), isFenced: true, format: .first,
-            nodes: [UpgradeStatus.Node(node: NodeID(4), formats: .first ... .rules)]),
+            nodes: [UpgradeStatus.Node(node: NodeID(4), formats: .first ... .second)]),
         with(EventList(events: [])) { $0.missing = [NodeID(1)] },
         AdminError(code: "code", message: "message", leader: NodeID(1)),
     ]

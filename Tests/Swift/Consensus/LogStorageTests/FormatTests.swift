@@ -32,7 +32,7 @@ struct FormatTests {
         #expect(disk.log.format == .first)
         #expect(Self.failure(disk.disk.content, Self.old) == nil)
         disk.write(Self.rules(at: 4))
-        #expect(disk.log.format == .rules)
+        #expect(disk.log.format == .second)
         #expect(disk.segments.count == 2)
         #expect(
             Self.failure(disk.disk.content, Self.old)
@@ -50,7 +50,7 @@ struct FormatTests {
         #expect(
             group.entries.map(\.kind) == [.command, .command, .command, .rules, .command, .command])
         #expect(restarted.recovery.damage.isEmpty)
-        #expect(restarted.log.format == .rules)
+        #expect(restarted.log.format == .second)
         #expect(Self.failure(restarted.disk.content, Self.old) != nil)
     }
 

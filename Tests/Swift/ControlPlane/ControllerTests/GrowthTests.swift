@@ -10,7 +10,7 @@ import ZooKeeperWire
     @Test("the third format gets a roster, replicas and ranges in one change")
     func upgrade() throws {
         var world = World()
-        world.foundation.formats = .first ... .rules
+        world.foundation.formats = .first ... .second
         world.tree = TreeModel()
         world.begin()
         for id in 1...2 as ClosedRange<UInt16> { world.start(id) }

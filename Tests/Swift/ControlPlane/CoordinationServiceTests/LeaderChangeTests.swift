@@ -7,7 +7,7 @@ import ZooKeeperWire
 struct LeaderChangeTests {
     private static var three: Ensemble {
         var ensemble = Ensemble(nodes: 3)
-        for node in 0..<3 { ensemble.nodes[node].service.format = .rules }
+        for node in 0..<3 { ensemble.nodes[node].service.format = .second }
         return ensemble
     }
 

@@ -15,7 +15,7 @@ struct QuotaTests {
         #expect(ensemble.nodes[0].observations.isEmpty)
         #expect(try ensemble.create("/a/b", from: client)?.body == .path("/a/b"))
         #expect(ensemble.nodes[0].observations == [.quotaExceeded("/a")])
-        ensemble.nodes[0].service.format = .rules
+        ensemble.nodes[0].service.format = .second
         #expect(try ensemble.create("/a/c", from: client)?.error == .quotaExceeded)
     }
 }

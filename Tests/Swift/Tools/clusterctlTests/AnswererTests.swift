@@ -14,7 +14,7 @@ struct AnswererTests {
         return try TestCluster(
             (1...3).map { (node: UInt16) in
                 var script = Scripts.answering(node)
-                let roster = RosterStatus(node: NodeID(node), isFenced: false, format: .rules)
+                let roster = RosterStatus(node: NodeID(node), isFenced: false, format: .second)
                 script["GET /admin/v1/roster"] = [.init(body: roster.encoded())]
                 script["GET \(AdminRoutes.health().request.target)"] = [.init(body: "")]
                 script["POST /admin/v1/groups/100/cancel"] = [.init(body: cancelled.encoded())]

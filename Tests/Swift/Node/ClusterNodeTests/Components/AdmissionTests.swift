@@ -35,8 +35,8 @@ struct AdmissionTests {
 
     @Test("writes nothing before format 3")
     func oldFormat() {
-        let decision = facts(with: NodeRecord(), format: .rules).decide(on: caller, of: NodeID(5))
-        #expect(decision.answer == .format(.rules) && decision.write == nil)
+        let decision = facts(with: NodeRecord(), format: .second).decide(on: caller, of: NodeID(5))
+        #expect(decision.answer == .format(.second) && decision.write == nil)
     }
 
     @Test("is read as it was written")
@@ -44,7 +44,7 @@ struct AdmissionTests {
         let facts = facts(with: NodeRecord(caller))
         let answers: [Admission] = [
             .admitted(facts.known), .later(Roster()), .removed, .alive(Incarnation(3), at: "a:1"),
-            .format(.rules), .otherFiles(facts.files), .full, .otherClusterID,
+            .format(.second), .otherFiles(facts.files), .full, .otherClusterID,
         ]
         for answer in answers { #expect(try Admission(decoding: answer.encoded()) == answer) }
     }

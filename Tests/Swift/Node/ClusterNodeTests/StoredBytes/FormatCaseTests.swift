@@ -72,7 +72,7 @@ struct FormatCaseTests {
         }
         try recording.add(snapshot: "whole", of: machine, in: Self.group)
         // Restores of format 2 have left such states.
-        let resumed = try FormatCorpus(.rules, file: "membership-rows.txt").values[
+        let resumed = try FormatCorpus(.second, file: "membership-rows.txt").values[
             "snapshot.resumed"]
         machine = try MembershipMachine(group: Self.group, restoring: try #require(resumed))
         try recording.add(snapshot: "resumed", of: machine, in: Self.group)

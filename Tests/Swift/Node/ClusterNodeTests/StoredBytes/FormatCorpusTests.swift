@@ -111,7 +111,7 @@ struct FormatCorpusTests {
         index: LogIndex(4), term: Term(2), kind: .rules, payload: rules.encoded())
     private static var registration: NodeRegistration {
         var registration = NodeRegistration(host: "h", zone: "z", incarnation: Incarnation(5))
-        registration.formats = .first ... .rules
+        registration.formats = .first ... .second
         return registration
     }
 
@@ -128,7 +128,7 @@ struct FormatCorpusTests {
 
     private static let second: [(name: String, bytes: Bytes)] = [
         ("rules", rules.encoded()),
-        ("table", FormatTable(.rules).encoded()),
+        ("table", FormatTable(.second).encoded()),
         ("settings", settings.encoded()),
         ("registration", registration.encoded()),
         ("write", writeUnderQuotas.encoded()),
@@ -136,7 +136,7 @@ struct FormatCorpusTests {
 
     @Test("what format 2 added is read and written the same")
     func secondFormat() throws {
-        let corpus = try FormatCorpus(.rules)
+        let corpus = try FormatCorpus(.second)
         let written = try FormatCorpus.log(
             of: FormatSamples.records + [[.entries(ReplicaGroupID(1), [Self.rulesEntry])]])
         for (name, bytes) in Self.second { #expect(corpus.values[name] == bytes, "\(name)") }
@@ -144,7 +144,7 @@ struct FormatCorpusTests {
         #expect(
             try SettingsTable(decoding: try #require(corpus.values["settings"])) == Self.settings)
         #expect(
-            try FormatTable(decoding: try #require(corpus.values["table"])) == FormatTable(.rules))
+            try FormatTable(decoding: try #require(corpus.values["table"])) == FormatTable(.second))
         #expect(
             try NodeRegistration(decoding: try #require(corpus.values["registration"]))
                 == Self.registration)
@@ -156,7 +156,7 @@ struct FormatCorpusTests {
         let recovery = try WriteAheadLog.recover(
             from: StoredFiles(files), identity: FormatCorpus.identity,
             settings: FormatCorpus.settings, random: SeededRandom(seed: 1))
-        #expect(recovery.log.format == .rules)
+        #expect(recovery.log.format == .second)
         let entries = try #require(recovery.groups[ReplicaGroupID(1)]).entries
         #expect(entries == [FormatSamples.entries[2], Self.rulesEntry])
     }

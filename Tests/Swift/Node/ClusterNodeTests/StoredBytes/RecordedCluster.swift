@@ -61,7 +61,7 @@ struct RecordedCluster: CustomTestStringConvertible {
 
     static let all: [RecordedCluster] = [
         RecordedCluster(name: "format-1", format: .first),
-        RecordedCluster(name: "format-2", format: .rules),
+        RecordedCluster(name: "format-2", format: .second),
         RecordedCluster(name: "format-3", format: .third),
         RecordedCluster(name: "format-4", format: .fourth),
         RecordedCluster(name: "format-5", format: .fifth),
@@ -71,7 +71,7 @@ struct RecordedCluster: CustomTestStringConvertible {
     ]
 
     /// No client has used this cluster, and no node lags.
-    static let empty: RecordedCluster = RecordedCluster(name: "empty-2", format: .rules)
+    static let empty: RecordedCluster = RecordedCluster(name: "empty-2", format: .second)
 
     static let shard: ReplicaGroupID = GroupNumbers.messages(of: ShardID(0))
     static let groups: [ReplicaGroupID] = [
