@@ -23,15 +23,13 @@ public struct AccessSummary: AdminShape {
 
     public init(hasPassword: Bool) { self.hasPassword = hasPassword }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("password", hasPassword)
         json.member("totp", recoveryCodesCount != nil)
         if let recoveryCodesCount { json.member("recovery_codes_left", Int64(recoveryCodesCount)) }
         json.member("recovery_email", ifAny: recoveryEmail)
         json.member("standing", ifAny: standing?.rawValue)
         json.member("next_email", ifAny: nextEmail)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -62,15 +60,13 @@ public struct LogInStatus: AdminShape {
         self.client = client
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("login", id)
         json.member("device", named: device)
         json.member("client", client)
         if let began { json.member("began", began.milliseconds) }
         if let refreshed { json.member("refreshed", refreshed.milliseconds) }
         json.member("ip", ifAny: ip)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -90,11 +86,7 @@ public struct LogInStatusList: AdminShape {
 
     public init(logIns: [LogInStatus]) { self.logIns = logIns }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("logins", logIns)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("logins", logIns) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         logIns = try AdminFields(value, of: "answer").list("logins")
@@ -115,13 +107,11 @@ public struct IdentityStatus: AdminShape {
         self.external = external
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("id", id)
         json.member("external", external)
         json.member("issuer", ifAny: issuer)
         if let linked { json.member("linked", linked.milliseconds) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -139,11 +129,7 @@ public struct IdentityList: AdminShape {
 
     public init(identities: [IdentityStatus]) { self.identities = identities }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("identities", identities)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("identities", identities) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         identities = try AdminFields(value, of: "answer").list("identities")

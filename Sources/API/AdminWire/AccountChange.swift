@@ -37,13 +37,11 @@ public struct AccountChange: AdminShape {
         self.id = id
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("action", action.rawValue)
         json.member("device", ifAny: device?.digits)
         json.member("hash", ifAny: hash)
         json.member("id", ifAny: id)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -79,13 +77,11 @@ public struct DeviceStatus: AdminShape {
         self.hasPush = hasPush
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("device", named: device)
         json.member("client", client)
         json.member("last_seen", lastSeen.milliseconds)
         json.member("push", hasPush)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -103,11 +99,9 @@ public struct DeviceList: AdminShape {
 
     public init(devices: [DeviceStatus]) { self.devices = devices }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.key("devices")
         json.list(devices)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -16,8 +16,7 @@ public struct AccountList: AdminShape {
 
         public init(user: UserID, state: State) { (self.user, self.state) = (user, state) }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("user", named: user)
             json.member("name", name)
             json.member("display_name", displayName)
@@ -25,7 +24,6 @@ public struct AccountList: AdminShape {
             json.member("bot", isBot)
             json.member("devices_count", devicesCount)
             json.member("chats", chatsCount)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -45,11 +43,9 @@ public struct AccountList: AdminShape {
 
     public init(accounts: [Row], next: UserID?) { (self.accounts, self.next) = (accounts, next) }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("accounts", accounts)
         json.member("next", ifAny: next?.digits)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -15,14 +15,12 @@ public struct UserImport: AdminShape {
         self.hash = hash
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("name", name)
         json.member("display_name", displayName)
         json.member("hash", hash)
         json.member("email", ifAny: email)
         json.member("external", ifAny: external)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -43,11 +41,9 @@ public struct UserImported: AdminShape {
 
     public init(user: UserID) { self.user = user }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("user", named: user)
         if isEmailLeftOut { json.member("email_left_out", true) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -68,11 +64,9 @@ public struct TokenRequest: AdminShape {
         self.device = device
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("name", name)
         json.member("device", device)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -96,13 +90,11 @@ public struct IssuedToken: AdminShape {
         self.expires = expires
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("token", token)
         json.member("user", named: user)
         json.member("device", named: device)
         json.member("expires", expires.milliseconds)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -15,12 +15,10 @@ public struct AdminError: AdminShape, Error {
         self.leader = leader
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("code", code)
         json.member("message", message)
         if let leader { json.member("leader", numbered: leader) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -2,7 +2,7 @@ import Base
 
 /// Reads the fields of one JSON object. Errors name the field. A null counts as absent.
 struct AdminFields {
-    private let object: JSONObject
+    let object: JSONObject
 
     init(_ value: JSONValue, of what: String) throws(AdminFailure) {
         guard let object = value.object else {

@@ -5,11 +5,18 @@ public import Base
 /// Readers ignore unknown fields, so that nodes and tools of neighbouring versions understand each
 /// other.
 public protocol AdminShape: Hashable, Sendable {
-    func write(into json: inout JSONWriter)
+    /// Writes the members, without the braces around them.
+    func writeMembers(into json: inout JSONWriter)
     init(from value: JSONValue) throws(AdminFailure)
 }
 
 extension AdminShape {
+    public func write(into json: inout JSONWriter) {
+        json.beginObject()
+        writeMembers(into: &json)
+        json.endObject()
+    }
+
     public func encoded() -> Bytes {
         var json = JSONWriter(reserving: 256)
         write(into: &json)

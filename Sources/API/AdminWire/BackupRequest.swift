@@ -45,8 +45,7 @@ public struct BackupRequest: AdminShape {
         self.step = step
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("backup", digest: backup)
         switch step {
         case .begin: json.member("step", "begin")
@@ -71,7 +70,6 @@ public struct BackupRequest: AdminShape {
         case .end: json.member("step", "end")
         case .completed: json.member("step", "completed")
         }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -111,12 +109,10 @@ public struct BackupStatus: AdminShape {
             self.lineage = lineage
         }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("group", numbered: group)
             json.member("index", numbered: index)
             json.member("lineage", digest: lineage)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -138,12 +134,10 @@ public struct BackupStatus: AdminShape {
             self.isDamaged = isDamaged
         }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("name", name)
             json.member("bytes", Int64(bytes))
             if isDamaged { json.member("damaged", true) }
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -170,15 +164,13 @@ public struct BackupStatus: AdminShape {
         self.shardsCount = shardsCount
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("cluster", cluster)
         json.member("shards", Int64(shardsCount))
         if !shares.isEmpty { json.member("groups", shares.map(ShareShape.init)) }
         if !accounts.isEmpty { json.member("accounts", accounts.map(ShareShape.init)) }
         json.member("captures", captures)
         json.member("runs", runs)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -199,12 +191,10 @@ private struct ShareShape: AdminShape {
 
     init(_ share: GroupShare) { self.share = share }
 
-    func write(into json: inout JSONWriter) {
-        json.beginObject()
+    func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: share.group)
         json.member("first", Int64(share.partitions.lowerBound))
         json.member("last", Int64(share.partitions.upperBound) - 1)
-        json.endObject()
     }
 
     init(from value: JSONValue) throws(AdminFailure) {

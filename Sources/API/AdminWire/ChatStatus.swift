@@ -39,8 +39,7 @@ public struct ChatStatus: AdminShape {
         members = []
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("chat", named: chat)
         json.member("kind", kind.jsonName)
         json.member("title", title)
@@ -53,7 +52,6 @@ public struct ChatStatus: AdminShape {
         json.member("members_version", membersVersion)
         json.member("members", members)
         json.member("external", ifAny: external)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -74,11 +72,9 @@ public struct ChatStatus: AdminShape {
 }
 
 extension ChatMember: AdminShape {
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("user", named: user)
         json.member("role", role.jsonName)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -18,8 +18,7 @@ public struct ChatSummary: AdminShape {
         (self.chat, self.kind, self.group) = (chat, kind, group)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("chat", named: chat)
         json.member("kind", kind.jsonName)
         json.member("group", numbered: group)
@@ -28,7 +27,6 @@ public struct ChatSummary: AdminShape {
         json.member("members_count", membersCount)
         json.member("owner", ifAny: owner?.digits)
         json.member("external", ifAny: external)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

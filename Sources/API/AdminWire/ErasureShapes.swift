@@ -20,8 +20,7 @@ public enum Erasure: AdminShape, Comparable {
 
     fileprivate var isChat: Bool { if case .deletedChat = self { true } else { false } }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         switch self {
         case .deletedChat(let chat):
             json.member("kind", "deleted-chat")
@@ -38,7 +37,6 @@ public enum Erasure: AdminShape, Comparable {
             json.member("kind", "erased-user")
             json.member("user", named: user)
         }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -78,12 +76,10 @@ public struct ErasureQuery: AdminShape, AdminInput {
         (self.subject, self.group, self.position) = (subject, group, position)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         json.member("subject", subject.rawValue)
         json.member("from", Int64(position))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -105,14 +101,12 @@ public struct ErasurePage: AdminShape {
 
     public init(_ erasures: [Erasure], next: Int?) { (self.erasures, self.next) = (erasures, next) }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("erasures", erasures.filter { !$0.isChat })
         // Chats stand apart, because released programs refuse a kind that they do not know.
         if erasures.contains(where: \.isChat) { json.member("chats", erasures.filter(\.isChat)) }
         json.member("next", ifAny: next.map { Int64($0) })
         if !groups.isEmpty { json.member("groups", ids: groups) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -134,11 +128,9 @@ public struct ErasureOrder: AdminShape, AdminInput {
         (self.erasure, self.isDryRun) = (erasure, isDryRun)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("erasure", shape: erasure)
         json.member("dry_run", isDryRun)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -170,11 +162,9 @@ public struct ErasureResult: AdminShape {
         (self.outcome, self.detail) = (outcome, detail)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("outcome", outcome.rawValue)
         json.member("detail", detail)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -12,12 +12,10 @@ public struct ViewQuery: AdminShape, AdminInput {
         (self.user, self.target, self.offsetBytes) = (user, target, offsetBytes)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("user", named: user)
         json.member("target", target)
         json.member("offset", Int64(offsetBytes))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -45,14 +43,12 @@ public struct EntriesCursor: AdminShape {
         (self.group, self.partition, self.chat, self.seq) = (group, partition, chat, seq)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         if let partition { json.member("partition", Int64(partition.rawValue)) }
         if let chat { json.member("chat", named: chat) }
         // As a string, since the end of a chat is a number that JSON readers cannot hold.
         json.member("seq", String(seq.rawValue))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -77,11 +73,9 @@ public struct EntriesQuery: AdminShape, AdminInput {
         (self.user, self.cursor) = (user, cursor)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("user", named: user)
         if let cursor { json.member("from", shape: cursor) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -106,11 +100,9 @@ public struct EntriesPage: AdminShape {
         (self.entries, self.next) = (entries, next)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("entries", texts: entries)
         if let next { json.member("next", shape: next) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

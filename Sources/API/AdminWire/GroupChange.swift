@@ -31,13 +31,11 @@ public struct GroupChange: AdminShape {
         self.allowsFewerReplicas = allowsFewerReplicas
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("action", action.rawValue)
         json.member("node", numbered: node)
         if allowsFewerReplicas { json.member("fewer_replicas", true) }
         if !nodesWithout.isEmpty { json.member("nodes_without", ids: nodesWithout) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -70,13 +68,11 @@ public struct GroupChanged: AdminShape {
         self.outcome = outcome
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         json.key("change")
         change.write(into: &json)
         json.member("outcome", outcome.rawValue)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

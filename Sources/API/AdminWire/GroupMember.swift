@@ -34,14 +34,12 @@ public struct GroupMember: AdminShape {
         self.match = match
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("replica", named: replica)
         json.member("standing", standing.rawValue)
         json.member("match", numbered: match)
         if let isInStep { json.member("in_step", isInStep) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -21,8 +21,7 @@ public struct RebuildRequest: AdminShape {
         self.step = step
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("rebuild", digest: rebuild)
         switch step {
         case .begin(nil): json.member("step", "begin-empty")
@@ -32,7 +31,6 @@ public struct RebuildRequest: AdminShape {
         case .poll: json.member("step", "poll")
         case .finish: json.member("step", "finish")
         }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -69,14 +67,12 @@ public struct SavedGroup: AdminShape {
         self.runs = runs
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("index", numbered: index)
         json.member("state_bytes", Int64(stateBytes))
         json.member("runs", runs)
         if lacksRuns { json.member("lacks_runs", true) }
         if !lostParts.isEmpty { json.member("lost_parts", texts: lostParts) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -149,8 +145,7 @@ public enum RebuildProgress: AdminShape {
     /// The node has the replica.
     case done
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         switch self {
         case .wants(let file, let range):
             json.member("stage", "wants")
@@ -161,7 +156,6 @@ public enum RebuildProgress: AdminShape {
         case .ready: json.member("stage", "ready")
         case .done: json.member("stage", "done")
         }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -188,10 +182,8 @@ public struct BackupTimelines: AdminShape, AdminInput {
 
     public init(_ timelines: [TimelineID]) { self.timelines = timelines }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("timelines", ids: timelines)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -211,11 +203,7 @@ public enum BackupOrigin: String, CaseIterable, AdminShape {
     case otherCluster = "other"
     case unknown
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("cluster", rawValue)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("cluster", rawValue) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         self = try AdminFields(value, of: "answer").choice("cluster")

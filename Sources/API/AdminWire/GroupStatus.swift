@@ -71,8 +71,7 @@ public struct GroupStatus: AdminShape {
         last = .zero
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         json.member("kind", kind.rawValue)
         json.member("leader", numbered: leader)
@@ -95,7 +94,6 @@ public struct GroupStatus: AdminShape {
         if let accounts { json.member("accounts", accounts) }
         if hasEnded { json.member("ended", true) }
         if let digest { json.member("digest", digest: digest) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

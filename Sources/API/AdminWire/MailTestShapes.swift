@@ -7,11 +7,7 @@ public struct MailTestRequest: AdminShape, AdminInput {
 
     public init(to recipient: EmailAddress) { self.recipient = recipient }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("to", recipient.text)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("to", recipient.text) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         guard let address = EmailAddress(try AdminFields(value, of: "request").text("to")) else {
@@ -42,12 +38,10 @@ public struct MailTestReport: AdminShape {
         self.reason = reason
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("outcome", outcome)
         json.member("reason", ifAny: reason)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

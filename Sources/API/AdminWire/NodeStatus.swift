@@ -76,8 +76,7 @@ public struct NodeStatus: AdminShape {
         NodeStatus(node: node, pid: 0, url: url, state: .down, incarnation: Incarnation(0))
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("pid", Int64(pid))
         json.member("url", url)
@@ -99,7 +98,6 @@ public struct NodeStatus: AdminShape {
         }
         if !problems.isEmpty { json.member("problems", texts: problems) }
         if !obstacles.isEmpty { json.member("obstacles", texts: obstacles) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -137,11 +135,9 @@ public struct DroppedCount: AdminShape {
         self.count = count
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("reason", reason)
         json.member("count", count)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

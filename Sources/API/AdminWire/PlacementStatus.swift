@@ -28,14 +28,12 @@ public struct PlacementStatus: AdminShape {
         self.undecodable = undecodable
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("fenced", isFenced)
         json.member("partitions_epoch", partitionsEpoch)
         json.member("groups", groups)
         json.member("undecodable", texts: undecodable)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -64,12 +62,10 @@ public struct GroupPlacement: AdminShape {
             self.preferred = preferred
         }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("epoch", epoch)
             json.member("voters", ids: voters)
             json.member("preferred", numbered: preferred)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -108,8 +104,7 @@ public struct GroupPlacement: AdminShape {
         self.leader = leader
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         json.member("kind", kind.rawValue)
         json.member("shard", numbered: shard)
@@ -118,7 +113,6 @@ public struct GroupPlacement: AdminShape {
         if let assignment { assignment.write(into: &json) } else { json.null() }
         json.member("voters", ids: voters)
         json.member("leader", numbered: leader)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

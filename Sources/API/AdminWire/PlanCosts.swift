@@ -62,12 +62,12 @@ public struct PlanCosts: AdminShape {
             (microseconds - self[.receiptTime] - 2 * self[.deliveryTime]) / replicas
     }
 
-    public func write(into json: inout JSONWriter) {
+    public func writeMembers(into json: inout JSONWriter) {
         var object = JSONObject()
         for cost in Cost.allCases where values[cost] != nil || !Self.optionalCosts.contains(cost) {
             object.set(cost.rawValue, to: .number(self[cost]))
         }
-        json.value(JSONValue.object(object))
+        json.members(of: object)
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

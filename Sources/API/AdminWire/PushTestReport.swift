@@ -40,14 +40,12 @@ public struct PushTestReport: AdminShape {
 
         public var hasFailed: Bool { ![.delivered, .hooks].contains(Outcome(rawValue: outcome)) }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("device", named: device)
             json.member("provider", provider)
             options.writeMembers(into: &json)
             json.member("outcome", outcome)
             json.member("reason", reason)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -78,12 +76,10 @@ public struct PushTestReport: AdminShape {
         self.devices = devices
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("user", named: user)
         json.member("node", numbered: node)
         json.member("devices", devices)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

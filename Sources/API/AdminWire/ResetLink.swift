@@ -11,11 +11,7 @@ public struct ResetLinkRequest: AdminShape {
 
     public init(minutes: Int = usualMinutes) { self.minutes = minutes }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("minutes", Int64(minutes))
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("minutes", Int64(minutes)) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         minutes = try AdminFields(value, of: "request").number("minutes")
@@ -40,13 +36,11 @@ public struct ResetLink: AdminShape {
         self.expires = expires
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("link", link)
         json.member("name", name)
         json.member("code", code)
         json.member("expires", expires.milliseconds)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -27,8 +27,7 @@ public struct RingOwnerStatus: AdminShape {
         self.isFenced = isFenced
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("user", named: user)
         json.member("arc", numbered: arc)
         json.member("owner", numbered: owner)
@@ -36,7 +35,6 @@ public struct RingOwnerStatus: AdminShape {
         json.member("epoch", numbered: epoch)
         json.member("node", numbered: node)
         json.member("fenced", isFenced)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -30,8 +30,7 @@ public struct RingStatus: AdminShape {
         self.undecodable = undecodable
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("fenced", isFenced)
         json.member("epoch", numbered: epoch)
@@ -39,7 +38,6 @@ public struct RingStatus: AdminShape {
         json.member("nodes", nodes)
         if let runs { json.member("runs", runs) }
         json.member("undecodable", texts: undecodable)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -86,8 +84,7 @@ public struct RingNodeStatus: AdminShape {
     /// Its share of all arcs, 0 ... 1. Exact, since the number of arcs is a power of two.
     public var share: Double { Double(arcs) / Double(Limits.arcsCount) }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("arcs", UInt64(arcs))
         json.key("share")
@@ -100,7 +97,6 @@ public struct RingNodeStatus: AdminShape {
         json.key("registered")
         if let isRegistered { json.value(isRegistered) } else { json.null() }
         json.member("draining", isDraining)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -129,12 +125,10 @@ public struct RingRun: AdminShape {
         self.owner = owner
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("first", numbered: first)
         json.member("count", UInt64(count))
         json.member("owner", numbered: owner)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -24,15 +24,13 @@ public struct SessionStatus: AdminShape {
         self.isClosing = isClosing
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("session", session)
         json.member("node", numbered: node)
         json.member("timeout_milliseconds", Int64(timeoutMilliseconds))
         json.member("opened_at", openedAt.milliseconds)
         json.member("ephemerals", ephemerals)
         json.member("closing", isClosing)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -67,13 +65,11 @@ public struct SessionsReport: AdminShape {
         self.sessions = sessions
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("through", through.rawValue)
         json.member("now", now.milliseconds)
         json.member("count", count)
         json.member("sessions", sessions)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -13,11 +13,9 @@ public struct SettingsStatus: AdminShape {
             self.value = value
         }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("key", key)
             json.member("value", value)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -45,13 +43,11 @@ public struct SettingsStatus: AdminShape {
         settings = MachineLimits.all.map { Setting(key: $0.name, value: limits[$0]) }
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("fenced", isFenced)
         json.member("revision", revision)
         json.member("settings", settings)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -29,8 +29,7 @@ public struct ShardStatus: AdminShape {
         remembered = 0
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("shard", numbered: shard)
         json.member("group", numbered: group)
         json.key("replicas")
@@ -42,7 +41,6 @@ public struct ShardStatus: AdminShape {
         json.member("chats", chats)
         json.member("entries", entries)
         json.member("remembered", remembered)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

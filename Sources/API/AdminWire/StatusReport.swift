@@ -16,15 +16,13 @@ public struct StatusReport: AdminShape {
         self.groups = groups
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("cluster", cluster)
         json.key("node")
         node.write(into: &json)
         json.member("groups", groups)
         if let health { json.member("health", shape: health) }
         if let holdings { json.member("holdings", shape: holdings) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -32,8 +32,7 @@ public struct StorageStatus: AdminShape {
             self.group = group
         }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("group", numbered: group)
             json.member("seals", seals)
             json.member("unwritten_seals", unwrittenSeals)
@@ -49,7 +48,6 @@ public struct StorageStatus: AdminShape {
             json.member("attachments", attachments)
             json.member("attachment_bytes", attachmentBytes)
             json.member("missing_parts", missingParts)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -85,12 +83,10 @@ public struct StorageStatus: AdminShape {
             self.text = text
         }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("time", time.milliseconds)
             json.member("file", file)
             json.member("text", text)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -137,8 +133,7 @@ public struct StorageStatus: AdminShape {
         self.node = node
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("free_bytes", freeBytes)
         json.member("total_bytes", totalBytes)
@@ -157,7 +152,6 @@ public struct StorageStatus: AdminShape {
         json.member("events", events)
         if !jumpedGroups.isEmpty { json.member("jumped_groups", ids: jumpedGroups) }
         if lacksClocks { json.member("lacks_clocks", true) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -7,11 +7,7 @@ public struct TokensVoided: AdminShape {
 
     public init(index: LogIndex) { self.index = index }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("index", index.rawValue)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("index", index.rawValue) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         index = LogIndex(try AdminFields(value, of: "answer").number("index"))

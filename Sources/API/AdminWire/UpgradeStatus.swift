@@ -16,8 +16,7 @@ public struct UpgradeStatus: AdminShape {
             self.version = version
         }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("node", numbered: node)
             json.key("formats")
             if let formats {
@@ -29,7 +28,6 @@ public struct UpgradeStatus: AdminShape {
                 json.null()
             }
             json.member("version", ifAny: version)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -98,13 +96,11 @@ public struct UpgradeStatus: AdminShape {
         nodes.map { "\($0)" }.joined(separator: ", ") + (nodes.count == 1 ? " is" : " are")
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("fenced", isFenced)
         json.member("format", UInt64(format.rawValue))
         json.member("nodes", nodes)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -127,11 +123,7 @@ public struct UpgradeOrder: AdminShape, AdminInput {
         self = parts.body.isEmpty ? UpgradeOrder() : try Self.decode(parts.body)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("without", ids: lost)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("without", ids: lost) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         lost = try AdminFields(value, of: "upgrade").idsIfAny("without")

@@ -31,8 +31,7 @@ public struct UserStatus: AdminShape {
         self.home = home
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("user", named: user)
         json.member("name", name)
         json.member("display_name", displayName)
@@ -49,7 +48,6 @@ public struct UserStatus: AdminShape {
             json.key("data")
             json.raw(data)
         }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -21,8 +21,7 @@ public struct ZnodeStat: AdminShape {
 
     public init() {}
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("czxid", czxid)
         json.member("mzxid", mzxid)
         json.member("pzxid", pzxid)
@@ -34,7 +33,6 @@ public struct ZnodeStat: AdminShape {
         json.member("ephemeral_owner", ifAny: ephemeralOwner)
         json.member("data_length", Int64(dataLength))
         json.member("num_children", Int64(numChildren))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -32,8 +32,7 @@ public struct ZnodeStatus: AdminShape {
         self.children = children
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("path", path)
         json.member("through", through.rawValue)
         json.key("stat")
@@ -57,7 +56,6 @@ public struct ZnodeStatus: AdminShape {
             for child in children { json.value(child) }
             json.endArray()
         }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -123,7 +123,7 @@ extension HookEvent {
     init(_ report: Report) {
         let number = SequenceNumber(report.id.rawValue)
         self.init(HookSettings.report, at: number, in: ChatID(0), for: nil) { json in
-            ReportStatus(report).writeMembers(into: &json)
+            ReportStatus(report).writeReport(into: &json)
         }
         subjects = EventSubjects(chat: report.message?.chat, from: report.from, user: report.user)
     }

@@ -15,12 +15,10 @@ public struct KeyCreation: AdminShape {
         self.rights = rights
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("name", name)
         json.member("hash", HexDigits.encode(hash))
         json.member("may", texts: rights.map(\.jsonName))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -44,11 +42,9 @@ public struct KeyRevocation: AdminShape {
         self.key = key
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("name", name)
         json.member("key", ifAny: key?.digits)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -77,15 +73,13 @@ public struct KeyStatus: AdminShape {
         self.created = created
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("key", named: key)
         json.member("name", name)
         json.member("user", named: user)
         json.member("may", texts: rights.map(\.jsonName))
         json.member("created", created.milliseconds)
         json.member("token", ifAny: token)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -104,11 +98,7 @@ public struct KeyList: AdminShape {
 
     public init(keys: [KeyStatus]) { self.keys = keys }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("keys", keys)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("keys", keys) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         keys = try AdminFields(value, of: "answer").list("keys")

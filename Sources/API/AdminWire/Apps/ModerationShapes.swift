@@ -24,14 +24,13 @@ public struct ReportStatus: AdminShape {
         self.reason = reason
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        writeMembers(into: &json)
+    public func writeMembers(into json: inout JSONWriter) {
+        writeReport(into: &json)
         json.member("closed", ifAny: closed?.milliseconds)
-        json.endObject()
     }
 
-    public func writeMembers(into json: inout JSONWriter) {
+    /// The members that the event of a hook has too.
+    public func writeReport(into json: inout JSONWriter) {
         json.member("report", named: report)
         json.member("time", time.milliseconds)
         json.member("from", named: from)
@@ -64,11 +63,9 @@ public struct ReportClosed: AdminShape {
         (self.report, self.wasOpen) = (report, wasOpen)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("report", named: report)
         json.member("was_open", wasOpen)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -83,11 +80,7 @@ public struct ReportList: AdminShape {
 
     public init(reports: [ReportStatus]) { self.reports = reports }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("reports", reports)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("reports", reports) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         reports = try AdminFields(value, of: "answer").list("reports")
@@ -114,8 +107,7 @@ public struct AuditStatus: AdminShape {
         self.result = result
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("number", number)
         json.member("time", time.milliseconds)
         json.member("actor", actor.jsonName)
@@ -123,7 +115,6 @@ public struct AuditStatus: AdminShape {
         json.member("user", ifAny: user?.digits)
         json.member("action", action)
         json.member("result", result)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -143,11 +134,7 @@ public struct AuditList: AdminShape {
 
     public init(entries: [AuditStatus]) { self.entries = entries }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("entries", entries)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("entries", entries) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         entries = try AdminFields(value, of: "answer").list("entries")

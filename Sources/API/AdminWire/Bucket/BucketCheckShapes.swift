@@ -10,12 +10,10 @@ public struct ColdPartsQuery: AdminShape, AdminInput {
 
     public init(partition: UInt16) { self.partition = partition }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("partition", UInt64(partition))
         json.member("attachment", named: attachment)
         json.member("offset", UInt64(offset))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -35,12 +33,10 @@ public struct ColdPartsPage: AdminShape {
         (self.parts, self.lastPartition, self.next) = (parts, lastPartition, next)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("parts", texts: parts.map(\.objectKey))
         json.member("last_partition", UInt64(lastPartition))
         if let next { json.member("next", shape: next) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -60,12 +56,10 @@ public struct ObjectsQuery: AdminShape, AdminInput {
         (self.address, self.partition) = (address, partition)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("address", address)
         json.member("partition", ifAny: partition.map { UInt64($0) })
         json.member("token", ifAny: token)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -84,11 +78,9 @@ public struct ObjectsPage: AdminShape {
         (self.objects, self.next) = (objects, next)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("objects", objects)
         json.member("next", ifAny: next)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -98,12 +90,10 @@ public struct ObjectsPage: AdminShape {
 }
 
 extension ListedObject: AdminShape {
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("key", key)
         json.member("bytes", Int64(bytesCount))
         if isArchived { json.member("archived", true) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -125,11 +115,9 @@ public struct StandingsQuery: AdminShape, AdminInput {
         (self.subjects, self.deletesStrays) = (subjects, deletesStrays)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("parts", texts: subjects.map(\.objectKey))
         json.member("delete_strays", deletesStrays)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -152,12 +140,10 @@ public struct PartStandings: AdminShape {
 
     public init() {}
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("cold", texts: cold.map(\.objectKey))
         json.member("stray", texts: stray.map(\.objectKey))
         json.member("unknown", texts: unknown.map(\.objectKey))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -213,12 +199,10 @@ public struct ContentVerdict: AdminShape {
         (self.state, self.cause, self.expiry) = (state, cause, expiry)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("state", state.rawValue)
         json.member("cause", ifAny: cause)
         json.member("expiry", ifAny: expiry)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -259,11 +243,7 @@ public enum RepairOutcome: String, CaseIterable, AdminShape {
     /// The object has wrong bytes. That may pass, so it does not count as a loss.
     case damaged
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
-        json.member("outcome", rawValue)
-        json.endObject()
-    }
+    public func writeMembers(into json: inout JSONWriter) { json.member("outcome", rawValue) }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         self = try AdminFields(value, of: "repair").choice("outcome")

@@ -29,8 +29,7 @@ public struct BucketStatus: AdminShape {
 
         public var state: State { address == nil ? .off : isLeaving ? .leaving : .on }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("group", numbered: group)
             json.member("address", ifAny: address)
             json.member("leaving", isLeaving)
@@ -38,7 +37,6 @@ public struct BucketStatus: AdminShape {
             json.member("local_bytes", localBytes)
             json.member("waiting_bytes", waitingBytes)
             json.member("deletions", deletionsCount)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -98,8 +96,7 @@ public struct BucketStatus: AdminShape {
             + (groups(in: .leaving).isEmpty ? " on\" or \"bucket off\"" : " off\"")
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("state", state.rawValue)
         json.member("address", ifAny: address)
         json.member("cold_bytes", coldBytes)
@@ -108,7 +105,6 @@ public struct BucketStatus: AdminShape {
         json.member("deletions", deletionsCount)
         json.member("due_by", ifAny: dueBy?.milliseconds)
         json.member("groups", groups)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -147,11 +143,9 @@ public struct BucketOrder: AdminShape, AdminInput {
         (self.address, self.allowsReuse) = (address, allowsReuse)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("address", address)
         if allowsReuse { json.member("reuse", true) }
-        json.endObject()
     }
 
     /// Groups compare addresses as bytes, so a prefix must have only one spelling.
@@ -187,13 +181,11 @@ public struct BucketAccess: AdminShape {
 
     public init(isOwned: Bool) { self.isOwned = isOwned }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("owned", isOwned)
         json.member("expiry", ifAny: expiry)
         json.member("versioned", isVersioned)
         json.member("suspects", texts: suspects.map(\.objectKey))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

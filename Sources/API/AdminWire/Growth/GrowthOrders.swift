@@ -15,11 +15,9 @@ public struct NodeChange: AdminShape {
         (self.action, self.acceptsLoss) = (action, acceptsLoss)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("action", action.rawValue)
         if acceptsLoss { json.member("accept_loss", true) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -39,11 +37,9 @@ public struct ReplicaMove: AdminShape {
 
     public init(from: NodeID, to: NodeID) { (self.from, self.to) = (from, to) }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("from", numbered: from)
         json.member("to", numbered: to)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -63,13 +59,11 @@ public struct ReplicaMoved: AdminShape {
         (self.group, self.move, self.outcome) = (group, move, outcome)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         json.member("from", numbered: move.from)
         json.member("to", numbered: move.to)
         json.member("outcome", outcome.rawValue)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -92,12 +86,10 @@ public struct MoveCancelled: AdminShape {
         (self.group, self.voters, self.outcome) = (group, voters, outcome)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         json.member("voters", ids: voters)
         json.member("outcome", outcome.rawValue)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -119,12 +111,10 @@ public struct GroupSplit: AdminShape {
         (self.ended, self.begun, self.outcome) = (ended, begun, outcome)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("ended", ids: ended)
         json.member("begun", ids: begun)
         json.member("outcome", outcome.rawValue)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

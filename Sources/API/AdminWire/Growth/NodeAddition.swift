@@ -23,13 +23,11 @@ public struct NodeAddition: AdminShape, AdminInput {
         (host.contains(":") ? "[\(host)]" : host) + ":\(port)"
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("host", host)
         json.member("zone", zone)
         json.member("peer_port", UInt64(peerPort))
         json.member("admin_port", UInt64(adminPort))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -61,12 +59,10 @@ public struct NodeAdded: AdminShape {
         (self.node, self.state, self.outcome) = (node, state, outcome)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("state", state.rawValue)
         json.member("outcome", outcome.rawValue)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

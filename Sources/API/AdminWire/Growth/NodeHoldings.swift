@@ -20,13 +20,11 @@ public struct NodeHoldings: AdminShape {
             (self.missingParts, self.ancestors) = (missingParts, ancestors)
         }
 
-        public func write(into json: inout JSONWriter) {
-            json.beginObject()
+        public func writeMembers(into json: inout JSONWriter) {
             json.member("group", numbered: group)
             json.member("bytes", bytes)
             json.member("missing_parts", missingParts)
             json.member("ancestors", ids: ancestors)
-            json.endObject()
         }
 
         public init(from value: JSONValue) throws(AdminFailure) {
@@ -46,11 +44,9 @@ public struct NodeHoldings: AdminShape {
         (self.isDiskLow, self.replicas) = (isDiskLow, replicas)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("disk_low", isDiskLow)
         json.member("replicas", replicas)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -24,15 +24,13 @@ public struct RosterStatus: AdminShape {
     public subscript(node: NodeID) -> RosterNode? { nodes.first { $0.node == node } }
     public subscript(group: ReplicaGroupID) -> RosterGroup? { groups.first { $0.group == group } }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("fenced", isFenced)
         json.member("format", numbered: format)
         if let replicas { json.member("replicas", UInt64(replicas)) }
         json.member("nodes", nodes)
         json.member("groups", groups)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -80,8 +78,7 @@ public struct RosterNode: AdminShape {
     /// An operator has drained or removed it, and it has no arcs and leads nothing.
     public var isDrained: Bool { state != .active && arcs == 0 && leads.isEmpty }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("node", numbered: node)
         json.member("state", state.rawValue)
         json.member("alive", isAlive)
@@ -96,7 +93,6 @@ public struct RosterNode: AdminShape {
         json.member("host", host)
         json.member("zone", zone)
         json.member("roles", texts: roles.map(\.rawValue))
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
@@ -141,8 +137,7 @@ public struct RosterGroup: AdminShape {
         self.kind = kind
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         json.member("kind", kind.rawValue)
         json.member("voters", ids: voters)
@@ -152,7 +147,6 @@ public struct RosterGroup: AdminShape {
         if let parent { json.member("parent", numbered: parent) }
         if !successors.isEmpty { json.member("successors", ids: successors) }
         json.member("waits_for", texts: waitsFor)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

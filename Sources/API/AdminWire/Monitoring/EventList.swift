@@ -9,9 +9,9 @@ public struct EventList: AdminShape {
         public let level: String
         public let text: String
         /// With all its fields, as the JSON log has it.
-        private let line: JSONValue
+        private let line: JSONObject
 
-        public func write(into json: inout JSONWriter) { json.value(line) }
+        public func writeMembers(into json: inout JSONWriter) { json.members(of: line) }
 
         public init(from value: JSONValue) throws(AdminFailure) {
             let fields = try AdminFields(value, of: "event")
@@ -19,7 +19,7 @@ public struct EventList: AdminShape {
             node = try fields.numbered("node")
             level = try fields.text("level")
             text = try fields.text("text")
-            line = value
+            line = fields.object
         }
     }
 
@@ -36,11 +36,9 @@ public struct EventList: AdminShape {
             .suffix(limit)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("events", events)
         json.member("missing", ids: missing)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

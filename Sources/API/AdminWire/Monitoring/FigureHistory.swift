@@ -24,8 +24,7 @@ public struct FigureHistory: AdminShape {
         }
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("time", time.milliseconds)
         json.member("step_seconds", UInt64(stepSeconds))
         json.member("missing", ids: missing)
@@ -40,7 +39,6 @@ public struct FigureHistory: AdminShape {
             if let point { point.write(into: &json) } else { json.null() }
         }
         json.endArray()
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -87,12 +87,11 @@ public struct Figures: AdminShape {
         self[.syncs] > 0 ? self[.syncSeconds] / self[.syncs] : nil
     }
 
-    public func write(into json: inout JSONWriter) {
+    public func writeMembers(into json: inout JSONWriter) {
         func member(_ key: StaticString, _ number: Double?) {
             json.key(key)
             if let number { json.value(number) } else { json.null() }
         }
-        json.beginObject()
         for series in Series.allCases { member(series.key, self[series]) }
         member("send_p50_seconds", sendSeconds(share: 0.5))
         member("send_p99_seconds", sendSeconds(share: 0.99))
@@ -100,7 +99,6 @@ public struct Figures: AdminShape {
         json.beginArray()
         for count in values[Self.seriesCount...] { json.value(count) }
         json.endArray()
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

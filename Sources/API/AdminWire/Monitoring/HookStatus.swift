@@ -21,15 +21,13 @@ public struct HookStatus: AdminShape {
 
     public init(name: String, events: [String]) { (self.name, self.events) = (name, events) }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("name", name)
         json.member("events", texts: events)
         json.member("state", state.rawValue)
         json.member("waiting", waitingCount)
         json.member("error", ifAny: lastError)
         json.member("error_time", ifAny: lastErrorTime?.milliseconds)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

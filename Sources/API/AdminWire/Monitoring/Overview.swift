@@ -18,14 +18,12 @@ public struct Overview: AdminShape {
         self.ring = ring
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("problems", problems)
         json.member("survey", shape: survey)
         json.member("ring", shape: ring)
         if let roster { json.member("roster", shape: roster) }
         if let mustNotFail { json.member("must_not_fail", mustNotFail) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

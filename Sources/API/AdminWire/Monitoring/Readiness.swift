@@ -38,11 +38,9 @@ public struct Readiness: AdminShape {
         (self.status, self.isWhole) = (status, isWhole)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("status", status.rawValue)
         if isWhole { json.member("whole", true) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -40,15 +40,13 @@ public struct ClusterSurvey: AdminShape {
         reports.compactMap(\.health).reduce(into: Figures()) { $0.add($1.figures) }
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("time", time.milliseconds)
         json.member("planned", planned)
         json.member("reports", reports)
         json.member("silent", ids: silent)
         json.member("unreported", ids: unreported)
         json.member("figures", shape: figures)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -16,12 +16,10 @@ public struct NeededDomain: AdminShape, CustomStringConvertible {
         groups.isEmpty ? "\(domain)" : "\(domain) (\(Diagnosis.names(groups)))"
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("kind", domain.kind.rawValue)
         json.member("name", domain.name)
         json.member("groups", ids: groups)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -27,8 +27,7 @@ public struct NodeHealth: AdminShape {
 
     public init() {}
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("version", version)
         json.member("commit", ifAny: commit)
         json.member("symptoms", symptoms)
@@ -43,7 +42,6 @@ public struct NodeHealth: AdminShape {
         if !hooks.isEmpty { json.member("hooks", hooks) }
         json.member("files_bytes", ifAny: filesBytes)
         if !bucket.isEmpty { json.member("bucket", bucket) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -19,14 +19,12 @@ public struct PlannedGroup: AdminShape {
         votersCount = UInt16(clamping: min(plan.voters.count, replicasCount))
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("group", numbered: group)
         json.member("kind", kind.rawValue)
         json.member("voters", UInt64(votersCount))
         if !lastVoters.isEmpty { json.member("last_voters", ids: lastVoters) }
         if !possibleVoters.isEmpty { json.member("possible_voters", ids: possibleVoters) }
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -39,8 +39,7 @@ public struct Problem: AdminShape {
             && severity == ProblemCode.Severity.critical.rawValue
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("code", code)
         json.member("severity", severity)
         json.key("since")
@@ -51,7 +50,6 @@ public struct Problem: AdminShape {
         json.member("means", means)
         json.member("todo", todo)
         json.member("command", ifAny: command)
-        json.endObject()
     }
 }
 

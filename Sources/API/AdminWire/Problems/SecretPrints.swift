@@ -21,12 +21,10 @@ public struct SecretPrints: AdminShape {
         accepts.contains(other.signs) && other.accepts.contains(signs)
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("name", name)
         json.member("signs", signs)
         json.member("accepts", texts: accepts)
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

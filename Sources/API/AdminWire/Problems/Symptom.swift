@@ -27,8 +27,7 @@ public struct Symptom: AdminShape {
         self.detail = detail
     }
 
-    public func write(into json: inout JSONWriter) {
-        json.beginObject()
+    public func writeMembers(into json: inout JSONWriter) {
         json.member("code", code)
         json.member("node", numbered: node)
         json.member("group", numbered: group)
@@ -37,7 +36,6 @@ public struct Symptom: AdminShape {
         if isCritical { json.member("critical", true) }
         if stopsUploads { json.member("stops_uploads", true) }
         json.member("milliseconds", ifAny: milliseconds.map { UInt64($0) })
-        json.endObject()
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {

@@ -81,6 +81,16 @@ public struct JSONWriter: Sendable {
         writer.writeEscaped(text)
     }
 
+    /// Adds the members of `object` to the object that is being written.
+    public mutating func members(of object: JSONObject) {
+        for member in object.members {
+            value(member.key)
+            writer.append(UInt8(ascii: ":"))
+            needsComma = false
+            value(member.value)
+        }
+    }
+
     /// Writes a string of decimal digits, which is the format of ids.
     public mutating func digits(_ number: UInt64) {
         separate()
@@ -125,12 +135,7 @@ public struct JSONWriter: Sendable {
             endArray()
         case .object(let object):
             beginObject()
-            for member in object.members {
-                self.value(member.key)
-                writer.append(UInt8(ascii: ":"))
-                needsComma = false
-                self.value(member.value)
-            }
+            members(of: object)
             endObject()
         }
     }
