@@ -53,12 +53,12 @@ public struct MachineLimits: Hashable, Sendable {
         retention,
         MachineLimit(
             "chats.recentMessagesCount", \.recentMessagesCount, 2...1_024, of: "messages",
-            since: .fourth,
+            since: Feature.threadReadPositions.format,
             "So many of a chat's newest messages are always counted exactly as unread. More cost"
                 + " memory, and time in each chat list."),
         MachineLimit(
             "chats.threadPositionsMaximum", \.threadPositionsMaximum, 1...256, of: "threads",
-            since: .fourth,
+            since: Feature.threadReadPositions.format,
             "In one chat, a member has read positions in so many threads chosen by a call or a"
                 + " mention, and in as many others. Beyond that, the oldest no longer counts as"
                 + " unread."),

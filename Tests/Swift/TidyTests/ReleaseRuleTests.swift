@@ -20,6 +20,23 @@ import Testing
         #expect(findings.map(\.description) == [])
     }
 
+    @Test("the sources name formats only through features")
+    func features() {
+        #expect(Project.shared.files.flatMap(ReleaseRules.ordinals).map(\.description) == [])
+    }
+
+    @Test(
+        "a format's ordinal is found, and other ordinals are not",
+        arguments: [
+            ("guard format >= .fourth else { return }", true), ("if isFifthFormat {", true),
+            ("rules.version = MachineRules.thirdVersion", true), ("format == .second", true),
+            ("rules.has(.timelines) // not .third", false), ("let node = pair.second", false),
+        ])
+    func ordinal(line: String, isFound: Bool) {
+        let file = SourceFile(path: "Sources/Core/Base/Example.swift", text: line)
+        #expect(ReleaseRules.ordinals(in: file).isEmpty != isFound)
+    }
+
     @Test("a missing, further or misplaced heading is found")
     func wrongHeadings() {
         func lines(_ headings: [String]) -> [Int] {

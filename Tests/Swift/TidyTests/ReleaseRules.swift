@@ -5,6 +5,9 @@ enum ReleaseRules {
     static let headings = ["Before you upgrade", "Changed behaviour", "New", "Fixed"]
     static let pagesOnReleases = ["Sources/Manual/upgrade.md", "Sources/Manual/formats.md"]
 
+    private static let ordinals = ["second", "third", "fourth", "fifth", "sixth", "seventh"]
+    /// The list of features, and the codec that writes a fixed format into its header.
+    private static let filesWithOrdinals: Set = ["Features.swift", "RunLayout.swift"]
     private static let numberedWords: Set = ["format", "formats", "release", "releases"]
     private static let wordsBeforeRelease: Set = [
         "version", "versions", "rookery", "since", "before", "until", "from", "of", "in",
@@ -48,6 +51,28 @@ enum ReleaseRules {
             let rule = "\"\(before) \(word)\": describe the present, and move this to formats.md"
             return Finding(path: path, line: all[index].line, rule: rule)
         }
+    }
+
+    /// Code that names a format by its ordinal, such as `.fourth` or `isFifthFormat`. The name of a
+    /// `Feature` says what the check decides. The first format may be named, because it is the one
+    /// of an empty disk.
+    static func ordinals(in file: SourceFile) -> [Finding] {
+        guard file.path.hasPrefix("Sources/"), !filesWithOrdinals.contains(file.name) else {
+            return []
+        }
+        let rule = "ask for a Feature instead of naming a format by its ordinal"
+        return file.code.indices.filter { index in
+            let line = file.code[index]
+            guard ordinals.contains(where: { line.contains($0.dropFirst()) }) else { return false }
+            let words = line.split { !$0.isLetter && $0 != "." }.map { $0.lowercased() }
+            return ordinals.contains { ordinal in
+                words.contains {
+                    $0.contains(ordinal + "format") || $0.contains(ordinal + "version")
+                }
+                    || words.contains { $0.hasSuffix("." + ordinal) }
+                        && (ordinal != "second" || line.lowercased().contains("format"))
+            }
+        }.map { Finding(path: file.path, line: $0 + 1, rule: rule) }
     }
 
     /// The lines outside blocks of code. Each span of code becomes the word "code".

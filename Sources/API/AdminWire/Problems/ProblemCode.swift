@@ -154,7 +154,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .purgeWaits:
             "A group's time has jumped by over a day: most clocks did, or the group stood still."
         case .nodeNotice:
-            "A node ignores a limit in its file, or has left out an event that a hook refused."
+            "A node ignores a limit in its file, has left out an event that a hook refused, or waits for the upgrade of old data."
         }
     }
 
@@ -217,7 +217,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .mailFailing:
             "Users get their codes and notices late, and never those that it rejects."
         case .purgeWaits: "Expired messages are hidden, but stay on the disks and in backups."
-        case .nodeNotice: "The cluster works, but perhaps not as you expect."
+        case .nodeNotice:
+            "The cluster works, but perhaps not as you expect. A node that waits serves no clients."
         }
     }
 
@@ -308,7 +309,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
                 + " --accept-time`."
         case .nodeNotice:
             "Make the file agree with `clusterctl settings`, or repair the hook. Then restart"
-                + " the node."
+                + " the node. A node that waits names what is missing."
         }
     }
 }
