@@ -4,8 +4,8 @@ import ClusterNode
 import FaultTesting
 import HTTPWire
 
-/// The upgrade of a cluster that `ClusterBlueprint` has begun in the previous format. Faults and the
-/// workload go on meanwhile. The previous program is this one with fewer `NodePlan.formats`.
+/// The upgrade of a cluster that `ClusterBlueprint` has begun in the previous format. Faults and
+/// the workload go on meanwhile. The previous program is this one with fewer `NodePlan.formats`.
 extension Caller where World == Simulation {
     /// Five a second, for longer than the faults last.
     private static var attemptsMaximum: Int { 300 }
