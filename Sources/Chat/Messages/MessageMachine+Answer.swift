@@ -33,8 +33,7 @@ extension MessageMachine {
         switch response(to: search) {
         case .now(let answer): return .now(answer.encoded())
         case .reading(let reading):
-            // Before format 3, a seal would give the entries no index.
-            if rules.isThirdFormat { openScans.add(bytes: reading.openBytes) }
+            openScans.add(bytes: reading.openBytes)
             return .reading(reading)
         }
     }
@@ -157,9 +156,7 @@ extension MessageMachine {
                 return nil
             }
             let ids = search.chat.map { [$0] } ?? userChats[search.user]
-            return .reading(
-                SearchReading(
-                    search, in: ids, of: chats, mayIndex: rules.isThirdFormat, isByKey: isByKey))
+            return .reading(SearchReading(search, in: ids, of: chats, isByKey: isByKey))
         case .members(let chat, let user):
             return chats.withChat(chat, for: user, isByKey: isByKey) { .now($0.membersAnswer) }
         case .positions(let chat, let user):
@@ -190,7 +187,7 @@ extension MessageMachine {
             history: source.history, first: source.first, user: user, anchor: anchor, limit: limit)
         (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
         // A chat without an index has no threads.
-        if rules.isFourthFormat, source.history.end.amendments.hasTree,
+        if source.history.end.amendments.hasTree,
             let concerns = chats.concerns(of: user, in: chat, without: filter.uncounted)
         {
             reading.follower = [

@@ -129,9 +129,7 @@ public struct MessageMachine: ReplicatedMachine {
             (rules.format, rules.isThirdFormat) = (format, format >= .third)
             (rules.isFourthFormat, rules.isFifthFormat) = (format >= .fourth, format >= .fifth)
         }
-        guard chats.beginsRecentMessages != rules.isFourthFormat else { return }
-        // Kept rows lack the fields of format 4.
-        (chats.beginsRecentMessages, chats.lists) = (rules.isFourthFormat, KeptLists())
+        chats.beginsRecentMessages = rules.isFourthFormat
     }
 
     /// Whether the chat belongs to one of this group's partitions, whether or not it exists.

@@ -1,7 +1,6 @@
 public import Base
 
-/// The place of a chat in a chat list, which is ordered by `RowNews.active`. Before format 4 it
-/// is ordered by the time of the newest entries.
+/// The place of a chat in a chat list, which is ordered by `RowNews.active`.
 public struct ListPlace: Hashable, Comparable, Sendable {
     public var time: WallTime
     public var chat: ChatID

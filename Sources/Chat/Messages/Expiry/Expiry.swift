@@ -115,10 +115,7 @@ struct Expiry: Sendable {
         guard isUsed else { return nil }
         let entries = [row.last, row.details?.lastMessage, row.details?.news?.preview]
         let ends = entries.map { $0?.isExpired == false ? $0?.lifetime.flatMap(end(of:)) : nil }
-        // Before format 4 a row does not say when its counts change.
-        let isCounting =
-            row.details?.news == nil && row.unread + UInt64(row.details?.mentions ?? 0) > 0
-        return (ends + [isCounting ? now : row.details?.news?.recount]).compactMap(\.self).min()
+        return (ends + [row.details?.news?.recount]).compactMap(\.self).min()
     }
 }
 

@@ -32,11 +32,6 @@ extension MessageMachine {
         return schedule.isActive && !hour.contains(applied.time)
     }
 
-    /// The command that destroys expired messages while no deleted text is due.
-    public func purgeOfExpired(by order: ExpiryOrder) -> ExpiryCommand {
-        rules.isFifthFormat ? .purgeExpired(order) : .purge(order)
-    }
-
     /// The next files whose messages a purge has destroyed, or whose chats were deleted. `unused`
     /// has only the files that their chats have not used again since.
     public var expiredFiles: (listed: [AttachmentClaim], unused: ExpiredFiles)? {

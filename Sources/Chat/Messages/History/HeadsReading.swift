@@ -25,7 +25,6 @@ struct HeadsReading: EntryReading {
     var timeline = TimelineID.unnamed
     /// Whose list it is and when it was read, if it has rows that are not kept yet.
     var keeper: (shown: ShownChats, expiry: Expiry)?
-    private let isFourthFormat: Bool
     /// The chats whose rows were not kept.
     private var fresh: [ChatID] = []
     private(set) var hasWholeRows = false
@@ -35,14 +34,13 @@ struct HeadsReading: EntryReading {
 
     init(of machine: borrowing MessageMachine, list: (chatsCount: Int, totals: PendingTotals)?) {
         index = machine.applied.index
-        isFourthFormat = machine.rules.isFourthFormat
         self.list = list
         heads.reserveCapacity(list?.chatsCount ?? 0)
     }
 
     var isQuick: Bool { true }
 
-    /// For a node that reads the rows of format 3.
+    /// Answers with `listIn`, which has all fields of a row.
     var withWholeRows: HeadsReading {
         var reading = self
         reading.hasWholeRows = true
@@ -61,7 +59,7 @@ struct HeadsReading: EntryReading {
     ) {
         let concerns = chats.concerns(of: state.summary(for: member), without: hidden)
         var head = row
-        if isFourthFormat { head.details?.news = RowNews(active: concerns.active) }
+        head.details?.news = RowNews(active: concerns.active)
         head.show(concerns.unread)
         heads.append(head)
         fresh.append(head.chat)

@@ -31,7 +31,6 @@ extension MessageMachine {
 
     func notices(_ wanted: [WantedNotice]) -> NoticeReading {
         NoticeReading(
-            format: rules.format,
             sources: wanted.map { notice in
                 withChat(notice.chat, of: notice.user) { state, member in
                     var unread = notice

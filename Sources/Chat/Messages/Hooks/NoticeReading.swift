@@ -55,16 +55,15 @@ struct NoticeReading: EntryReading {
             return join
         }
 
-        fileprivate func notice(of entry: ChatEntry, in format: ClusterFormat) -> NoticeMessage {
+        fileprivate func notice(of entry: ChatEntry) -> NoticeMessage {
             var notice = NoticeMessage(entry, chatTitle: title, isRequest: request != nil)
-            notice.isUntitledGroup = !isDirect && title.isEmpty && format >= .untitledGroupNotices
+            notice.isUntitledGroup = !isDirect && title.isEmpty
             return notice
         }
     }
 
     private static let bytesMaximum = 256 << 10
 
-    let format: ClusterFormat
     /// Nil where the user is no member.
     let sources: [Source?]
 
@@ -91,12 +90,8 @@ struct NoticeReading: EntryReading {
             if message == nil { message = try source.join(&cursor, load) }
             kept = cursor
             bytes += message.map { $0.encodedBytesEstimate + source.title.utf8.count } ?? 0
-            found.append(message.map { source.notice(of: $0, in: format) })
+            found.append(message.map { source.notice(of: $0) })
         }
         return .notices(found)
     }
-}
-
-extension ClusterFormat {
-    fileprivate static let untitledGroupNotices: ClusterFormat = .sixth
 }

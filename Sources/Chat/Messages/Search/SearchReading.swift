@@ -17,19 +17,14 @@ struct SearchReading: EntryReading {
     /// The size of the open entries in these chats.
     private(set) var openBytes = 0
     private let sealed: ChatTable
-    /// Programs of earlier formats would keep an index, and its words, after a purge.
-    private let mayIndex: Bool
     private let isByKey: Bool
     /// What the indexes say of the entries up to a seal.
     private var indexed: (seal: UInt64, answer: IndexAnswer)?
     /// The one that `narrow` has made.
     private var matcher: WordMatcher?
 
-    init(
-        _ search: Search, in chats: [ChatID], of table: borrowing ChatTable, mayIndex: Bool,
-        isByKey: Bool
-    ) {
-        (self.search, self.chats, self.mayIndex) = (search, chats, mayIndex)
+    init(_ search: Search, in chats: [ChatID], of table: borrowing ChatTable, isByKey: Bool) {
+        (self.search, self.chats) = (search, chats)
         (sealed, self.isByKey) = (table.sealedPart, isByKey)
         for chat in chats where table.isOpen(chat) {
             let readable = table.readable(chat, by: search.user, isByKey: isByKey)
@@ -40,7 +35,7 @@ struct SearchReading: EntryReading {
 
     var isQuick: Bool { false }
 
-    var indexer: (any ChunkIndexer)? { mayIndex ? WordIndexer() : nil }
+    var indexer: (any ChunkIndexer)? { WordIndexer() }
 
     mutating func narrow(through lastIndexed: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {
         matcher = WordMatcher(search.words)

@@ -78,11 +78,8 @@ struct GroupRuleTests {
         #expect(try group.post(by: 3).seq == 8)
     }
 
-    @Test(arguments: [ClusterFormat.fifth, .sixth])
-    func `from format 6 on, a notice says that its group has no title`(format: ClusterFormat) throws
-    {
+    @Test func `a notice says that its group has no title`() throws {
         var group = TestGroup()
-        group.rules.version = MachineRules.newestVersion(in: format)
         let members = [1, 2].map { ChatMember(user: UserID($0), role: .member) }
         _ = try group.change(1, .create(kind: .group, history: .all, title: "", members: members))
         _ = try group.post(by: 1)
@@ -91,7 +88,7 @@ struct GroupRuleTests {
         let answer = try group.ask(.notices([wanted]))
         let flags: [Bool?] =
             if case .notices(let found) = answer { found.map { $0?.isUntitledGroup } } else { [] }
-        #expect(flags == [format == .sixth])
+        #expect(flags == [true])
     }
 
     @Test(

@@ -24,8 +24,8 @@ struct PartialPurgeTests {
         try group.restart(isSealed: true)
         group.wait(seconds: 60)
         let order = ExpiryOrder(through: WallTime(milliseconds: group.now), graceSeconds: 1)
-        let command = MessageCommand.expiry(group.machine.purgeOfExpired(by: order))
-        _ = try group.apply(command)
+        let isPartial: Bool = group.rules.format >= .fifth
+        _ = try group.apply(.expiry(isPartial ? .purgeExpired(order) : .purge(order)))
         try group.restart(isSealed: false)
         #expect(group.machine.wantsSeal && group.machine.firstUnpurgedExpiry == nil)
         try group.restart(isSealed: true)

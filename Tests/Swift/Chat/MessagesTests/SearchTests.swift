@@ -50,12 +50,12 @@ struct SearchTests {
         #expect(try pages(words, in: group).map(\.count) == [isFound ? 1 : 0])
     }
 
-    @Test(arguments: [(30, ClusterFormat.third, false), (80, .third, true), (80, .rules, false)])
+    @Test(arguments: [(30, false), (80, true)])
     func `wants a seal when it has often scanned many open entries`(
-        count: Int, format: ClusterFormat, wantsSeal: Bool
+        count: Int, wantsSeal: Bool
     ) throws {
         var group = try TestGroup(users: [1])
-        group.rules.version = MachineRules.newestVersion(in: format)
+        group.rules.version = MachineRules.newestVersion(in: .oldestServed)
         let text = Bytes(Array(repeating: UInt8(ascii: "a"), count: 4_000))
         for _ in 0..<count { _ = try group.post(text, by: 1) }
         let search = MessageQuery.search(

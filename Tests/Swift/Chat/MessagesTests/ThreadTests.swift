@@ -137,7 +137,9 @@ struct ThreadTests {
         let last = SequenceNumber(try group.reply(to: 2, by: 1).seq)
         #expect(try group.reply(to: 2, by: 1) == .refused(.tooManyReplies))
         let all = Replies(count: 50_000, last: last, users: [UserID(2), UserID(1)])
-        #expect(try group.shownEntry(2).shownReplies == all)
+        var shown: Replies? = try group.shownEntry(2).shownReplies
+        shown?.state = nil
+        #expect(shown == all)
     }
 
     @Test func `ring for their authors and for those who are mentioned`() throws {

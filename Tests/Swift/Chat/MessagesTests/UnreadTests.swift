@@ -309,9 +309,8 @@ struct UnreadTests {
         }
         let before = try numbers()
         #expect(before.map { $0[1] } == [5, 2, 4])
-        #expect(try group.listed(for: 1).details?.news == nil)
         group.beginFourthFormat(recentCount: 2)
-        #expect(try numbers() == before && group.listed(for: 1).details?.news != nil)
+        #expect(try numbers() == before)
         // The chat's first command in format 4.
         try group.mark(user: 1, delivered: 2)
         #expect(try numbers() == before)
