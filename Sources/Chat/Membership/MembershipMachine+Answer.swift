@@ -119,7 +119,7 @@ extension MembershipMachine {
         var list = users[index].chatList(with: updates(of: index, since: since), at: applied.time)
         list.timeline = restores.timeline?.cursorID ?? .unnamed
         list.lastRecovery = restores.lastRecovery
-        if isFourthFormat { list.blocked = users[index].friends.blocked }
+        list.blocked = users[index].friends.blocked
         return .chatList(list)
     }
 

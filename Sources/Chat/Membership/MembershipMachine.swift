@@ -14,9 +14,7 @@ public struct MembershipMachine: ReplicatedMachine {
     private(set) var limits = MachineLimits()
     /// Whether the rules of format 3 hold for that command.
     private(set) var isThirdFormat = false
-    /// By the rules in the log, also before the next command.
     var isFourthFormat = false
-    var isFifthFormat = false
     /// Whether `keepForSync` does anything.
     var keepsUpdatesForSync: Bool = false
     /// Whether the command that is being applied may free the room that deleted accounts take.
@@ -121,7 +119,6 @@ public struct MembershipMachine: ReplicatedMachine {
         limits = position.rules.limits
         isThirdFormat = position.rules.format >= .third
         isFourthFormat = position.rules.format >= .fourth
-        isFifthFormat = position.rules.format >= .fifth
         keepsUpdatesForSync = position.rules.format >= .updatesForSync
         exemptsDeletedAccounts = position.rules.format >= .limitsWithoutDeletedAccounts
         upgradeIfDue(into: &effects)

@@ -3,7 +3,7 @@ internal import MembershipWire
 
 /// Reads a page of the operator's list of accounts, the highest id first.
 struct AccountListing {
-    /// The work of one search, in the steps of `NameMatcher`. Other requests wait meanwhile.
+    /// The work of one search, in the steps of `NameWords`. Other requests wait meanwhile.
     private static let stepsMaximum = 16_384
 
     private let machine: MembershipMachine

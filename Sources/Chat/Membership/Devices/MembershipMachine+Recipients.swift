@@ -8,8 +8,8 @@ extension MembershipMachine {
                 return nil
             }
             var filtering = FilteringRecipient(recipient, users[index])
-            if isFourthFormat { filtering.requests = RequestedChats(to: users[index], at: now) }
-            if isFifthFormat { filtering.partitions = PartitionID.all(of: users[index].chats) }
+            filtering.requests = RequestedChats(to: users[index], at: now)
+            filtering.partitions = PartitionID.all(of: users[index].chats)
             return filtering
         }
     }
@@ -32,7 +32,6 @@ extension MembershipMachine {
             push(of: device, among: own, at: now).map { PushDevice(device: device.id, target: $0) }
         }
         guard !devices.isEmpty else { return nil }
-        return PushRecipient(
-            user, users[index], devices: devices, mutesDeclined: isFourthFormat, at: now)
+        return PushRecipient(user, users[index], devices: devices, at: now)
     }
 }

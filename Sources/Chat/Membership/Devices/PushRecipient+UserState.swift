@@ -5,16 +5,12 @@ internal import MembershipWire
 // What notifications need to know of an account.
 
 extension PushRecipient {
-    /// - Parameter mutesDeclined: the last messages before a decline must not ring like those of an
-    ///   accepted chat.
-    init(
-        _ user: UserID, _ state: UserState, devices: [PushDevice], mutesDeclined: Bool,
-        at now: WallTime
-    ) {
+    init(_ user: UserID, _ state: UserState, devices: [PushDevice], at now: WallTime) {
         func chats(_ isWanted: (ChatSettings) -> Bool) -> [ChatID] {
             state.settings.filter { isWanted($0.value) }.map(\.key)
         }
-        let muted = chats { $0.mutedUntil > now || mutesDeclined && $0.request?.isDeclined == true }
+        // The last messages before a decline must not ring like those of an accepted chat.
+        let muted = chats { $0.mutedUntil > now || $0.request?.isDeclined == true }
         self.init(
             user: user, devices: devices, muted: muted,
             mentionsOnly: chats(\.notifiesMentionsOnly),

@@ -51,11 +51,11 @@ extension MembershipQuery {
             .one(.inAccounts(user))
         case .privacy(.directoryMatches(_, let users, _)):
             .users(Array(users.prefix(MembershipBounds.peopleMaximum)))
-        case .privacy(.directory(let text, let position, _)),
-            .privacy(.directoryByWords(let text, let position, _)):
+        case .privacy(.directoryByWords(let text, let position, _)):
             .one(
                 DirectoryPosition(position)?.partition ?? MembershipCommand.partition(ofName: text))
-        case .app, .outbox, .counts, .revocations, .partition: .one(.moderation)
+        case .app, .outbox, .counts, .revocations, .partition, .privacy(.directory):
+            .one(.moderation)
         }
     }
 
@@ -84,8 +84,7 @@ extension MembershipQuery {
     /// not have the viewer's chats yet.
     public var viewerWithoutChats: UserID? {
         switch self {
-        case .privacy(.profiles(_, let viewer)), .privacy(.directory(_, _, let viewer)),
-            .privacy(.directoryMatches(_, _, let viewer)),
+        case .privacy(.profiles(_, let viewer)), .privacy(.directoryMatches(_, _, let viewer)),
             .privacy(.directoryByWords(_, _, let viewer)):
             viewer.needsSharedChat && viewer.chats == nil ? viewer.user : nil
         default: nil
@@ -97,9 +96,6 @@ extension MembershipQuery {
         case .privacy(.profiles(let query, var viewer)):
             viewer.chats = chats
             return .privacy(.profiles(query, for: viewer))
-        case .privacy(.directory(let text, let position, var viewer)):
-            viewer.chats = chats
-            return .privacy(.directory(text, position: position, for: viewer))
         case .privacy(.directoryMatches(let text, let users, var viewer)):
             viewer.chats = chats
             return .privacy(.directoryMatches(text, among: users, for: viewer))

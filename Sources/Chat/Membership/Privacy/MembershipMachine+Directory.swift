@@ -25,10 +25,8 @@ extension MembershipMachine {
     }
 
     /// The account with exactly this name comes first. Then each group is read in turn.
-    func directory<Matcher: NameMatcher>(
-        _ text: String, by _: Matcher.Type, from position: UInt64, for viewer: Viewer
-    ) -> MembershipAnswer {
-        var matcher = Matcher(text)
+    func directory(_ text: String, from position: UInt64, for viewer: Viewer) -> MembershipAnswer {
+        var matcher = NameWords(text)
         let name = AccountName(text)
         let exact = name.flatMap(index(named:))
         var found =
@@ -50,7 +48,7 @@ extension MembershipMachine {
         while place < users.count, steps < Self.directoryStepsMaximum,
             found.count < MembershipBounds.directoryMatchesMaximum
         {
-            if place >= narrowedEnd, let ranges,
+            if place >= narrowedEnd,
                 let next = nameIndex.candidates(for: ranges, from: place, steps: &steps)
             {
                 (candidates, narrowedEnd) = (next.places[...], next.end)
@@ -95,7 +93,7 @@ extension MembershipMachine {
     }
 
     private func match(
-        _ index: Int, _ matcher: inout some NameMatcher, for viewer: Viewer, steps: inout Int
+        _ index: Int, _ matcher: inout NameWords, for viewer: Viewer, steps: inout Int
     ) -> Profile? {
         let (name, displayName) = (users[index].name, users[index].displayName)
         guard matcher.matches(name: name, displayName: displayName, steps: &steps) else {

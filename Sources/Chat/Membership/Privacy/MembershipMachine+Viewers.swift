@@ -13,10 +13,9 @@ extension MembershipMachine {
         case .profiles(.account(let name), _) where EmailAddress(name) != nil:
             return .refused(.notFound)
         case .profiles(let query, let viewer): return shown(answer(query.plain), to: viewer)
-        case .directory(let text, let position, let viewer):
-            return directory(text, by: NameStart.self, from: position, for: viewer)
+        case .directory: return .refused(.undecodable)
         case .directoryByWords(let text, let position, let viewer):
-            return directory(text, by: NameWords.self, from: position, for: viewer)
+            return directory(text, from: position, for: viewer)
         case .directoryMatches(let text, let wanted, let viewer):
             return .users(directoryMatches(text, among: wanted, for: viewer))
         case .contacts(let user): return .users(index(of: user).map(contacts(of:)) ?? [])

@@ -18,7 +18,7 @@ struct NameIndex: Sendable {
     private static let newAccountsMinimum = 16
     /// A few words narrow a search enough.
     private static let wordsMaximum = 8
-    /// So many rows are read in one step of `NameMatcher`.
+    /// So many rows are read in one step of `NameWords`.
     private static let stepRows = 64
 
     /// The rows of each segment ascend.

@@ -11,8 +11,6 @@ extension MembershipMachine {
     public static var followsTimelines: Bool { true }
 
     public mutating func follow(_ rules: MachineRules) {
-        isFourthFormat = rules.format >= .fourth
-        isFifthFormat = rules.format >= .fifth
         guard let timeline = rules.timelines.current, timeline != restores.timeline else { return }
         // A group that has never had a command counts its ids from 1. An earlier cluster with the
         // same secrets may have issued tokens for these ids, so the group begins a token epoch.

@@ -5,8 +5,7 @@ public enum PrivacyQuery: Hashable, Sendable {
     case choices(of: UserID)
     /// Answered like the plain query, with what the viewer may see.
     case profiles(ProfileQuery, for: Viewer)
-    /// Users with a name that begins with the text, among some accounts from `position` on. Only a
-    /// cluster of format 3 asks it.
+    /// Leaders refuse it. The case keeps its tag from being used again.
     case directory(String, position: UInt64, for: Viewer)
     /// From whom each sign is withheld.
     case withheld([SignOfLife])
@@ -22,7 +21,8 @@ public enum PrivacyQuery: Hashable, Sendable {
     case contacts(of: UserID)
     /// Those of the users whom `directoryByWords` finds, in the same order.
     case directoryMatches(String, among: [UserID], for: Viewer)
-    /// Like `directory`, but each word of the text must begin some word of either name.
+    /// Searches some accounts from `position` on. Each word of the text must begin some word of
+    /// either name.
     case directoryByWords(String, position: UInt64, for: Viewer)
     /// Answered with the sender if this request is open, and otherwise with no user.
     case friendRequest(from: UserID, to: UserID)

@@ -24,7 +24,7 @@ struct ViewerTests {
     private func search(_ text: String, by user: UserID, _ registry: Registry) throws -> [UInt64] {
         var (found, position) = ([UInt64](), UInt64?(0))
         while let start = position {
-            let query = PrivacyQuery.directory(text, position: start, for: Viewer(user))
+            let query = PrivacyQuery.directoryByWords(text, position: start, for: Viewer(user))
             guard case .directory(let profiles, let next) = try registry.ask(.privacy(query)) else {
                 throw MissingAnswer()
             }
@@ -122,7 +122,7 @@ struct ViewerTests {
     @Test("a search of many accounts takes several queries, and misses nobody")
     func longDirectory() throws {
         let registry = try Registry.upgraded(users: 45)
-        let query = PrivacyQuery.directory("us", position: 0, for: Viewer(anna))
+        let query = PrivacyQuery.directoryByWords("us", position: 0, for: Viewer(anna))
         guard case .directory(let profiles, 20) = try registry.ask(.privacy(query)) else {
             throw MissingAnswer()
         }

@@ -162,7 +162,8 @@ extension RandomValues {
         let privacy: [PrivacyQuery] = [
             .choices(of: user), .withheld(signs), .absencesHidden(among: pairs),
             .blockers(of: self.user(), in: chat), .bans(of: chat, for: user),
-            .directory(["name1", "name3", "an", "bot"][random.below(4)], position: 0, for: viewer),
+            .directoryByWords(
+                ["name1", "name3", "an", "bot"][random.below(4)], position: 0, for: viewer),
             .directoryByWords(flag() ? "name1" : "FIRST fi", position: 0, for: viewer),
             .directoryMatches("first", among: users(), for: viewer), .contacts(of: user),
         ]

@@ -14,6 +14,10 @@ struct RecordedPartitionsTests {
     )
     .appending(path: "3/partition-history.txt")
 
+    /// The tags of chat lists, both queries of recipients, and the directory. Their answers follow
+    /// the present rules, whichever rules the group has.
+    private static let laterAnswered: [String] = ["06", "13", "78", "6002"]
+
     private func record() throws {
         var crowd = try Crowd(seed: 1)
         crowd.groupsMaximum = 3
@@ -58,6 +62,7 @@ struct RecordedPartitionsTests {
                 let reply = registry.apply(bytes: bytes)
                 try #require(reply == HexDigits.decode(words[3]), "\(line)")
             case "query":
+                if Self.laterAnswered.contains(where: { words[2].hasPrefix($0) }) { break }
                 try #require(
                     registry.machine.answer(bytes) == HexDigits.decode(words[3]), "\(line)")
             default:

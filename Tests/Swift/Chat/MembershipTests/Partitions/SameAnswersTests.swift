@@ -123,8 +123,6 @@ struct SameAnswersTests {
             _ query: MembershipQuery, from position: UInt64
         ) -> MembershipQuery? {
             switch query {
-            case .privacy(.directory(let text, _, let viewer)):
-                .privacy(.directory(text, position: position, for: viewer))
             case .privacy(.directoryByWords(let text, _, let viewer)):
                 .privacy(.directoryByWords(text, position: position, for: viewer))
             default: nil
