@@ -58,8 +58,8 @@ extension MessageCommand: ByteCodable {
             if post.hasDerivedID { writer.write(Self.derivedIDTag) }
             if let extras = post.extras {
                 if extras.limitsSeenToColumn { writer.write(Self.seenInColumnTag) }
-                writer.write(tag: extras.needsThirdFormat ? 96 : 7, post, post.follows, extras)
-                guard extras.needsThirdFormat else { return }
+                writer.write(tag: extras.hasExtendedFields ? 96 : 7, post, post.follows, extras)
+                guard extras.hasExtendedFields else { return }
                 return writer.write(
                     extras.editedFields, extras.reactor, extras.key, extras.blockers,
                     extras.ciphertext)
@@ -139,7 +139,7 @@ extension MessageCommand: ByteCodable {
             (extras.editedFields, extras.reactor, extras.key, extras.blockers) =
                 try reader.readFields()
             extras.ciphertext = try reader.readOptional()
-            try reader.expect(extras.needsThirdFormat, "a post without fields of format 3")
+            try reader.expect(extras.hasExtendedFields, "a post without fields of format 3")
         }
         post.extras = extras
         return post

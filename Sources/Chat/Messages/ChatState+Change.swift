@@ -78,7 +78,7 @@ extension ChatState {
         by actor: UserID, at now: WallTime, under rules: MessageRules
     ) {
         let isChannel = groupRules.first?.settings.posting == .admins
-        if isChannel, rules.format >= .quietChannelJoins { return }
+        if isChannel, rules.has(.quietChannelJoins) { return }
         let time = entryTime(at: now)
         recent?.activity.note(at: time, by: actor)
     }
@@ -157,9 +157,4 @@ extension ChatState {
         membersVersion += 1
         return .changed(seq: head, membersVersion: membersVersion)
     }
-}
-
-extension ClusterFormat {
-    /// A join leaves `active` as it is in a group where only admins may post.
-    fileprivate static let quietChannelJoins: ClusterFormat = .sixth
 }

@@ -55,7 +55,9 @@ extension ChatState {
         if post.body.hasMentions {
             let blockers = post.extras?.blockers ?? []
             noteMentions(in: post.body, of: message, except: blockers, under: rules)
-            if rules.isThirdFormat || !blockers.isEmpty { authors.note(head, by: post.sender) }
+            if rules.has(.mentionAuthors) || !blockers.isEmpty {
+                authors.note(head, by: post.sender)
+            }
             note(lifetime, of: head, rules.expiry)
         }
         noteUnread(message, under: rules)
@@ -209,7 +211,7 @@ extension ChatState {
         _ key: MessageKey, of member: Int, _ rules: MessageRules,
         into effects: inout [AppliedChange]
     ) {
-        if rules.isThirdFormat, members[member].newestID == .zero {
+        if rules.has(.acceptanceByAnswer), members[member].newestID == .zero {
             effects.append(.answered(chat: chat, user: key.sender, membersVersion: membersVersion))
         }
         members[member].newestID = max(members[member].newestID, key.id.time)
@@ -253,19 +255,6 @@ extension ChatState {
             return .invalidField("reply_to")
         }
         return nil
-    }
-
-    /// Before format 4, own messages can move `read`.
-    @inline(__always)
-    private mutating func noteOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
-        -> Mark?
-    {
-        guard recent == nil, let read = members[member].noteOwnMessage(at: head, ord: entries.ord)
-        else {
-            return nil
-        }
-        let mark = Mark(chat: chat, user: members[member].user, read: read)
-        return raise(member, to: mark, at: index, under: rules, knowing: Findings())
     }
 }
 

@@ -1,11 +1,12 @@
 internal import Base
+internal import ChatTypes
 internal import MessageWire
 
 extension ChatState {
     /// Whether each mark is streamed with its own list of readers. The lists of a large chat would
-    /// grow with the square of its members, but nodes of format 3 know no other way.
+    /// grow with the square of its members.
     func streamsReceiptsSingly(under rules: MessageRules) -> Bool {
-        members.count <= ReceiptLimits.smallChatMaximum || !rules.isFourthFormat
+        members.count <= ReceiptLimits.smallChatMaximum || !rules.has(.batchedReceipts)
     }
 
     /// The members who may get receipts, among those for whom `isHere` holds.

@@ -24,7 +24,7 @@ struct MemberState: Sendable {
     private(set) var readOrd: UInt64
     private(set) var delivered: SequenceNumber
     /// Own messages after `read` from before format 4, ascending.
-    private(set) var own: [OwnMessage] = []
+    var own: [OwnMessage] = []
     /// She has read all threads up to here. It is never after `read`, and equal before format 4.
     var threadsRead: SequenceNumber
     /// Ascending by first message. Their positions are never before `threadsRead`.
@@ -72,17 +72,6 @@ struct MemberState: Sendable {
     mutating func limitOlder(after seq: SequenceNumber, ord: UInt64, in recent: RecentMessages) {
         let (end, passed) = (recent.completeAfter.ord, ord + UInt64(own.count { $0.seq > seq }))
         main.older = main.older?.limited(to: end - min(end, passed))
-    }
-
-    /// Adds an own message before format 4. If there are too many, returns where `read` must move:
-    /// to the oldest of them, and past those that follow it directly. Otherwise each further
-    /// message of a monologue would move `read` and cause another update.
-    mutating func noteOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
-        own.append(OwnMessage(seq: seq, ord: ord))
-        guard own.count > Self.ownMessagesMaximum else { return nil }
-        var last = 0
-        while last + 1 < own.count, own[last + 1].seq == own[last].seq.next { last += 1 }
-        return own[last].seq
     }
 }
 

@@ -125,11 +125,8 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     private mutating func follow(_ format: ClusterFormat) {
-        if rules.format != format {
-            (rules.format, rules.isThirdFormat) = (format, format >= .third)
-            (rules.isFourthFormat, rules.isFifthFormat) = (format >= .fourth, format >= .fifth)
-        }
-        chats.beginsRecentMessages = rules.isFourthFormat
+        rules.format = format
+        chats.beginsRecentMessages = rules.has(.threadReadPositions)
     }
 
     /// Whether the chat belongs to one of this group's partitions, whether or not it exists.
@@ -232,7 +229,7 @@ public struct MessageMachine: ReplicatedMachine {
         chats.erasures.seal(seal.number, expiringFrom: expired)
         var changes = attachments.seal(seal.number)
         changes.removedParts = takeRemovedPartsIfDue()
-        if rules.format >= .recordedStamps || !stamps.isEmpty { stamps.append(seal) }
+        if rules.has(.recordedStamps) || !stamps.isEmpty { stamps.append(seal) }
         (changes.purge, changes.stamps) = (purge, stamps)
         sealBucket(seal.number, into: &changes)
         chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
@@ -267,7 +264,7 @@ public struct MessageMachine: ReplicatedMachine {
             chats.erasures.schedule.horizons.allSatisfy({ $0.sentThrough < now }),
             let slot = chats.openSlot(of: post.chat, in: partition)
         else { return nil }
-        if post.seen != nil || !rules.isFourthFormat { followExpiry() }
+        if post.seen != nil || !rules.has(.threadReadPositions) { followExpiry() }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         let outcome = chats.open[partition].chats[slot].post(
             post, at: applied, under: rules, into: &effects)
@@ -424,7 +421,7 @@ public struct MessageMachine: ReplicatedMachine {
         }
         var change = change
         let before = chats.open[partition].chats[slot].entries.memoryBytes
-        if rules.isFourthFormat {
+        if rules.has(.endedMemberships) {
             chats.open[partition].chats[slot].noteMembership(endedBy: change)
         }
         let avatar = chats.open[partition].chats[slot].groupRules.first?.settings.avatar
@@ -469,7 +466,7 @@ public struct MessageMachine: ReplicatedMachine {
         }
         var chat = ChatState(chat: change.chat, kind: kind, history: history, title: title)
         let reply = chat.change(change, at: applied, under: rules, into: &effects)
-        if rules.isFourthFormat { chat.beginRecentMessages() }
+        if rules.has(.threadReadPositions) { chat.beginRecentMessages() }
         let slot = chats.insert(chat, in: partition)
         list(change, in: partition, slot)
         totals.chats += 1
@@ -508,11 +505,6 @@ public struct MessageMachine: ReplicatedMachine {
             chats: UInt64(totals.chats), entries: UInt64(clamping: totals.entries),
             remembered: UInt64(totals.openMessages))
     }
-}
-
-extension ClusterFormat {
-    /// A message group keeps the stamp of each seal, and a purged run names that of its purge.
-    public static let recordedStamps: ClusterFormat = .seventh
 }
 
 extension MembershipChange.Action {

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// The state with which a successor begins: that of its parent, cut to its own partitions.
 ///
@@ -20,16 +21,11 @@ struct SuccessorSnapshot: MachineSnapshot {
         let appendix = Appendix(
             attachments: parent.appendix.attachments.keeping(partitions),
             uses: parent.appendix.uses.keeping(partitions),
-            erasures: rules.format >= .dividedErasures ? erasures.keeping(partitions) : erasures,
+            erasures: rules.has(.dividedErasures) ? erasures.keeping(partitions) : erasures,
             stamps: parent.appendix.stamps)
         MessageSnapshot(
             applied: parent.applied, hooks: parent.hooks.keeping(partitions), appendix: appendix,
             lastSeal: parent.lastSeal, sheets: sheets, open: open
         ).encode(into: &writer)
     }
-}
-
-extension ClusterFormat {
-    /// A successor gets only the notes of its own chats; see `Erasures.keeping`.
-    fileprivate static let dividedErasures: ClusterFormat = .sixth
 }

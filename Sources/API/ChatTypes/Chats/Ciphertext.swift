@@ -33,20 +33,20 @@ public struct Ciphertext: Hashable, Sendable, ByteCodable {
     /// needs all of them to read on, so they are never changed or removed.
     public var isHandshake: Bool { epoch != nil || isProposal }
 
-    public var needsFourthFormat: Bool { inEpoch != nil || isProposal || groupInfo != nil }
+    private var hasAdditions: Bool { inEpoch != nil || isProposal || groupInfo != nil }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(try reader.readCounted())
         if try reader.skipAdditionTag() {
             (inEpoch, isProposal, groupInfo) = try reader.readFields()
-            try reader.expect(needsFourthFormat, "a ciphertext without fields of format 4")
+            try reader.expect(hasAdditions, "a ciphertext without fields of format 4")
         }
         (epoch, welcomes) = try reader.readFields()
     }
 
     public func encode(into writer: inout ByteWriter) {
         writer.writeCounted(bytes)
-        if needsFourthFormat {
+        if hasAdditions {
             writer.write(tag: ByteWriter.additionTag, inEpoch, isProposal, groupInfo)
         }
         writer.write(epoch, welcomes)

@@ -43,7 +43,8 @@ public struct MessageExtras: Hashable, Sendable {
     /// Whether the app's check has replaced the text or `data`. Only the gateway sets it.
     public var isChanged = false
 
-    public var needsThirdFormat: Bool {
+    /// Whether it has fields that only the longer encoding of a post carries.
+    public var hasExtendedFields: Bool {
         !editedFields.isEmpty || reactor != nil || key != nil || !blockers.isEmpty || thread != nil
             || ciphertext != nil || unseenAttachment != nil
     }

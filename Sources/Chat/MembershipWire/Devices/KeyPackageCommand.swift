@@ -8,11 +8,8 @@ public enum KeyPackageCommand: Hashable, Sendable {
         KeyPackageLabel = KeyPackageLabel())
     case claim(KeyPackageClaim)
 
-    var needsFourthFormat: Bool {
-        switch self {
-        case .store(_, _, _, _, let label): label != KeyPackageLabel()
-        case .claim(let claim): claim.suite != nil
-        }
+    fileprivate var hasLabel: Bool {
+        if case .store(_, _, _, _, let label) = self { label != KeyPackageLabel() } else { false }
     }
 }
 
@@ -89,8 +86,8 @@ extension KeyPackageCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
         case .store(let user, let logIn, let oneTime, let lastResort, let label):
-            writer.write(tag: needsFourthFormat ? 2 : 0, user, logIn, oneTime, lastResort)
-            if needsFourthFormat { writer.write(label) }
+            writer.write(tag: hasLabel ? 2 : 0, user, logIn, oneTime, lastResort)
+            if hasLabel { writer.write(label) }
         case .claim(let claim):
             guard let suite = claim.suite else { return writer.write(tag: 1, claim) }
             writer.write(tag: 3, claim, suite)
@@ -103,7 +100,7 @@ extension KeyPackageCommand: ByteCodable {
         case 1: self = .claim(try reader.read())
         case 2:
             self = try reader.readCase(Self.store)
-            try reader.expect(needsFourthFormat, "key packages without a label")
+            try reader.expect(hasLabel, "key packages without a label")
         case 3:
             var claim: KeyPackageClaim = try reader.read()
             claim.suite = try reader.read(UInt16.self)

@@ -13,8 +13,8 @@ struct Amending {
     let lowest: SequenceNumber
     /// Whether the sender may delete the messages of others, and pin in a group.
     let isAdmin: Bool
-    /// Whether the rules of format 3 apply, with which it goes into the tree.
-    let isThirdFormat: Bool
+    /// Whether it goes into the tree, and follows the rules of `Feature.amendmentTrees`.
+    let usesTree: Bool
     /// What the leader has looked up.
     let sealed: (target: TargetState?, index: SealedAmendments?)
 
@@ -75,12 +75,12 @@ extension ChatState {
         return Amending(
             amendment: amendment, user: post.reactor ?? post.sender, lowest: lowest,
             isAdmin: isAdmin || isByKey,
-            isThirdFormat: isThirdFormat(under: rules) || extras.needsThirdFormat,
+            usesTree: usesTree(under: rules) || extras.hasExtendedFields,
             sealed: (findings.target, findings.amendments))
     }
 
-    func isThirdFormat(under rules: MessageRules) -> Bool {
-        rules.isThirdFormat || entries.end.amendments.hasTree
+    func usesTree(under rules: MessageRules) -> Bool {
+        rules.has(.amendmentTrees) || entries.end.amendments.hasTree
     }
 
     /// Why the sender may not make such an amendment, whatever its target is.
@@ -99,7 +99,7 @@ extension ChatState {
         if action != .delete, let refusal = refusalToWrite(by: member, at: time, isMessage: false) {
             return refusal
         }
-        if action == .edit, amending.isThirdFormat, members[member].role == .member,
+        if action == .edit, amending.usesTree, members[member].role == .member,
             groupRules.first?.settings.posting == .admins
         {
             return .adminsOnly
@@ -122,7 +122,7 @@ extension ChatState {
         guard let author = target.author else { return .refused(.targetMissing) }
         guard target.facts?.isHandshake != true else { return .refused(.invalidField("seq")) }
         var summary: AmendmentSummary?
-        if amending.isThirdFormat {
+        if amending.usesTree {
             guard let found = self.summary(of: seq, knowing: amending.sealed.index) else {
                 return .refused(.unreadable)
             }
@@ -187,7 +187,7 @@ extension ChatState {
                 || amending.checked?.summary?.reactions.isFull == true
             return isOn && isFull ? .refused(.tooManyReactions) : nil
         case .pin(let isOn):
-            if isOn, amending.isThirdFormat, rules.erased[author] != nil { return unchanged }
+            if isOn, amending.usesTree, rules.erased[author] != nil { return unchanged }
             guard pins.contains(amendment.target) != isOn else { return unchanged }
             let isFull = keptPins(for: amending, rules.expiry).count >= Amendment.pinsMaximum
             return isOn && isFull ? .refused(.tooManyPins) : nil

@@ -18,9 +18,9 @@ struct TargetState: Hashable, Sendable {
 
     /// Nil if the entry is no message.
     let author: UserID?
-    private(set) var isDeleted = false
+    var isDeleted = false
     /// Those that the user has set.
-    private(set) var emojis: [Bytes] = []
+    var emojis: [Bytes] = []
     /// Nil in the findings of earlier formats.
     var facts: Facts?
 
@@ -31,17 +31,6 @@ struct TargetState: Hashable, Sendable {
 
     mutating func adopt(_ summary: AmendmentSummary, for user: UserID) {
         (isDeleted, emojis) = (summary.state.isDeleted, summary.reactions.emojis(of: user))
-    }
-
-    /// Takes the next amendment of this entry by the rules of format 2, in which spellings differ.
-    mutating func follow(_ record: AmendmentRecord, for user: UserID) {
-        switch record.amendment.action {
-        case .delete: isDeleted = true
-        case .react(let emoji, let isOn) where record.user == user:
-            emojis.removeAll { $0 == emoji }
-            if isOn { emojis.append(emoji) }
-        case .edit, .react, .pin: break
-        }
     }
 }
 

@@ -14,7 +14,7 @@ struct AttachmentRecord: Sendable {
     }
 
     /// In the count of claims, so that a record of format 2 keeps its bytes.
-    private static let thirdFormatBit: UInt32 = 1 << 31
+    private static let timesBit: UInt32 = 1 << 31
 
     let upload: Upload
     /// Nil if it was created before format 3.
@@ -138,11 +138,11 @@ struct AttachmentRecord: Sendable {
 
     /// All but the parts.
     func encodeHead(into writer: inout ByteWriter) {
-        let isThirdFormat = created != nil || !holds.isEmpty
+        let hasTimes = created != nil || !holds.isEmpty
         writer.write(upload)
-        writer.write(UInt32(claims.count) | (isThirdFormat ? Self.thirdFormatBit : 0))
+        writer.write(UInt32(claims.count) | (hasTimes ? Self.timesBit : 0))
         for claim in claims { writer.write(claim.place, claim.time) }
-        guard isThirdFormat else { return }
+        guard hasTimes else { return }
         writer.write(optional: created)
         writer.writeList(holds) { $0.write($1.ticket, $1.place, $1.time) }
     }
@@ -150,10 +150,10 @@ struct AttachmentRecord: Sendable {
     init(head reader: inout ByteReader) throws(DecodeFailure) {
         upload = try reader.read()
         let count = try reader.read(UInt32.self)
-        for _ in 0..<count & ~Self.thirdFormatBit {
+        for _ in 0..<count & ~Self.timesBit {
             claims.append((try reader.read(AttachmentPlace.self), try reader.read(WallTime.self)))
         }
-        guard count & Self.thirdFormatBit != 0 else { return }
+        guard count & Self.timesBit != 0 else { return }
         created = try reader.readOptional()
         holds = try reader.readList { (reader) throws(DecodeFailure) in
             Hold(ticket: try reader.read(), place: try reader.read(), time: try reader.read())

@@ -64,7 +64,7 @@ extension MessageMachine {
         switch command {
         case .create(let id, let upload, let quotaBytes):
             return attachments.create(
-                id, upload, quotaBytes: quotaBytes, at: time, isDated: rules.isThirdFormat)
+                id, upload, quotaBytes: quotaBytes, at: time, isDated: rules.has(.attachmentTimes))
         case .append(let id, let user, let offset, let bytes, let chunkEnd):
             return attachments.append(
                 bytes, to: id, by: user, chunk: (offset, chunkEnd), seal: (group, seal), at: time)

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 
 /// When the files of ended attachments leave the disks.
 ///
@@ -24,7 +25,7 @@ extension MessageMachine {
         let bytes = appendix.bytesEstimate + Self.rowBytesEstimate * chatsCount
         let seconds = min(1 + bytes / Self.snapshotBytesPerSecond, Self.pauseSecondsMaximum)
         let end = now.advanced(bySeconds: seconds)
-        chats.erasures.removalPause = rules.isFifthFormat && now < end ? now..<end : nil
+        chats.erasures.removalPause = rules.has(.removalPauses) && now < end ? now..<end : nil
         return attachments.takeRemoved()
     }
 }

@@ -28,7 +28,7 @@ extension ChatState {
             return isInEpoch ? nil : .notInEpoch(commitsCount: count)
         }
         var body = post.body
-        if rules.isFourthFormat, admitsDevices { body.attachments = [] }
+        if rules.has(.commitAttachments), admitsDevices { body.attachments = [] }
         guard body.isPlain, extras.target == nil, ciphertext.inEpoch == nil, !ciphertext.isProposal
         else { return .invalidField("epoch") }
         var isNext = epoch == count
@@ -42,7 +42,7 @@ extension ChatState {
     /// Notes the newest entry, if it is a commit.
     mutating func noteCommit(in post: Post, under rules: MessageRules) {
         guard let commit = post.extras?.ciphertext, commit.epoch != nil else { return }
-        var knowsSenders = rules.isFourthFormat
+        var knowsSenders = rules.has(.commitSenders)
         if isPlanted(.junkDisplacesWelcomes) { knowsSenders = false }
         rare.commits.add(
             commit, at: head, by: knowsSenders ? post.sender : Commits.unknownSender,

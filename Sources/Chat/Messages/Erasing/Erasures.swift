@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MessageWire
 
 /// Whose texts answers withhold, and which ones a purge takes out of the runs.
@@ -113,7 +114,9 @@ struct Erasures: Sendable {
 
     /// Something has ended that no run has, but the files of the log may.
     mutating func noteRemoval(at time: WallTime, under rules: MessageRules) {
-        if pendingSince == nil { (pendingSince, isOnlyLogPending) = (time, rules.isFifthFormat) }
+        if pendingSince == nil {
+            (pendingSince, isOnlyLogPending) = (time, rules.has(.partialPurges))
+        }
     }
 
     mutating func noteExpired(_ files: ExpiredFiles) {

@@ -49,7 +49,7 @@ extension MessageMachine {
         guard hasLoggedRules || entry.isImported, let body = entry.body else { return }
         let message = AttachmentUses.Message(
             sender: entry.from, attachments: body.attachments.compactMap(AttachmentID.init(text:)),
-            lifetime: rules.isThirdFormat ? lifetime : nil)
+            lifetime: rules.has(.attachmentTimes) ? lifetime : nil)
         uses.add(message, in: chat, at: entry.message)
     }
 

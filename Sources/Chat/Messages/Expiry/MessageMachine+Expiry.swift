@@ -1,4 +1,5 @@
 public import Base
+internal import ChatTypes
 public import MessageWire
 
 extension MessageMachine {
@@ -84,7 +85,7 @@ extension MessageMachine {
 
     /// Plans a purge for something that the next seal gets, or that no run has.
     mutating func planPurge(at end: WallTime) {
-        let seal = rules.isFifthFormat ? lastSeal.number + 1 : 0
+        let seal = rules.has(.partialPurges) ? lastSeal.number + 1 : 0
         chats.erasures.schedule.note(end: end, inSeal: seal)
     }
 
@@ -104,7 +105,7 @@ extension MessageMachine {
         // The files of the log may still have the bytes, and only a purge replaces those.
         // The files of a deleted chat, unless they share a list with expired files, are purged like
         // deleted texts, which needs no schedule and does not stop when the clocks jump.
-        let isDeletion = files.order.isForDeletion && rules.isFourthFormat
+        let isDeletion = files.order.isForDeletion && rules.has(.deletedChats)
         guard files.order.isByOperator || isDeletion else {
             return planPurge(at: applied.time)
         }

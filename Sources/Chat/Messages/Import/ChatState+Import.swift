@@ -61,7 +61,7 @@ extension ChatState {
             // The other system has decided who may pin.
             var amending = Amending(
                 amendment: amendment, user: imported.from, lowest: lowest,
-                isAdmin: true, isThirdFormat: isThirdFormat(under: rules),
+                isAdmin: true, usesTree: usesTree(under: rules),
                 sealed: (found.target, sealed))
             switch check(&amending, under: rules) {
             case nil: append(entry, as: amending, unmentioning: [], under: rules)

@@ -120,7 +120,7 @@ extension MessageMachine {
             guard !state.isDeleted else { return () }
             let history = chats.history(of: state)
             let sealed = isOpen ? state.entries.base : state.entries.end
-            let hasTree = state.isThirdFormat(under: rules) || batch.hasThreads
+            let hasTree = state.usesTree(under: rules) || batch.hasThreads
             let search = ImportLookup(
                 entries: batch.entries, history: history, sealed: sealed,
                 amendments: hasTree ? nil : sealed.amendments)
@@ -149,17 +149,18 @@ extension MessageMachine {
                 target <= sealed.head || sealed.amendments.hasTree || needsRoom
             else { return () }
             let history = chats.history(of: state)
-            let hasTree = state.isThirdFormat(under: rules) || extras?.needsThirdFormat == true
+            let hasTree = state.usesTree(under: rules) || extras?.hasExtendedFields == true
             if target <= sealed.head {
                 lookup.target = SealedTarget(
                     seq: target, user: user, history: history,
-                    end: hasTree ? nil : sealed.amendments, tellsImports: rules.isFourthFormat)
+                    end: hasTree ? nil : sealed.amendments,
+                    tellsImports: rules.has(.importedTargets))
             }
             var path = AmendmentLookup(of: [target], in: history, isOpen: isOpen)
             let given = extras?.editedFields.intersection(.anyMentions) ?? []
             path.needsMentions = !given.isEmpty && given != .anyMentions
             path.mayBeginThread =
-                rules.isFifthFormat && extras?.thread != nil && target <= sealed.head
+                rules.has(.followersByMention) && extras?.thread != nil && target <= sealed.head
             let hasThreads = state.rare.lastReply != nil
             path.needsThreads = hasThreads && extras?.amendment?.action == .delete
             if needsRoom { path.pins = state.pins }

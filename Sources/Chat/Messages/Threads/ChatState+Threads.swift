@@ -57,7 +57,7 @@ extension ChatState {
             summary.thread = MessageThread(startedBy: author)
         }
         var thread = OpenThread(first: first, summary: summary, sealed: sealed.index)
-        if isNew, rules.isFifthFormat, rules.erased[author] == nil {
+        if isNew, rules.has(.followersByMention), rules.erased[author] == nil {
             let body = openBody(at: summary.state.mentionsEdit ?? first)
             thread.named = (author, body?.mentions ?? sealed.index?.mentions ?? [])
         }

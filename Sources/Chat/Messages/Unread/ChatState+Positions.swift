@@ -16,7 +16,7 @@ extension ChatState {
         if let moved = raise(member, to: mark, at: index, under: rules, knowing: findings) {
             announce(moved, of: member, under: rules, into: &effects)
         }
-        if rules.isThirdFormat, !hadAnswered, hasAnswered(member) {
+        if rules.has(.acceptanceByAnswer), !hadAnswered, hasAnswered(member) {
             effects.append(.answered(chat: chat, user: mark.user, membersVersion: membersVersion))
         }
         return true

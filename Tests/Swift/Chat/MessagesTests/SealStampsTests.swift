@@ -1,4 +1,5 @@
 import Base
+import ChatTypes
 import Messages
 import Testing
 
@@ -9,7 +10,7 @@ struct SealStampsTests {
         group.rules.version = MachineRules.fifthVersion
         group.seal()
         #expect(group.machine.stamps.isEmpty)
-        group.rules.version = MachineRules.newestVersion(in: .recordedStamps)
+        group.rules.version = MachineRules.newestVersion(in: Feature.recordedStamps.format)
         var expected: [UInt64?] = [nil]
         for _ in 2...3 {
             group.seal()

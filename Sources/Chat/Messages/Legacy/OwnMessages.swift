@@ -1,0 +1,32 @@
+internal import Base
+internal import MessageWire
+
+// Without `Feature.threadReadPositions`, a member's own messages can move `read`.
+
+extension ChatState {
+    /// Does nothing in a chat that has `recent`.
+    @inline(__always)
+    mutating func noteOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
+        -> Mark?
+    {
+        guard recent == nil, let read = members[member].noteOwnMessage(at: head, ord: entries.ord)
+        else {
+            return nil
+        }
+        let mark = Mark(chat: chat, user: members[member].user, read: read)
+        return raise(member, to: mark, at: index, under: rules, knowing: Findings())
+    }
+}
+
+extension MemberState {
+    /// Adds an own message. If there are too many, returns where `read` must move:
+    /// to the oldest of them, and past those that follow it directly. Otherwise each further
+    /// message of a monologue would move `read` and cause another update.
+    mutating func noteOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
+        own.append(OwnMessage(seq: seq, ord: ord))
+        guard own.count > Self.ownMessagesMaximum else { return nil }
+        var last = 0
+        while last + 1 < own.count, own[last + 1].seq == own[last].seq.next { last += 1 }
+        return own[last].seq
+    }
+}
