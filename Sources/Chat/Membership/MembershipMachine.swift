@@ -12,13 +12,9 @@ public struct MembershipMachine: ReplicatedMachine {
     public internal(set) var partitions = PartitionRange.allPartitions
     /// The limits of the command that is being applied.
     private(set) var limits = MachineLimits()
-    /// Whether the rules of format 3 hold for that command.
-    private(set) var isThirdFormat = false
-    var isFourthFormat = false
-    /// Whether `keepForSync` does anything.
-    var keepsUpdatesForSync: Bool = false
-    /// Whether the command that is being applied may free the room that deleted accounts take.
-    private(set) var exemptsDeletedAccounts = false
+    /// The format of that command's rules. `follow` leaves it alone: a successor is made by the
+    /// rules of its parent's last command.
+    private(set) var format: ClusterFormat = .first
     /// Ascending by id, see `index(of:)`.
     var users = ChunkedArray<UserState>()
     /// Ascending by id.
@@ -117,10 +113,7 @@ public struct MembershipMachine: ReplicatedMachine {
         applied = AppliedPosition(
             index: max(applied.index, position.index), time: position.time)
         limits = position.rules.limits
-        isThirdFormat = position.rules.format >= .third
-        isFourthFormat = position.rules.format >= .fourth
-        keepsUpdatesForSync = position.rules.format >= .updatesForSync
-        exemptsDeletedAccounts = position.rules.format >= .limitsWithoutDeletedAccounts
+        format = position.rules.format
         upgradeIfDue(into: &effects)
         let decoded: MembershipCommand
         do throws(DecodeFailure) {
@@ -134,14 +127,6 @@ public struct MembershipMachine: ReplicatedMachine {
         // Nobody waits for these, but the leader must send them.
         if !consequences.isEmpty { _ = takeConsequences(into: &effects) }
         return reply.encoded()
-    }
-
-    /// Applies the rules of format 3 to the earlier state, once.
-    mutating func upgradeIfDue(into effects: inout [MembershipEffect]) {
-        guard restores.timeline != nil, !restores.isUpgraded else { return }
-        restores.isUpgraded = true
-        closeDeleted(into: &effects)
-        choosePushOwners()
     }
 
     public var snapshot: any MachineSnapshot {

@@ -159,7 +159,9 @@ extension MembershipMachine {
         eraseAccess(of: index, into: &effects)
         users[index].erase()
         nameIndex.update(index, in: users)
-        if isThirdFormat, !wasDeleted { closeDirectChats(of: index, into: &effects) }
+        if format.has(.closedChatsOfDeletedAccounts), !wasDeleted {
+            closeDirectChats(of: index, into: &effects)
+        }
         let external = apps.externalUsers[user]
         if !external.isEmpty {
             enqueue(.release(UniqueKey(.externalUser, external), by: user.rawValue))

@@ -1,4 +1,5 @@
 public import Base
+internal import ChatTypes
 internal import Settings
 
 extension MembershipMachine {
@@ -17,16 +18,9 @@ extension MembershipMachine {
         if isPlanted(.deletedAccountReceives) { return }
         for partner in partners(of: index) {
             _ = passOnRight(of: partner, inChatWith: index, into: &effects)
-            if exemptsDeletedAccounts {
+            if format.has(.limitsWithoutDeletedAccounts) {
                 send(.peerDeleted(user(at: index), of: partner), into: &effects)
             }
-        }
-    }
-
-    /// Does that for the accounts of earlier formats, with the first command of format 3.
-    mutating func closeDeleted(into effects: inout [MembershipEffect]) {
-        for index in 0..<users.count where users[index].isDeleted {
-            closeDirectChats(of: index, into: &effects)
         }
     }
 }

@@ -80,7 +80,7 @@ extension MembershipMachine {
     mutating func makeRoom(
         in list: LimitedList, deleted: Set<UserID>, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        guard exemptsDeletedAccounts else { return .refused(.undecodable) }
+        guard format.has(.limitsWithoutDeletedAccounts) else { return .refused(.undecodable) }
         guard let named = accounts(filling: list) else { return .recorded }
         switch list {
         case .chats(let user):

@@ -29,7 +29,7 @@ extension MembershipMachine {
             }
             return apps.reports.add(
                 report, above: restores.reportsSkipped, at: applied.time,
-                in: isThirdFormat ? .third : .rules)
+                in: format)
         case .closeReport(let report): return apps.reports.close(report, at: applied.time)
         case .moveHook(let name, let report): return apps.reports.move(Bytes(name), through: report)
         case .audit(let batch):

@@ -48,7 +48,8 @@ extension MembershipMachine {
         let chat = chats[index]
         guard chat.kind == .direct, chat.memberIndex(of: user) != nil else { return false }
         return !chat.members.contains {
-            ($0.user == user || isFourthFormat) && marks(of: $0, in: chat).contains(.unheard)
+            ($0.user == user || format.has(.mutualExpiry))
+                && marks(of: $0, in: chat).contains(.unheard)
         }
     }
 

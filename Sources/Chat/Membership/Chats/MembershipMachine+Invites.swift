@@ -23,7 +23,8 @@ extension MembershipMachine {
             key.isEmpty || extras.creations.count < MembershipBounds.idempotencyKeysMaximum
         else { return .refused(.limitReached) }
         chats[index].extras.add(
-            invite, by: actor.isKey ? GroupExtras.keyAuthor : isThirdFormat ? user : nil)
+            invite,
+            by: actor.isKey ? GroupExtras.keyAuthor : format.has(.inviteAuthors) ? user : nil)
         if !key.isEmpty {
             chats[index].extras.creations.append(
                 GroupExtras.Creation(actor: user, key: key.detached(), time: now, invite: invite))

@@ -36,7 +36,7 @@ extension MembershipMachine {
                 keepForSync(update, of: index)
             }
             dropExcessSettings(of: index, after: chat, into: &effects)
-        } else if let sender, peer == nil, isFourthFormat,
+        } else if let sender, peer == nil, format.has(.requestNotifications),
             users[index].friends.relations[sender] == .friend
         {
             users[index].privacy.noteAddition(by: sender, at: applied.time)
@@ -44,7 +44,8 @@ extension MembershipMachine {
         guard isElsewhere else { return }
         if let peer {
             // The note of a deleted direct chat can arrive after that of the pair's next one.
-            let isLate = isFourthFormat && users[index].directsElsewhere[peer] ?? chat > chat
+            let isLate =
+                format.has(.deletedChats) && users[index].directsElsewhere[peer] ?? chat > chat
             if !isLate { users[index].directsElsewhere[peer] = chat }
             // The peer may have heard of the chat, and asked for this user's presence in vain.
             effects.append(.audienceChanged(of: user, [peer]))
@@ -77,7 +78,7 @@ extension MembershipMachine {
     /// A list reads the account first and the message groups afterwards. So it can show the row of
     /// a new membership with the settings from before it, and the row does not come again.
     mutating func keepForSync(_ update: UserUpdate, of index: Int) {
-        if keepsUpdatesForSync { users[index].updates.add(update, at: applied.index) }
+        if format.has(.updatesForSync) { users[index].updates.add(update, at: applied.index) }
     }
 
     /// The direct chat of a user of this group with another one.
@@ -135,8 +136,4 @@ extension MembershipMachine {
         }
         if chats[index].kind == .group { chats[index].setMarks(marks, at: member) }
     }
-}
-
-extension ClusterFormat {
-    static let updatesForSync: ClusterFormat = .sixth
 }

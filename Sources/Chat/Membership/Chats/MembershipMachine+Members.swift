@@ -162,7 +162,7 @@ extension MembershipMachine {
     /// The higher, the better a member suits as an heir. An owner must be able to act, so a
     /// disabled account comes last, and a bot before that.
     private func standing(of member: ChatRecord.Member, in index: Int) -> Int {
-        guard isThirdFormat else { return 0 }
+        guard format.has(.heirsByStanding) else { return 0 }
         let (user, marks) = (member.user, marks(of: member, in: chats[index]))
         if marks.contains(.disabled) { return -3 }
         if marks.contains(.bot) { return -2 }

@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MembershipWire
 
 /// One installation of an app in which a user has logged in.
@@ -104,7 +105,9 @@ struct Device: Sendable {
         let (age, overflows) = now.milliseconds.subtractingReportingOverflow(
             chain.usedAt.milliseconds)
         let isRecent = !overflows && age <= MembershipBounds.repeatedRefreshMilliseconds
-        guard use.serial == chain.serial - 1, isRecent || format >= .third else { return .reused }
+        guard use.serial == chain.serial - 1, isRecent || format.has(.lateRefreshRetries) else {
+            return .reused
+        }
         return .renewed(chain.serial)
     }
 

@@ -52,9 +52,7 @@ extension MembershipMachine {
         guard let place = users[index].devices.index(of: token.device) else {
             return .refused(.tokenRevoked)
         }
-        let (now, format): (WallTime, ClusterFormat) = (
-            applied.time, isThirdFormat ? .third : .rules
-        )
+        let (now, format): (WallTime, ClusterFormat) = (applied.time, format)
         let outcome = users[index].devices.update(place) {
             $0.refresh(token, terms, at: now, in: format)
         }

@@ -8,7 +8,7 @@ extension MembershipMachine {
     mutating func setPush(
         _ device: DeviceID, _ target: PushTarget?, by logIn: LogInID?, of index: Int
     ) -> MembershipReply {
-        guard target?.isValid(inThirdFormat: isThirdFormat) ?? true else {
+        guard target?.isValid(in: format) ?? true else {
             return .refused(.invalidField("token"))
         }
         guard let place = users[index].devices.index(of: device) else {
@@ -50,7 +50,7 @@ extension MembershipMachine {
     mutating func endPush(
         with id: DeviceID, of index: Int, unless lives: (UInt32?) -> Bool = { _ in false }
     ) {
-        guard isThirdFormat else { return }
+        guard format.has(.pushTokensEndWithLogIns) else { return }
         changeDevices(of: index) { devices in
             devices.removePush { device in
                 guard (device.registrar ?? device.id) == id else {
@@ -159,32 +159,11 @@ extension MembershipMachine {
         }
     }
 
-    /// Gives each token of format 2 one owner, and enters it. That format did not record who
-    /// registered a token last, so the device with the latest log-in or refresh keeps it.
-    mutating func choosePushOwners() {
-        for index in 0..<users.count {
-            for (place, device) in users[index].devices.all.enumerated() {
-                guard let identity = device.push?.identity else { continue }
-                // Of this user's devices, only the earlier ones are entered.
-                let rival = owner(of: identity) { $0 != index || $1 < place }
-                if let rival {
-                    let other = users[rival.index].devices.all[rival.place]
-                    guard (other.lastSeenDay, other.id) < (device.lastSeenDay, device.id) else {
-                        users[index].devices.update(place) { $0.setPush(nil, by: nil) }
-                        continue
-                    }
-                    removePush(at: rival.place, of: rival.index)
-                }
-                pushOwners.add(index, for: identity)
-            }
-        }
-    }
-
     private mutating func takeFromOwner(_ identity: PushIdentity) {
         while let (index, place) = owner(of: identity) { removePush(at: place, of: index) }
     }
 
-    private mutating func removePush(at place: Int, of index: Int) {
+    mutating func removePush(at place: Int, of index: Int) {
         changeDevices(of: index) { $0.update(place) { $0.setPush(nil, by: nil) } }
     }
 

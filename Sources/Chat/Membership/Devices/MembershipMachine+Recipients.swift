@@ -1,4 +1,5 @@
 internal import Base
+internal import ChatTypes
 internal import MembershipWire
 
 extension MembershipMachine {
@@ -19,7 +20,8 @@ extension MembershipMachine {
         _ subject: CountingChange.Subject, for index: Int, into effects: inout [MembershipEffect]
     ) {
         let (own, now) = (users[index].devices, applied.time)
-        guard isFourthFormat, own.all.contains(where: { push(of: $0, among: own, at: now) != nil })
+        guard format.has(.badgeCorrections),
+            own.all.contains(where: { push(of: $0, among: own, at: now) != nil })
         else { return }
         effects.append(.countingChanged(CountingChange(of: subject, by: user(at: index), at: now)))
     }

@@ -12,10 +12,7 @@ public struct FriendList: Sendable {
 
     var incomingCount: Int { relations.values.count { $0 == .incoming } }
 
-    /// - Parameter countsIncoming: before format 3, the requests of others take the user's room.
-    func isFull(countsIncoming: Bool) -> Bool {
-        relations.count - (countsIncoming ? 0 : incomingCount) >= MembershipBounds.friendsMaximum
-    }
+    var isFull: Bool { relations.count - incomingCount >= MembershipBounds.friendsMaximum }
 
     /// Whether no relation fits any more. Only calls that overlap in several groups get so far.
     var isOverfull: Bool { relations.count >= Self.relationsMaximum }

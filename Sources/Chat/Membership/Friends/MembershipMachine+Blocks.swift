@@ -52,7 +52,8 @@ extension MembershipMachine {
     func takesMessages(_ index: Int, of sender: UserID, in chat: ChatID?) -> Bool {
         !users[index].friends.hasBlocked(sender)
             && chat.flatMap { users[index].settings[$0]?.request?.isDeclined } != true
-            && !(users[index].isDeleted && (isThirdFormat || restores.isUpgraded))
+            && !(users[index].isDeleted
+                && (format.has(.closedChatsOfDeletedAccounts) || restores.isUpgraded))
     }
 
     func right(of writer: UserID, inChatWith index: Int, isNew: Bool) -> WritingRight {

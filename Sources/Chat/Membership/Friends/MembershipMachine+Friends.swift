@@ -43,10 +43,10 @@ extension MembershipMachine {
         guard own.union(theirs).isDisjoint(with: .blocking),
             !recipient.hasDeclined(at: applied.time)
         else { return .refused(.notAllowed) }
-        if !isThirdFormat {
-            let both = [user, other].compactMap(index(of:))
-            let isFull = both.contains { users[$0].friends.isFull(countsIncoming: true) }
-            guard !isFull else { return .refused(.limitReached) }
+        if !format.has(.separateFriendRequestLimit),
+            isFullOfRelations(user) || isFullOfRelations(other)
+        {
+            return .refused(.limitReached)
         }
         guard !own.contains(.fullOfFriends) else { return .refused(.limitReached) }
         guard !theirs.contains(.fullOfFriendRequests) else {
@@ -79,7 +79,7 @@ extension MembershipMachine {
             change != .declined || relation == .incoming
         else { return }
         setRelation(of: user, with: other, to: nil, as: change, into: &effects)
-        if change == .declined, isThirdFormat {
+        if change == .declined, format.has(.rememberedDeclines) {
             send(.declined(by: user, sender: other), into: &effects)
         }
     }
@@ -123,8 +123,10 @@ extension MembershipMachine {
         }
         users[index].friends.relations[other] = relation
         tell(index, .friend(other, change), into: &effects)
-        if relation == .friend, isThirdFormat { acceptAll(of: other, to: index, into: &effects) }
-        guard relation == .incoming, isFourthFormat else { return }
+        if relation == .friend, format.has(.friendshipAcceptsRequests) {
+            acceptAll(of: other, to: index, into: &effects)
+        }
+        guard relation == .incoming, format.has(.requestNotifications) else { return }
         if users[index].privacy.takeFriendRequest(from: other, at: applied.time) {
             effects.append(.friendRequested(FriendRequest(from: other, to: user, at: applied.time)))
         }

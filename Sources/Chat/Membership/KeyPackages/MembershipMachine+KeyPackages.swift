@@ -32,7 +32,7 @@ extension MembershipMachine {
         let reply = users[index].storeKeyPackages(
             oneTime, lastResort: lastResort, label, by: logIn, at: now)
         // Claims have passed the device over until now, so members must try again.
-        if isFourthFormat, !couldGive,
+        if format.has(.deviceNotices), !couldGive,
             users[index].canGiveKeyPackage(of: device, in: label.suite, at: now)
         {
             deviceChanges.append((index, DeviceChange(added: [device])))
@@ -69,7 +69,7 @@ extension MembershipMachine {
         let gone = all.removeDevices { users[index].devices.index(of: $0) == nil }
         users[index].keyPackages = all.isUnused ? nil : all
         if isPlanted(.removedDeviceUntold) { return }
-        guard !gone.isEmpty, isFourthFormat else { return }
+        guard !gone.isEmpty, format.has(.deviceNotices) else { return }
         deviceChanges.append((index, DeviceChange(removed: gone)))
     }
 

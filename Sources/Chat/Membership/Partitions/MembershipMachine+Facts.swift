@@ -17,7 +17,7 @@ extension MembershipMachine {
                 chat.flatMap { users[index].settings[$0]?.request?.isDeclined } == true
             ),
             (.fullOfChats, !hasRoom(index)),
-            (.fullOfFriends, friends.isFull(countsIncoming: false)),
+            (.fullOfFriends, friends.isFull),
             (.fullOfFriendRequests, friends.incomingCount >= RequestBound.friendships.maximum),
         ]
         for (mark, holds) in found where holds { facts.marks.insert(mark) }

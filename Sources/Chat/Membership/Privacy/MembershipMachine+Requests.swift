@@ -130,7 +130,7 @@ extension MembershipMachine {
     }
 
     mutating func newRequest(to index: Int, from sender: UserID) -> ChatRequest {
-        guard isFourthFormat else { return ChatRequest(from: sender) }
+        guard format.has(.requestNotifications) else { return ChatRequest(from: sender) }
         return users[index].privacy.takeRequest(from: sender, at: applied.time)
     }
 

@@ -33,7 +33,9 @@ extension MembershipMachine {
             endAllPush()
             for index in 0..<users.count where !apps.isBot(user(at: index)) {
                 users[index].devices.endListedLogIns()
-                guard isFourthFormat, users[index].keyPackages != nil else { continue }
+                guard format.has(.voidedKeyPackages), users[index].keyPackages != nil else {
+                    continue
+                }
                 users[index].keyPackages?.dropAll()
             }
             effects.append(.tokensVoided)

@@ -35,14 +35,14 @@ public struct Report: Hashable, Sendable {
     }
 
     /// Texts are compared as bytes, like everything that replicas must agree on.
-    ///
-    /// - Parameter format: before the third, a changed message makes no new report.
     public func repeats(_ other: Report, in format: ClusterFormat) -> Bool {
         guard from == other.from, user == other.user, message?.chat == other.message?.chat,
             message?.seq == other.message?.seq, reason.utf8.elementsEqual(other.reason.utf8),
             text.utf8.elementsEqual(other.text.utf8)
         else { return false }
-        guard format >= .third, let message, let earlier = other.message else { return true }
+        guard format.has(.reportsOfEdits), let message, let earlier = other.message else {
+            return true
+        }
         return !message.hasChanged(since: earlier)
     }
 }

@@ -16,9 +16,9 @@ public struct PushTarget: Hashable, Sendable {
 
     public var options: PushOptions { givenOptions ?? PushOptions() }
 
-    public func isValid(inThirdFormat isThirdFormat: Bool) -> Bool {
+    public func isValid(in format: ClusterFormat) -> Bool {
         let tokenBytesMaximum =
-            isThirdFormat
+            format.has(.longPushTokens)
             ? MembershipBounds.pushTokenBytesMaximum : MembershipBounds.earlierPushTokenBytesMaximum
         return (1...MembershipBounds.pushProviderBytesMaximum).contains(provider.utf8.count)
             && (1...tokenBytesMaximum).contains(token.utf8.count)

@@ -40,8 +40,3 @@ extension LimitedList: ByteCodable {
         }
     }
 }
-
-extension ClusterFormat {
-    /// What refers to a deleted account no longer counts towards a limit.
-    public static let limitsWithoutDeletedAccounts: ClusterFormat = .sixth
-}

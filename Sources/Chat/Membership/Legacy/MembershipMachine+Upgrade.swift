@@ -1,0 +1,40 @@
+internal import Base
+internal import MembershipWire
+
+extension MembershipMachine {
+    /// Applies the rules of format 3 to the earlier state, once.
+    mutating func upgradeIfDue(into effects: inout [MembershipEffect]) {
+        guard restores.timeline != nil, !restores.isUpgraded else { return }
+        restores.isUpgraded = true
+        closeDeleted(into: &effects)
+        choosePushOwners()
+    }
+
+    /// Closes the direct chats of the accounts that were deleted before.
+    private mutating func closeDeleted(into effects: inout [MembershipEffect]) {
+        for index in 0..<users.count where users[index].isDeleted {
+            closeDirectChats(of: index, into: &effects)
+        }
+    }
+
+    /// Gives each token of format 2 one owner, and enters it. That format did not record who
+    /// registered a token last, so the device with the latest log-in or refresh keeps it.
+    private mutating func choosePushOwners() {
+        for index in 0..<users.count {
+            for (place, device) in users[index].devices.all.enumerated() {
+                guard let identity = device.push?.identity else { continue }
+                // Of this user's devices, only the earlier ones are entered.
+                let rival = owner(of: identity) { $0 != index || $1 < place }
+                if let rival {
+                    let other = users[rival.index].devices.all[rival.place]
+                    guard (other.lastSeenDay, other.id) < (device.lastSeenDay, device.id) else {
+                        users[index].devices.update(place) { $0.setPush(nil, by: nil) }
+                        continue
+                    }
+                    removePush(at: rival.place, of: rival.index)
+                }
+                pushOwners.add(index, for: identity)
+            }
+        }
+    }
+}
