@@ -80,7 +80,7 @@ public struct ListedChats: Hashable, Sendable {
     /// The client must read everything again: a position is of another timeline, or that of the
     /// membership group is too old.
     public var isOutdated = false
-    /// Nil if a group is missing, and in format 1.
+    /// Nil if a group is missing.
     public var totals: UnreadTotals?
     /// A count for each of the user's devices that have stored some.
     public var keyPackages: [KeyPackageCount] = []

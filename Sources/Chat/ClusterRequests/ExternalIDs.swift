@@ -7,7 +7,6 @@ public struct ExternalIDs: Sendable {
     public private(set) var users: [UserID: String] = [:]
     public private(set) var chats: [ChatID: String] = [:]
 
-    /// Needs format 4.
     public static func lookUp(users: [UserID] = [], chats: [ChatID] = []) -> ClusterRequest {
         .lookUp(.app(.externalIDs(users: users, chats: chats)))
     }

@@ -11,9 +11,9 @@ public enum MembershipEffect: Hashable, Sendable {
     case listChanged(user: UserID, chat: ChatID, isAdded: Bool)
     /// All devices of the user are told.
     case updated(UserID, UserUpdate)
-    /// The recipient's devices should ring. Since format 4.
+    /// The recipient's devices should ring.
     case friendRequested(FriendRequest)
-    /// The badges of the user's devices may be wrong now. Since format 4.
+    /// The badges of the user's devices may be wrong now.
     case countingChanged(CountingChange)
     /// The user's connected log-ins are told, except the one that has caused it.
     case accountChanged(UserID, AccountEvent, except: LogInID?)

@@ -9,12 +9,12 @@ public enum MembershipEvent: Hashable, Sendable {
     case updated(UserID, UserUpdate)
     /// For every node.
     case revoked(Revocation)
-    /// For every node, which then reads the new epoch with the revocations. Since format 3.
+    /// For every node, which then reads the new epoch with the revocations.
     case tokensVoided
     /// For the nodes on which one of the listed users has a socket. They check again whether these
-    /// may see the presence of the first one. Since format 3.
+    /// may see the presence of the first one.
     case audienceChanged(of: UserID, [UserID])
-    /// For the nodes on which the user has a socket. Since format 4.
+    /// For the nodes on which the user has a socket.
     case accountChanged(UserID, AccountEvent, except: LogInID?)
 
     /// Roughly the number of bytes that `encode(into:)` writes.

@@ -19,7 +19,7 @@ public enum MembershipAnswer: Hashable, Sendable {
     /// `through` is the log index of which the answer knows everything, or the last revocation if
     /// there are more.
     case revocations(through: LogIndex, isDone: Bool, [Revocation])
-    /// Instead of the last part of `revocations`, unless the epoch is the first. Since format 3.
+    /// Instead of the last part of `revocations`, unless the epoch is the first.
     case lastRevocations(through: LogIndex, TokenEpoch, [Revocation])
     case devices([DeviceDescription])
     case friends([UserID], [FriendRelation], [Profile])
@@ -34,7 +34,6 @@ public enum MembershipAnswer: Hashable, Sendable {
     case blocks([UserBlock])
     case pushRecipients([PushRecipient])
     case filteringRecipients([FilteringRecipient])
-    /// Since format 3, like the cases below.
     case choices(PrivacyChoices)
     /// `next` is where the search goes on; nil after the last account.
     case directory([Profile], next: UInt64?)
@@ -45,9 +44,9 @@ public enum MembershipAnswer: Hashable, Sendable {
     /// Only an `AccountCall` gets it.
     indirect case partition(PartitionAnswer)
     case timeline(Timeline?)
-    /// The one that was used last is the first. Since format 4.
+    /// The one that was used last is the first.
     case logIns([ListedLogIn])
-    /// Since format 4. Indirect, because it would make every answer larger.
+    /// Indirect, because it would make every answer larger.
     indirect case ownAccount(Account, PrivacyChoices)
     /// To `awaitRevocations`: the index of the group's last revocation, or 0.
     case revokedAt(LogIndex)
@@ -73,7 +72,7 @@ public struct UserChatList: Hashable, Sendable {
     public var keyPackages: [KeyPackageCount] = []
     /// See `AccessStatus.version`.
     public var accountVersion: UInt64 = 0
-    /// The users whom this one has blocked, ascending. Since format 4.
+    /// The users whom this one has blocked, ascending.
     public var blocked: [UserID] = []
 
     public init(

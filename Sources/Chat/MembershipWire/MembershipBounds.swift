@@ -39,8 +39,8 @@ public enum MembershipBounds {
     public static let titleBytesMaximum = GroupEdit.titleBytesMaximum
     /// In one answer, which must fit one frame between nodes.
     public static let listedChatsMaximum = 8_192
-    /// Chats of one user, since format 2. Requests to the user do not count. Since format 6, direct
-    /// chats with deleted accounts do not count either.
+    /// Chats of one user. Requests to the user and direct chats with deleted accounts do not
+    /// count.
     public static let chatsMaximum = 10_000
     /// Chats of one user with personal settings or a request. The largest answers assume it.
     /// One more replaces the settings of the oldest chat with a deleted account.

@@ -12,18 +12,14 @@ public enum MembershipCommand: Hashable, Sendable {
     case createGroup(CreateGroup)
     case setMember(actor: UserID, chat: ChatID, user: UserID, role: ChatRole?)
     case removeMember(actor: UserID, chat: ChatID, user: UserID)
-    /// Since format 2.
     case group(GroupCommand)
     /// The chat's message group has applied the change `version` at `seq`, so the change can leave
     /// the outbox.
     case delivered(chat: ChatID, version: UInt64, seq: SequenceNumber)
-    /// Since format 2.
     case account(AccountCommand)
-    /// Users whose last socket has closed. Since format 2.
+    /// Users whose last socket has closed.
     case seen([LastSeen])
-    /// Since format 2.
     indirect case app(AppCommand)
-    /// Since format 3, like the cases below.
     case timeline(TimelineCommand)
     case privacy(PrivacyCommand)
     case answered([AnsweredChat])
@@ -33,7 +29,6 @@ public enum MembershipCommand: Hashable, Sendable {
     case awaitChanges(by: UserID, after: ChatID, through: ChatID)
     indirect case partition(PartitionCommand)
     indirect case keyPackages(KeyPackageCommand)
-    /// Since format 4.
     indirect case access(AccessCommand)
 }
 
@@ -48,12 +43,11 @@ public struct CreateGroup: Hashable, Sendable {
     /// The caller's `Idempotency-Key`: a repeat within 24 hours of log time returns the first chat.
     /// At most 64 bytes; empty for none.
     public var key: Bytes
-    /// Since format 3.
     public var isSealed = false
     /// Whether the actor is the bot of a key that manages all chats. The group then has no owner,
-    /// and only its `members`. Since format 4.
+    /// and only its `members`.
     public var isByKey = false
-    /// Only a new group takes them. Since format 5.
+    /// Only a new group takes them.
     @Indirect public var settings: GroupSettings?
 
     public init(

@@ -3,13 +3,13 @@ public import Base
 /// A question to the membership group.
 public enum MembershipQuery: Hashable, Sendable {
     case app(AppQuery)
-    /// From format 4 on, a confirmed address serves as a name.
+    /// A confirmed address serves as a name.
     case account(name: String)
     case user(UserID)
-    /// The newest chats of `user`, as programs of format 1 ask for all of them.
+    /// The newest chats of `user` that this group has.
     case chats(user: UserID)
     case chat(ChatID)
-    /// The members and all settings of a chat. Leaders of format 4 refuse it.
+    /// The members and all settings of a chat.
     case image(of: ChatID)
     case invites(InviteQuery)
     /// The announced change of each chat after `after`, in order of chats. A new leader starts with
@@ -20,7 +20,6 @@ public enum MembershipQuery: Hashable, Sendable {
     case chatList(user: UserID, since: LogIndex)
     case revocations(after: LogIndex)
     /// The leader holds the answer back until all nodes know of its group's last revocation.
-    /// Leaders of release 0.7 refuse it.
     case awaitRevocations(RevocationScope)
     case devices(of: UserID)
     case friends(of: UserID)
@@ -39,13 +38,12 @@ public enum MembershipQuery: Hashable, Sendable {
     /// Asks which of these blocks exist.
     case blocks(among: [UserBlock])
     case pushRecipients(among: [UserID], at: WallTime)
-    /// The same with their blocks and cleared chats. Leaders of format 2 refuse it.
+    /// The same with their blocks and cleared chats.
     case filteringRecipients(among: [UserID], at: WallTime)
     case privacy(PrivacyQuery)
     indirect case partition(PartitionQuery)
-    /// Since format 4.
     case logIns(of: UserID)
-    /// `user` and `PrivacyQuery.choices` in one look-up. Since format 4.
+    /// `user` and `PrivacyQuery.choices` in one look-up.
     case ownAccount(UserID)
 }
 

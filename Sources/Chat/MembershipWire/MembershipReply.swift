@@ -24,14 +24,14 @@ public enum MembershipReply: Hashable, Sendable {
     case stored(version: UInt64)
     /// Only a part is done: the command must be repeated.
     case unfinished
-    /// Since format 3. Only an `AccountCall` gets it.
+    /// Only an `AccountCall` gets it.
     indirect case partition(PartitionReply)
     /// Where restating goes on; nil when it is done.
     case restated(next: UInt64?)
     case keyPackagesLeft(KeyPackageCount)
     /// Ascending by user and device.
     case keyPackages([GivenKeyPackage])
-    /// A log-in or a refresh. Since format 4, like the case below.
+    /// A log-in or a refresh.
     indirect case opened(OpenedLogIn)
     /// The caller's node sends the notice, and the caller gets the reply.
     indirect case noticed(AccountNotice, MembershipReply)
@@ -79,9 +79,7 @@ public enum MembershipRefusal: Hashable, Sendable {
     case tooLarge
     /// The idempotency key was used for another request.
     case keyConflict
-    /// Since format 3.
     case tooManyRequests(to: UserID, RequestBound)
-    /// Since format 4.
     case access(AccessRefusal)
 }
 

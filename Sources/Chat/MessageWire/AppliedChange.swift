@@ -10,7 +10,7 @@ public enum AppliedChange: Hashable, Sendable {
     /// A user's positions moved forward to these values, which leave so much unread. Without
     /// `hasReceipt`, the other members learn of it from the `receipts` of the same command.
     case marked(Mark, left: UnreadCounts, hasReceipt: Bool)
-    /// All positions that one command has moved in a large chat. Since format 4.
+    /// All positions that one command has moved in a large chat.
     case receipts(chat: ChatID, [Mark])
     case threadChanged(ThreadUpdate)
     /// A deletion, an erasure or an edit of mentions may have taken an unread message from these
@@ -18,9 +18,9 @@ public enum AppliedChange: Hashable, Sendable {
     /// An erasure has no `author`.
     case retracted([Mark], author: UserID?)
     /// A member has written in a chat or read a group for the first time. If the chat was a request
-    /// to this user, that accepts it. Since format 3.
+    /// to this user, that accepts it.
     case answered(chat: ChatID, user: UserID, membersVersion: UInt64)
     /// The chat was deleted with the entry at `seq`, which has no readers. `members` were its
-    /// members until then. Since format 4.
+    /// members until then.
     case deleted(chat: ChatID, seq: SequenceNumber, members: [UserID])
 }

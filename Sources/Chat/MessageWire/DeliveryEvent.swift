@@ -12,9 +12,9 @@ public enum DeliveryEvent: Hashable, Sendable {
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
     case threadChanged(ThreadUpdate)
     /// Positions in one large chat moved forward. `readers` are the members who get receipts, of
-    /// `membersCount` in all. Since format 4.
+    /// `membersCount` in all.
     case receipts([Mark], readers: [UserID], membersCount: UInt16)
-    /// The chat was deleted, and these users have lost it. Since format 4.
+    /// The chat was deleted, and these users have lost it.
     case deleted(chat: ChatID, members: [UserID])
 }
 

@@ -28,14 +28,11 @@ public enum MessageAnswer: Hashable, Sendable {
     case entries([FoundEntry])
     case unread([UnreadMessage])
     case attachment(AttachmentAnswer)
-    /// Since format 3.
     case surveyed(SurveyedChats)
     /// Instead of `list`, for whole rows or where its index is of a timeline that cursors name.
-    /// Since format 3.
     case listIn(TimelineID, index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals)
     /// In the order of the query; nil where nothing should ring. The last ones may be missing.
     case notices([NoticeMessage?])
-    /// Since format 4.
     case reported(ReportedEntry)
     case authored(AuthoredPage)
     /// The newest first.

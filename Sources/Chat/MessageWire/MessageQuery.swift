@@ -33,10 +33,9 @@ public enum MessageQuery: Hashable, Sendable {
     /// What a reader of a hook has not done yet, beginning with the chats after this one.
     case backlog(reader: Bytes, after: ChatID, except: [ChatID])
     case entries([ChatSpan])
-    /// With a reader, it leaves out what that reader's `Postponement`s call done. Since format 5.
+    /// With a reader, it leaves out what that reader's `Postponement`s call done.
     case unread([ChatSpan], reader: Bytes? = nil)
     case attachment(AttachmentQuery)
-    /// Since format 3.
     case survey(ChatSurvey)
 
     /// Like `list`, with whole rows. What the user has cleared does not count as unread.
@@ -52,8 +51,6 @@ public enum MessageQuery: Hashable, Sendable {
     indirect case filtered(
         chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
     case welcomes(chat: ChatID, for: CommitWelcome.Recipient)
-
-    // Since format 4.
 
     indirect case threads(ThreadQuery)
     /// Like `positions`, with `read` in the thread of this first message.
@@ -97,8 +94,7 @@ extension MessageQuery {
 public struct PageFilter: Hashable, Sendable, ByteCodable {
     public var isOnlyMessages: Bool
     public var threads: ThreadFilter
-    /// What the unread counts of threads leave out. The page still has these messages. Since
-    /// format 4.
+    /// What the unread counts of threads leave out. The page still has these messages.
     public var uncounted = HiddenMessages()
 
     public init(isOnlyMessages: Bool = false, threads: ThreadFilter = .everything) {

@@ -20,8 +20,7 @@ public struct Posted: Hashable, Sendable {
     /// The client id was used before, and this is the first answer. Or an amendment would change
     /// nothing, and this is the chat's newest entry.
     public var isDuplicate: Bool
-    /// Whether the app's check has changed the entry. `MessageReply` encodes it in its tag. Since
-    /// format 4.
+    /// Whether the app's check has changed the entry. `MessageReply` encodes it in its tag.
     public var isChanged = false
     /// The other members at `seq`, in order; empty for duplicates and in chats with over 100
     /// members.
@@ -75,13 +74,12 @@ public enum MessageRefusal: Hashable, Error {
     /// It ends after the attachment.
     case chunkTooLong
     case chunkTooShort
-    /// Since format 3, like the next two.
     case tooManyReplies
     /// A commit names another epoch than this one.
     case wrongEpoch(commitsCount: UInt64)
     /// Refuses a new message with `MessageExtras.unseenAttachment`.
     case attachmentUnseen(AttachmentID)
-    /// `wrongEpoch` for `Ciphertext.inEpoch`. Since format 4.
+    /// `wrongEpoch` for `Ciphertext.inEpoch`.
     case notInEpoch(commitsCount: UInt64)
 }
 

@@ -1,7 +1,7 @@
 public import Base
 
 /// A reader of notifications is done with a chat up to an entry, except for some members. That
-/// stays true, so it may arrive late or twice. Since format 5.
+/// stays true, so it may arrive late or twice.
 public struct Postponement: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var through: SequenceNumber

@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// The members of a group in which some are silenced. Since format 2.
+/// The members of a group in which some are silenced.
 public struct SilencedMembers: Hashable, Sendable {
     public var version: UInt64
     public var members: [ChatMember]

@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// What some members have unread after something has changed for them in a thread. Since format 4.
+/// What some members have unread after something has changed for them in a thread.
 public struct ThreadUpdate: Hashable, Sendable, ByteCodable {
     public struct Member: Hashable, Sendable, ByteCodable {
         public var user: UserID

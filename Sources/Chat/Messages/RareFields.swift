@@ -1,7 +1,7 @@
 internal import Base
 internal import MessageWire
 
-/// The parts of a row that only chats with threads, commits or expiry have. Since format 3.
+/// The parts of a row that only chats with threads, commits or expiry have.
 struct RareFields: Sendable {
     var lastReply: LastReply?
     var commits = Commits()

@@ -1,6 +1,6 @@
 public import Base
 
-/// The options that an app registers with its push token. Since format 4.
+/// The options that an app registers with its push token.
 public struct PushOptions: Hashable, Sendable {
     /// APNs has separate servers, tokens and keys for each environment.
     public enum Environment: UInt8, CaseIterable, Sendable, ByteCodable, JSONNamed {

@@ -1,6 +1,6 @@
 public import Base
 
-/// The `data` of a chat or a user: a JSON object that an app's server writes. Since format 4.
+/// The `data` of a chat or a user: a JSON object that an app's server writes.
 ///
 /// The gateway parses and encodes the object once. Replicas only cut that text into its top-level
 /// fields, so their state does not depend on how a toolchain reads and prints numbers.

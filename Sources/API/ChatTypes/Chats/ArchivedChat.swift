@@ -1,6 +1,6 @@
 public import Base
 
-/// A chat that a user has archived until its next message. Since format 5.
+/// A chat that a user has archived until its next message.
 public struct ArchivedChat: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     /// The chat is archived until its activity passes this point.

@@ -17,7 +17,7 @@ public struct ChatImage: Hashable, Sendable {
     public var blocked: [UserID] = []
     public private(set) var isDeleted = false
 
-    /// The image of every deleted chat, so that its hash tells of the deletion. Since format 4.
+    /// The image of every deleted chat, so that its hash tells of the deletion.
     public static var deleted: ChatImage {
         var image = ChatImage(kind: .group, history: .joined, title: "", members: [])
         image.isDeleted = true

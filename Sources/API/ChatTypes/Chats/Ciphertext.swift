@@ -100,7 +100,7 @@ public struct ReceivedWelcome: Hashable, Sendable, ByteCodable {
     /// Of the commit.
     public var epoch: UInt64
     public var bytes: Bytes
-    /// The commit's files, such as the ratchet tree. Since format 4; `MessageAnswer` encodes them.
+    /// The commit's files, such as the ratchet tree. `MessageAnswer` encodes them.
     public var attachments: [String] = []
 
     public init(seq: SequenceNumber, epoch: UInt64, bytes: Bytes, attachments: [String] = []) {

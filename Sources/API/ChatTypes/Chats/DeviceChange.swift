@@ -1,7 +1,6 @@
 public import Base
 
-/// The devices of a member that the MLS group of a sealed chat should gain and lose. Since
-/// format 4.
+/// The devices of a member that the MLS group of a sealed chat should gain and lose.
 public struct DeviceChange: Hashable, Sendable, ByteCodable {
     /// These devices have stored key packages in a suite in which they had none to give.
     public var added: [DeviceID]

@@ -24,7 +24,7 @@ public struct GroupSettings: Hashable, Sendable {
     public var isSealed = false
 
     /// In a `GroupEdit` it has the fields to merge, and everywhere else the whole object. A direct
-    /// chat can have it too. Since format 4.
+    /// chat can have it too.
     @Indirect public var data: AppData?
 
     public init(

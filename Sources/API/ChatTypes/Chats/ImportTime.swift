@@ -1,6 +1,6 @@
 public import Base
 
-// Since format 4, an import can give a change of a chat an earlier time. The time is written with a
+// An import can give a change of a chat an earlier time. The time is written with a
 // tag of its own in front of the change's tag, so changes without a time keep their bytes.
 
 private let importTimeTag: UInt8 = 200

@@ -7,18 +7,16 @@ public import Base
 /// Only `repair` may skip some.
 public struct MembershipChange: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
-        /// Creates the chat with its first members. Since format 2, an import can give it an
-        /// earlier `time`. Since format 4, `settings` can have `data`, and since format 5 the
-        /// others. Only `isSealed` seals the chat.
+        /// Creates the chat with its first members. An import can give it an earlier `time`.
+        /// Only `isSealed` seals the chat.
         indirect case create(
             kind: ChatKind, history: HistoryAccess, title: String, members: [ChatMember],
             time: WallTime? = nil, isSealed: Bool = false, settings: GroupSettings? = nil)
         case join([ChatMember])
         case leave(UserID)
         case role(UserID, ChatRole)
-        /// Whether a member of a direct chat may write. It adds no entry. Since format 2.
+        /// Whether a member of a direct chat may write. It adds no entry.
         case mayWrite(UserID, Bool)
-        /// Since format 2, like the cases below.
         case title(String)
         /// Those that change.
         indirect case settings(GroupSettings)
@@ -26,11 +24,11 @@ public struct MembershipChange: Hashable, Sendable {
         case silence(UserID, until: WallTime)
         /// A member is removed, and cannot return through an invite.
         case ban(UserID)
-        /// The chat becomes like this, whichever changes it has had. Since format 3.
+        /// The chat becomes like this, whichever changes it has had.
         indirect case repair(ChatImage)
-        /// Tells a sealed chat of the actor's devices. Since format 4.
+        /// Tells a sealed chat of the actor's devices.
         case devices(DeviceChange)
-        /// Ends the chat for good, and with it the memberships of these users. Since format 4.
+        /// Ends the chat for good, and with it the memberships of these users.
         case delete(members: [UserID])
 
         /// The user who is no member after it.
@@ -54,7 +52,7 @@ public struct MembershipChange: Hashable, Sendable {
     /// The user who made the change.
     public var actor: UserID
     public var action: Action
-    /// The time that an import wants for the entry, in place of log time. Since format 4.
+    /// The time that an import wants for the entry, in place of log time.
     public var importTime: WallTime?
 
     public init(

@@ -13,7 +13,7 @@ public struct Replies: Hashable, Sendable, ByteCodable {
     public var last: SequenceNumber
     /// The first few authors.
     public var users: [UserID]
-    /// The reader's position and counts in the thread. Since format 4.
+    /// The reader's position and counts in the thread.
     public var state: ThreadState?
 
     public init(count: UInt64, last: SequenceNumber, users: [UserID]) {

@@ -13,7 +13,7 @@ struct UserExtras: Sendable {
     var friends = FriendList()
     var settings: SortedMap<ChatID, ChatSettings> = SortedMap()
     /// The chats that count towards no limit, ascending: direct chats with deleted accounts, and
-    /// requests from such accounts. Since format 6.
+    /// requests from such accounts.
     var exemptChats: [ChatID] = []
     var data = OwnData()
     var updates = UserUpdates()

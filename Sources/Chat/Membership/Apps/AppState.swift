@@ -11,9 +11,9 @@ struct AppState: Sendable {
 
     /// In the version byte of a snapshot that has this state.
     static let snapshotFlag: UInt8 = 0x80
-    /// In the version byte of a snapshot that has `endedIdentities`. Since format 4.
+    /// In the version byte of a snapshot that has `endedIdentities`.
     static let endedFlag: UInt8 = 0x40
-    /// In the version byte of a snapshot that has `userData` and `formerChatIDs`. Since format 4.
+    /// In the version byte of a snapshot that has `userData` and `formerChatIDs`.
     private static let dataFlag: UInt8 = 0x20
     static let allFlags = snapshotFlag | endedFlag | dataFlag
 

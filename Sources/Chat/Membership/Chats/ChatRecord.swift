@@ -196,7 +196,7 @@ extension ChatRecord {
     /// Stands with the extras before a chat that has some. Other chats begin with a boolean, as in
     /// format 1.
     private static let extrasTag: UInt8 = 64
-    /// Stands before a deleted chat. Since format 4.
+    /// Stands before a deleted chat.
     private static let deletedTag: UInt8 = 180
 
     func encode(into writer: inout ByteWriter) {

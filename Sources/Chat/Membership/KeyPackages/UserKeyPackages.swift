@@ -33,7 +33,6 @@ struct UserKeyPackages: Hashable, Sendable {
     /// Of the devices that have stored packages. Ascending by device, and then by suite.
     private var stocks: [KeyPackageStock] = []
     private var claims: [Claim] = []
-    /// Since format 4.
     private var notices: Notices?
 
     /// The count of notices outlasts the devices, or removing all of them would reset it.

@@ -29,7 +29,7 @@ enum Note: Hashable, Sendable {
     /// The chat is in the user's chat list. The chat's group stores the marks, or answers with
     /// `unlist` if the user is not a member.
     case listed(ChatID, by: UserID, MemberMarks)
-    /// Only a sealed chat takes it. Since format 4.
+    /// Only a sealed chat takes it.
     case devices(ChatID, of: UserID, DeviceChange)
 
     // From a user to a pair.
@@ -54,11 +54,11 @@ enum Note: Hashable, Sendable {
     case take(UniqueKey, Pointer)
     case release(UniqueKey, by: UInt64)
     /// `release` and `point` in one step, so that no creation finds the key free. It comes from the
-    /// old chat's partition, and so precedes any `release` by that chat. Since format 4.
+    /// old chat's partition, and so precedes any `release` by that chat.
     case move(UniqueKey, from: ChatID, to: ChatID)
     /// The claim has created nothing.
     case dropClaim(UniqueKey)
-    /// The account was deleted, see `EndedIdentities`. Since format 4.
+    /// The account was deleted, see `EndedIdentities`.
     case identityEnded(UniqueKey, of: UserID)
 
     // From the partition of a key.
@@ -75,7 +75,7 @@ enum Note: Hashable, Sendable {
     case created(by: UserID, key: Bytes, FoundChat)
     /// Tells the partition of the reports to remove their copies of messages by this user.
     case erased(UserID)
-    /// Tells a user that the other member of a direct chat is deleted. Since format 6.
+    /// Tells a user that the other member of a direct chat is deleted.
     case peerDeleted(UserID, of: UserID)
 
     /// Notes from one partition to another keep their order. The sender is nil for a note whose

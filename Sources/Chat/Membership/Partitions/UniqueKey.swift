@@ -11,7 +11,7 @@ struct UniqueKey: Hashable, Sendable {
         case pushToken = 3
         /// The hash of a server key. It belongs to the key's bot.
         case serverKey = 4
-        /// A confirmed e-mail address. Since format 4.
+        /// A confirmed e-mail address.
         case address = 5
     }
 

@@ -1,6 +1,6 @@
 public import Base
 
-/// A command about who gets into an account. Since format 4.
+/// A command about who gets into an account.
 public enum AccessCommand: Hashable, Sendable {
     /// Like `MembershipCommand.register`, but nobody vouches for the address.
     case register(name: String, displayName: String, email: String, hash: Bytes)

@@ -1,6 +1,6 @@
 public import Base
 
-/// A change of one user's account, since format 2.
+/// A change of one user's account.
 public struct AccountCommand: Hashable, Sendable {
     public enum Change: Hashable, Sendable {
         /// The password was checked against the hash with this `PasswordMark`. Without a device, or
@@ -14,10 +14,10 @@ public struct AccountCommand: Hashable, Sendable {
         case removeDevices
         /// Nil turns push notifications off.
         case setPush(DeviceID, PushTarget?)
-        /// Like `setPush`, but the token ends with the log-in that asks. Since format 3.
+        /// Like `setPush`, but the token ends with the log-in that asks.
         case registerPush(DeviceID, PushTarget, by: LogInID)
         /// Removes a token that its receiver calls dead, unless the device has another one by now,
-        /// or other options. Since format 3.
+        /// or other options.
         case dropPush(DeviceID, PushTarget)
         /// Removes all devices but one. `replacing` is nil if the old password was not asked for.
         case setPassword(hash: Bytes, replacing: PasswordMark?, keeping: DeviceID?)

@@ -10,7 +10,7 @@ public struct Revocation: Hashable, Sendable {
     public var newestDevice: DeviceID
     /// For each device, the generation from which on all are valid. Ascending by device.
     public var valid: [LogInID]
-    /// The earlier log-ins that have not ended. Since format 4.
+    /// The earlier log-ins that have not ended.
     public var living: [LogInID] = []
     public var isDisabled: Bool
     /// None of the revoked tokens was issued later. That may be far ahead of the present time, if

@@ -11,7 +11,7 @@ public enum UserUpdate: Hashable, Sendable {
     /// A value of the user's own data. The version is 0 if it was removed.
     case data(key: String, version: UInt64)
     /// The chat is no longer cleared, so its row has other counts and another preview. Only chat
-    /// lists use this; devices are not told. Since format 6.
+    /// lists use this; devices are not told.
     case uncleared(ChatID)
 
     /// What the update is about. A later one of the same subject replaces it.

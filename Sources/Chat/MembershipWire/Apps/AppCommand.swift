@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// A command for the accounts and keys of apps, or for moderation. Since format 2.
+/// A command for the accounts and keys of apps, or for moderation.
 public enum AppCommand: Hashable, Sendable {
     /// The assertion was verified. Creates the account or updates its profile, and opens a device.
     case logIn(AppUser, DeviceID?)
@@ -21,7 +21,6 @@ public enum AppCommand: Hashable, Sendable {
     /// A hook has accepted the reports up to this one.
     case moveHook(name: String, through: ReportID)
     case audit(AuditBatch)
-    /// Since format 4, like the cases below.
     case createChat(AppChat)
     /// Merges these fields into the user's `data`.
     case editData(UserID, AppData)

@@ -9,7 +9,6 @@ public struct AppProfile: Hashable, Sendable {
     public var avatar = Bytes()
     /// The account belongs to a server key.
     public var isBot = false
-    /// Since format 4.
     @Indirect public var data: AppData?
 
     public init() {}
@@ -35,7 +34,7 @@ public struct AppUser: Hashable, Sendable {
     public var profile = ProfileChange()
     /// Nil keeps the present one.
     public var avatar: Bytes?
-    /// Only a new account takes it. Since format 4.
+    /// Only a new account takes it.
     public var data: AppData?
 
     public init(external: Bytes) { self.external = external }

@@ -8,7 +8,7 @@ public enum AppQuery: Hashable, Sendable {
     /// The valid key with this hash. Without a user, it acts as its bot.
     case key(hash: Bytes, for: UserID?)
     case keys
-    /// The highest ids first. Since format 3.
+    /// The highest ids first.
     case accounts(before: UserID, limit: UInt16)
     /// The newest first.
     case reports(before: ReportID, limit: UInt16)
@@ -16,7 +16,7 @@ public enum AppQuery: Hashable, Sendable {
     case backlog(hook: String)
     /// The newest first. Without an actor, those of all.
     case audit(of: AuditActor?, before: UInt64, limit: UInt16)
-    /// The users and chats that have these external ids. Since format 4, like the cases below.
+    /// The users and chats that have these external ids.
     case owners(users: [Bytes], chats: [Bytes])
     /// The external ids of these users and chats. A chat that has lost its id still shows it.
     case externalIDs(users: [UserID], chats: [ChatID])

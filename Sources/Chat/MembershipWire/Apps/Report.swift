@@ -12,7 +12,7 @@ public struct Report: Hashable, Sendable {
     public var reason: String
     public var text: String
     public var message: ReportedMessage?
-    /// When an operator closed the report. Since format 4.
+    /// When an operator closed the report.
     public var closed: WallTime?
 
     public init(from: UserID, user: UserID, reason: String, text: String) {

@@ -15,7 +15,7 @@ public struct ChatActor: Hashable, Sendable {
     public init(_ command: GroupCommand) { self.init(command.actor, isKey: command.isByKey) }
 }
 
-// The gateway marks what a key with the right `chats` asks for, since format 4. The mark is one
+// The gateway marks what a key with the right `chats` asks for. The mark is one
 // byte in front of a tag or a boolean, so the commands of users keep their bytes.
 
 private let keyMark: UInt8 = 160

@@ -10,11 +10,10 @@ public struct ChatSettings: Hashable, Sendable {
     public var isPinned = false
     public var isArchived = false
     /// If the chat is archived only until its next message: the point of its newest entry when the
-    /// user archived it. Since format 5.
+    /// user archived it.
     public var archivedAt: ActivityPoint?
     /// Entries up to this one are hidden from the user.
     public var hiddenThrough = SequenceNumber.zero
-    /// Since format 3.
     public var request: ChatRequest?
 
     public init() {}
@@ -56,10 +55,10 @@ public struct ChatSettingsChange: Hashable, Sendable {
     public var notifiesMentionsOnly: Bool?
     public var isPinned: Bool?
     public var isArchived: Bool?
-    /// With `isArchived`, see `ChatSettings.archivedAt`. Since format 5.
+    /// With `isArchived`, see `ChatSettings.archivedAt`.
     public var archivedAt: ActivityPoint?
     /// The activity of a chat that has returned from the archive. It ends only an archiving from
-    /// before this point, so a late command cannot undo a newer one. Since format 5.
+    /// before this point, so a late command cannot undo a newer one.
     public var returnedAt: ActivityPoint?
     public var hiddenThrough: SequenceNumber?
 

@@ -1,33 +1,32 @@
 public import Base
 public import ChatTypes
 
-/// What a user or a server key does to a group chat. Since format 2.
+/// What a user or a server key does to a group chat.
 public struct GroupCommand: Hashable, Sendable {
     public enum Change: Hashable, Sendable {
         case edit(GroupEdit)
         /// Gives a member `role` first, if there is one. Time 0 ends a silence.
         case silence(UserID, until: WallTime, role: ChatRole?)
         case ban(UserID)
-        /// Since format 3.
         case unban(UserID)
         /// `key` is the caller's `Idempotency-Key`; empty for none.
         case createInvite(Invite, key: Bytes)
         case revokeInvite(InviteSecret)
         case join(InviteSecret)
         /// Like the `MembershipCommand`s of these names, which have neither `isByKey` nor
-        /// `importTime`. Since format 4.
+        /// `importTime`.
         case setMember(UserID, role: ChatRole?)
         case removeMember(UserID)
-        /// Deletes the chat, which for a key may also be a direct one. Since format 4.
+        /// Deletes the chat, which for a key may also be a direct one.
         case delete
     }
 
     public var actor: UserID
     public var chat: ChatID
     public var change: Change
-    /// Whether the actor is the bot of a key that manages all chats. Since format 4.
+    /// Whether the actor is the bot of a key that manages all chats.
     public var isByKey = false
-    /// The time that an import wants for the entries which the command adds. Since format 4.
+    /// The time that an import wants for the entries which the command adds.
     public var importTime: WallTime?
 
     public init(_ change: Change, in chat: ChatID, by actor: UserID) {

@@ -45,7 +45,7 @@ public struct InviteQuery: Hashable, Sendable {
     public var secret: InviteSecret?
     /// The caller's time. Log time stands still while no command arrives.
     public var time: WallTime
-    /// Whether the user is the bot of a key that manages all chats. Since format 4.
+    /// Whether the user is the bot of a key that manages all chats.
     public var isByKey = false
 
     public init(chat: ChatID, user: UserID, secret: InviteSecret?, time: WallTime) {

@@ -1,6 +1,6 @@
 public import Base
 
-/// Stores or gives out the key packages of MLS, which the cluster does not read. Since format 3.
+/// Stores or gives out the key packages of MLS, which the cluster does not read.
 public enum KeyPackageCommand: Hashable, Sendable {
     /// Adds to the stock of the log-in's device. Without `lastResort`, the stored one stays.
     case store(
@@ -13,7 +13,7 @@ public enum KeyPackageCommand: Hashable, Sendable {
     }
 }
 
-/// What a device says about the packages that it stores. Since format 4.
+/// What a device says about the packages that it stores.
 public struct KeyPackageLabel: Hashable, Sendable, ByteCodable {
     /// The number of a cipher suite of MLS.
     public let suite: UInt16?
@@ -39,7 +39,7 @@ public struct KeyPackageClaim: Hashable, Sendable {
     public var users: [UserID]
     /// False for a server key.
     public let needsConsent: Bool
-    /// Since format 4. `KeyPackageCommand` encodes it.
+    /// `KeyPackageCommand` encodes it.
     public var suite: UInt16?
 
     public init(

@@ -52,17 +52,17 @@ public struct PushRecipient: Hashable, Sendable, ByteCodable {
 
     /// The most users in one query. The largest answer must fit one frame between nodes.
     public static let usersMaximum = 24
-    /// The same for `pushRecipients`, whose answer is smaller. Nodes of format 2 ask for this many.
+    /// The same for `pushRecipients`, whose answer is smaller.
     public static let unfilteredUsersMaximum = 32
 }
 
-/// A `PushRecipient` with what must neither ring nor count for the user. Since format 3.
+/// A `PushRecipient` with what must neither ring nor count for the user.
 public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     public var recipient: PushRecipient
     /// Both ascend.
     public var blocked: [UserID]
     public var cleared: [ClearedChat]
-    /// Only in format 4. `MembershipAnswer` encodes them, so that other answers keep their bytes.
+    /// `MembershipAnswer` encodes them, so that other answers keep their bytes.
     public var requests = RequestedChats()
     /// The partitions with the user's chats, ascending. Before format 5 it has all partitions.
     public var partitions = PartitionID.everyPartition

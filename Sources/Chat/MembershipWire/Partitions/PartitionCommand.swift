@@ -1,6 +1,6 @@
 public import Base
 
-/// A command that exists because a cluster can have several membership groups. Since format 3.
+/// A command that exists because a cluster can have several membership groups.
 public enum PartitionCommand: Hashable, Sendable {
     /// Applies the notes for this group's partitions that it has not applied yet.
     case receive(NoteBatch)
@@ -15,7 +15,7 @@ public enum PartitionCommand: Hashable, Sendable {
     /// An account was erased, or a deleted chat was purged. Any group may have had a name, a token
     /// or a title in its log and snapshots.
     case countErasure
-    /// These accounts are deleted, so they must take no room in the list. Since format 6.
+    /// These accounts are deleted, so they must take no room in the list.
     case makeRoom(in: LimitedList, deleted: [UserID])
 
     /// Whether a second execution would change nothing.

@@ -1,6 +1,6 @@
 public import Base
 
-/// A question that exists because a cluster can have several membership groups. Since format 3.
+/// A question that exists because a cluster can have several membership groups.
 public enum PartitionQuery: Hashable, Sendable {
     case timeline
     case facts([UserQuestion])
@@ -13,9 +13,9 @@ public enum PartitionQuery: Hashable, Sendable {
     case blockers(of: UserID, among: [UserID])
     /// Whether a valid key may act for this user.
     case subject(UserID, of: ServerKey)
-    /// Asks for the first of these lists that is at its limit. Since format 6.
+    /// Asks for the first of these lists that is at its limit.
     case fullList(among: [LimitedList])
-    /// Asks which of these accounts are deleted. Since format 6.
+    /// Asks which of these accounts are deleted.
     case deleted(among: [UserID])
 }
 

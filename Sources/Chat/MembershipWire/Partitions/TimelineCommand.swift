@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// A command that exists once the group has a timeline. Since format 3.
+/// A command that exists once the group has a timeline.
 public enum TimelineCommand: Hashable, Sendable {
     /// Begins another `TokenEpoch`. Server keys stay valid.
     case voidTokens

@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// What needs the consent of a user, and how it is given or refused. Since format 3.
+/// What needs the consent of a user, and how it is given or refused.
 public enum PrivacyCommand: Hashable, Sendable {
     // The first three are a user's. Unlike the commands of keys and of earlier formats, they make
     // the chat a request to those who are not the actor's friends.

@@ -1,6 +1,6 @@
 public import Base
 
-/// A question about what one user may learn of others. Since format 3.
+/// A question about what one user may learn of others.
 public enum PrivacyQuery: Hashable, Sendable {
     case choices(of: UserID)
     /// Answered like the plain query, with what the viewer may see.
@@ -14,8 +14,6 @@ public enum PrivacyQuery: Hashable, Sendable {
     /// The members of a chat who have blocked a user.
     case blockers(of: UserID, in: ChatID)
     case bans(of: ChatID, for: UserID)
-
-    // Since format 4.
 
     /// The user's friends, then the partners of her direct chats: `peopleMaximum` at most.
     case contacts(of: UserID)

@@ -6,8 +6,7 @@ public struct ChatRequest: Hashable, Sendable, ByteCodable {
     public var from: UserID
     /// Only a direct chat stays when it is declined. The sender cannot write in it.
     public var isDeclined: Bool
-    /// Whether it causes no notification, because its sender had asked within the day before. Since
-    /// format 4.
+    /// Whether it causes no notification, because its sender had asked within the day before.
     public var isSilent: Bool
 
     public init(from sender: UserID, isDeclined: Bool = false, isSilent: Bool = false) {
@@ -64,7 +63,7 @@ public struct UserPrivacy: Hashable, Sendable {
     public var choices = PrivacyChoices()
     private var declined = UserTimes()
     /// When each sender made the last request for a chat that was not silent. For a friend, the
-    /// last addition to a group chat. Since format 4.
+    /// last addition to a group chat.
     private var asked = UserTimes()
     /// The same for friend requests. They must not silence a chat, because a hook may get no
     /// notifications of them.

@@ -10,7 +10,7 @@ public enum AttachmentQuery: Hashable, Sendable {
     /// Which of these claims for chats of this group have no use.
     case unused([AttachmentClaim])
     /// Whether one of these places in chats shows the attachment to the user. The group of the
-    /// first one answers for all that it has. Since format 3, like `uploads`.
+    /// first one answers for all that it has.
     case isShown(AttachmentID, in: [AttachmentPlace], to: UserID)
     case uploads(of: UserID, before: UploadPlace?)
     /// Answered like `isShown`, for the owner: a place shows the attachment unless it has expired

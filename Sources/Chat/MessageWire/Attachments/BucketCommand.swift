@@ -1,6 +1,6 @@
 public import Base
 
-/// Changes what a message group knows of the bucket. Each is idempotent. Since format 5.
+/// Changes what a message group knows of the bucket. Each is idempotent.
 public enum BucketCommand: Hashable, Sendable {
     /// A step ignores the parts to which it does not apply.
     public enum Step: Hashable, Sendable {

@@ -1,6 +1,6 @@
 public import Base
 
-/// What operators ask a message group about the bucket. Since format 5.
+/// What operators ask a message group about the bucket.
 public enum BucketQuery: Hashable, Sendable {
     /// Attachments that were created by this time count as waiting until they are cold.
     case summary(dueBy: WallTime)

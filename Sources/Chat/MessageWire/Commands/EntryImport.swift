@@ -1,14 +1,14 @@
 public import Base
 public import ChatTypes
 
-/// Entries from another system, with their own times and authors. Since format 2.
+/// Entries from another system, with their own times and authors.
 public struct EntryImport: Hashable, Sendable {
     public var chat: ChatID
     /// Gives the same reply, goes on after refusals, and changes nothing.
     public var isDryRun: Bool
     /// The oldest first.
     public var entries: [ImportedEntry]
-    /// Authors who need not be members. Since format 3; `MessageCommand` encodes them.
+    /// Authors who need not be members. `MessageCommand` encodes them.
     public var formerMembers: [UserID] = []
 
     public init(chat: ChatID, isDryRun: Bool, entries: [ImportedEntry]) {

@@ -1,13 +1,13 @@
 public import Base
 
-/// What leaders and operators tell a group about expired messages. Since format 3.
+/// What leaders and operators tell a group about expired messages.
 public enum ExpiryCommand: Hashable, Sendable {
     /// Moves log time, so that a quiet day does not look like a jump of the clocks. The leader's
     /// lookup makes `date` of it where that is needed.
     case tick
     /// Like `MessageCommand.purge`, and also destroys expired messages.
     case purge(ExpiryOrder)
-    /// Destroys expired messages, and lets deleted texts wait for their own purge. Since format 5.
+    /// Destroys expired messages, and lets deleted texts wait for their own purge.
     case purgeExpired(ExpiryOrder)
     /// The operator says that log time is right, although it has jumped.
     case acceptTime
@@ -20,7 +20,7 @@ public enum ExpiryCommand: Hashable, Sendable {
     /// Tells the group of the files' chats that `releaseFiles` has succeeded for these claims.
     case forgetFiles([AttachmentClaim])
     /// Tells a group that the membership groups know of its purge with this generation, which has
-    /// covered deleted chats. Since format 4.
+    /// covered deleted chats.
     case forgetDeletedChats(generation: UInt64)
 }
 

@@ -68,7 +68,7 @@ public struct Mark: Hashable, Sendable {
     }
 }
 
-/// A member begins or ends following a thread. Since format 4.
+/// A member begins or ends following a thread.
 public struct Following: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID

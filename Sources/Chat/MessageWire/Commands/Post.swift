@@ -9,13 +9,13 @@ public struct Post: Hashable, Sendable {
     public var body: MessageBody
     /// The highest `seq` that the sending device has displayed. It moves `read` like a `Mark`.
     public var seen: SequenceNumber?
-    /// The sender's previous message, which must be in the chat before this one. Since format 2;
-    /// `MessageCommand` encodes it.
+    /// The sender's previous message, which must be in the chat before this one. `MessageCommand`
+    /// encodes it.
     public var follows: ClientMessageID?
-    /// Whether a gateway has derived `clientID` from an `Idempotency-Key`. Since format 6, and
-    /// encoded likewise.
+    /// Whether a gateway has derived `clientID` from an `Idempotency-Key`. It is encoded
+    /// likewise.
     public var hasDerivedID = false
-    /// Since format 2, and encoded likewise. Of an amendment's `body`, only the text and the
+    /// It is encoded likewise. Of an amendment's `body`, only the text and the
     /// `editedFields` of an edit count.
     @Indirect public var extras: MessageExtras?
 
@@ -103,7 +103,6 @@ public struct MessageBody: Hashable, Sendable {
     public var replyTo: SequenceNumber?
     public var mentions: [UserID]
     public var attachments: [String]
-    /// Since format 2.
     public var mentionsAll = false
 
     public init(

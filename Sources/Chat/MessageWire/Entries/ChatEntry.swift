@@ -29,7 +29,6 @@ public struct ChatEntry: Hashable, Sendable {
     /// The users who joined, left, or got a role.
     public var users: [UserID]
     public var role: ChatRole?
-    /// Since format 2.
     public var details: [EntryDetail] = []
     /// The running hash of the chat's log, see `EntryDigest`.
     public var digest: UInt64

@@ -15,22 +15,22 @@ public enum EntryDetail: Hashable, Sendable {
     case silencedUntil(WallTime)
     /// The id of an imported entry in the system that it came from.
     case source(Bytes)
-    /// The fields of an edit's body that count. Never empty. Since format 3.
+    /// The fields of an edit's body that count. Never empty.
     case replaces(EditedFields)
-    /// The moderator who has removed a reaction. Since format 3.
+    /// The moderator who has removed a reaction.
     case by(UserID)
-    /// The first message of a reply's thread. Since format 3, like the next three.
+    /// The first message of a reply's thread.
     case thread(SequenceNumber)
     indirect case ciphertext(Ciphertext)
     /// The app's check has replaced the text or `data`. No digest covers the mark, and it outlasts
-    /// a purge. Since format 4.
+    /// a purge.
     case changed
     /// Only replies have it. As with `lifetime`, the chat adds it, and no digest covers it.
     case streak(ReplyStreak)
     case lifetime(Lifetime)
-    /// Of the entry's author. Since format 4.
+    /// Of the entry's author.
     case devices(DeviceChange)
-    /// All members leave, because the chat was deleted. Since format 4.
+    /// All members leave, because the chat was deleted.
     case chatDeleted
 
     // What later entries have made of this one. Only answers have these, and purged entries.

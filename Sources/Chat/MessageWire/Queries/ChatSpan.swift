@@ -32,7 +32,6 @@ public struct UnreadMessage: Hashable, Sendable, ByteCodable {
     /// The newest such message that mentions the member, if one in the span does.
     public var mention: SequenceNumber?
     /// The span has no such message, but the member's join of a group chat, which `seq` then names.
-    /// Since format 4.
     public var isOnlyJoin = false
 
     public init(chat: ChatID, user: UserID, seq: SequenceNumber, mention: SequenceNumber?) {

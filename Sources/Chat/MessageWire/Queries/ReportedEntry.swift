@@ -1,7 +1,7 @@
 public import Base
 
 /// Asks for the message that a user reports. The answer can have what no user may read, so it is
-/// only for the operator. Since format 4.
+/// only for the operator.
 public struct WantedReport: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     /// A member, or a former one.

@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// What a row of a chat list has since format 2.
+/// What a row of a chat list has beside the fields of `ChatHead`.
 public struct RowDetails: Hashable, Sendable, ByteCodable {
     /// See `UnreadCounts`.
     public var mentions: UInt8
@@ -13,7 +13,6 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     public var pins: [SequenceNumber] = []
     /// A list has only the avatar, the expiry, `data`, and whether the chat is sealed.
     @Indirect public var settings: GroupSettings?
-    /// Since format 4.
     public var news: RowNews?
 
     // Only the answer `listIn` carries these, since nodes of format 2 cannot read them.

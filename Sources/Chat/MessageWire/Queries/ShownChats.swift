@@ -9,7 +9,7 @@ public struct ShownChats: Hashable, Sendable, ByteCodable {
     public var counted: CountedChats
     /// Ascending.
     public var cleared: [ClearedChat]
-    /// The users whose messages do not concern her, ascending. Since format 4.
+    /// The users whose messages do not concern her, ascending.
     public var blocked: [UserID]
 
     public init(_ counted: CountedChats, cleared: [ClearedChat] = [], blocked: [UserID] = []) {

@@ -2,7 +2,7 @@ public import Base
 public import ChatTypes
 
 /// Asks for the threads in which replies have concerned a user, the one with the newest reply
-/// first. Since format 4.
+/// first.
 public struct ThreadQuery: Hashable, Sendable, ByteCodable {
     public var shown: ShownChats
     /// Nil for all chats but those that `shown` excepts.

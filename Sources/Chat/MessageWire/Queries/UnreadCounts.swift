@@ -10,7 +10,7 @@ public struct UnreadCounts: Hashable, Sendable, ByteCodable {
     public var messages: UInt32
     /// How many of `messages` mention the member; 64 means 64 or more.
     public var mentions: UInt8
-    /// The unread replies up to that position, and their mentions. Since format 4, like `hasMore`.
+    /// The unread replies up to that position, and their mentions.
     public var replies: UInt32 = 0
     public var repliesMentions: UInt8 = 0
     /// Whether more may be unread than these counts say.

@@ -19,10 +19,10 @@ public struct WantedNotice: Hashable, Sendable, ByteCodable {
     public var isMentionsOnly: Bool
     /// Ascending.
     public var blocked: [UserID]
-    /// Nil unless the chat is a request to the member. Since format 4.
+    /// Nil unless the chat is a request to the member.
     public var request: Request?
     /// Whether the member's join of a group chat rings if it lies after `after`, and no message
-    /// does. A request then rings only with its join. Since format 4.
+    /// does. A request then rings only with its join.
     public var wantsJoin = false
 
     public init(
@@ -56,10 +56,10 @@ public struct NoticeMessage: Hashable, Sendable, ByteCodable {
     public var entry: ChatEntry
     /// Empty for a direct chat.
     public var chatTitle: String
-    /// Whether the chat is a request that the member has not answered. Only in format 4.
-    /// `MessageAnswer` encodes it, so that other answers keep their bytes.
+    /// Whether the chat is a request that the member has not answered. `MessageAnswer` encodes it,
+    /// so that other answers keep their bytes.
     public var isRequest = false
-    /// Since format 6. `MessageAnswer` encodes it too.
+    /// `MessageAnswer` encodes it too.
     public var isUntitledGroup: Bool = false
 
     public init(_ entry: ChatEntry, chatTitle: String, isRequest: Bool = false) {

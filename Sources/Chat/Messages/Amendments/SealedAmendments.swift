@@ -2,7 +2,7 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// What `apply` needs of a chat's sealed index to add amendments to it. Since format 3.
+/// What `apply` needs of a chat's sealed index to add amendments to it.
 struct SealedAmendments: Hashable, Sendable {
     /// The nodes on the paths to the targets that the open log has not loaded. Only used for
     /// look-ups.

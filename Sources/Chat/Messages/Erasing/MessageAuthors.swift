@@ -1,7 +1,7 @@
 internal import Base
 
 /// Who wrote the messages of a chat that are pinned or count as mentions. An erasure ends both, and
-/// reads no entry. Since format 3.
+/// reads no entry.
 ///
 /// It can have further messages until the next seal.
 struct MessageAuthors: Sendable {

@@ -1,8 +1,7 @@
 internal import Base
 internal import ChatTypes
 
-/// When users were members of a chat, so that they can still report what they got then. Since
-/// format 4.
+/// When users were members of a chat, so that they can still report what they got then.
 ///
 /// A membership also stays here if its user joins again, because she may not read the earlier
 /// messages then.

@@ -13,7 +13,7 @@ extension EntryChunk {
     enum Form: UInt8, ByteCodable {
         case plain = 0, message = 1, other = 2
         /// What a purge leaves of an expired message, unless it is a reply in a thread or was
-        /// changed by the check. Since format 3.
+        /// changed by the check.
         case expired = 3, expiredImport = 4
 
         var isExpired: Bool { self == .expired || self == .expiredImport }

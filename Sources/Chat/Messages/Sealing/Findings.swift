@@ -10,7 +10,7 @@ struct Findings: Sendable {
     struct Original: Sendable {
         enum Match: UInt8, ByteCodable {
             case different = 0, same = 1
-            /// The app's check has changed the entry. Since format 4.
+            /// The app's check has changed the entry.
             case changed = 2
         }
 
@@ -29,7 +29,7 @@ struct Findings: Sendable {
 
     /// A command that begins with it has findings, and then the bytes of a `MessageCommand`.
     static let commandTag: UInt8 = 6
-    /// The same with `amendments` after the other findings. Since format 3.
+    /// The same with `amendments` after the other findings.
     static let amendmentsTag: UInt8 = 97
 
     var original: Original?

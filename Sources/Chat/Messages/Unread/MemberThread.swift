@@ -16,7 +16,7 @@ struct MemberThread: Sendable {
         }
     }
 
-    /// A mention by name in the first message, which makes her follow. Since format 5.
+    /// A mention by name in the first message, which makes her follow.
     struct FirstMention: Sendable {
         let author: UserID
         /// The position before the first reply.

@@ -5,13 +5,13 @@ internal import Base
 struct ReadPosition: Sendable {
     static let mentionsMaximum = 64
     /// A position keeps so many earlier mentions as well, unless their own sender displaces them.
-    /// They count again if the sender of the later ones is blocked. Since format 4.
+    /// They count again if the sender of the later ones is blocked.
     private static let sparedMentionsMaximum = 16
 
     private(set) var read: SequenceNumber
     /// The newest and the spared messages of others after `read` that mention her, ascending.
     private(set) var mentions: [SequenceNumber] = []
-    /// Her unread messages that `RecentMessages` no longer has. Since format 4.
+    /// Her unread messages that `RecentMessages` no longer has.
     var older: OlderMessages?
 
     init(at read: SequenceNumber) { self.read = read }

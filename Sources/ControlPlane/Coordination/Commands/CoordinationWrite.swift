@@ -9,8 +9,8 @@ public struct CoordinationWrite: Hashable, Sendable {
     /// `/rookery`.
     public var identities: [AccessIdentity]
     public var operation: CoordinationOperation
-    /// Whether hard quotas may refuse it. The command's tag says so, since format 2. Older writes
-    /// keep their results when a log is applied again.
+    /// Whether hard quotas may refuse it. The command's tag says so. Older writes keep their
+    /// results when a log is applied again.
     public var obeysQuotas = false
 
     public init(
