@@ -10,7 +10,7 @@ public struct ConnectedUsers: Sendable {
         @usableFromInline let table: HashTable<UserID, Bool>
         @usableFromInline let hasTable: Bool
         let node: NodeID
-        let locations: [SessionLocations]
+        let locations: Boxed<SessionLocations>
 
         /// Always false in a large cluster, where sessions are not counted for each node.
         @inlinable public var isEmpty: Bool { hasTable && table.isEmpty }
@@ -20,13 +20,12 @@ public struct ConnectedUsers: Sendable {
 
         @usableFromInline @inline(never)
         func lookUp(_ user: UserID) -> Bool? {
-            locations.read(at: 0) { $0.hasSocket(user, on: node) }
+            locations.read { $0.hasSocket(user, on: node) }
         }
     }
 
-    /// One element, so that the copy for each turn's streams costs one reference. Frequent
-    /// look-ups use `read`, because the subscript would copy the element.
-    private var locations = [SessionLocations()]
+    /// Boxed, so that the copy for each turn's streams costs one reference.
+    private var locations: Boxed<SessionLocations> = Boxed(SessionLocations())
     /// A small cluster also keeps a table for each node, which is quicker to ask about each reader
     /// of an entry. Only used for look-ups.
     private var byNode: SortedMap<NodeID, HashTable<UserID, Bool>> = SortedMap()
@@ -52,22 +51,22 @@ public struct ConnectedUsers: Sendable {
 
     /// The memory of all tables.
     public var allocatedBytes: Int {
-        byNode.values.reduce(locations[0].allocatedBytes) { $0 + $1.allocatedBytes }
+        byNode.values.reduce(locations.read { $0.allocatedBytes }) { $0 + $1.allocatedBytes }
     }
 
     public func isConnected(_ user: UserID) -> Bool {
-        locations.read(at: 0) { $0.hasSocket(user, countingLostNodes: false) }
+        locations.read { $0.hasSocket(user, countingLostNodes: false) }
     }
 
     public func isConnected(_ user: UserID, to node: NodeID) -> Bool {
-        locations.read(at: 0) { $0.hasSocket(user, on: node) } == true
+        locations.read { $0.hasSocket(user, on: node) } == true
     }
 
     /// The nodes on which the user has a session, ascending.
-    public func nodes(of user: UserID) -> [NodeID] { locations.read(at: 0) { $0.nodes(of: user) } }
+    public func nodes(of user: UserID) -> [NodeID] { locations.read { $0.nodes(of: user) } }
 
     /// Speeds up the next accesses to these users, if the table exceeds the processor's cache.
-    public mutating func prefetch(_ users: [UserID]) { locations[0].prefetch(users) }
+    public mutating func prefetch(_ users: [UserID]) { locations.call { $0.prefetch(users) } }
 
     public var linkedNodes: [NodeID] { acknowledged.keys }
 
@@ -125,7 +124,7 @@ public struct ConnectedUsers: Sendable {
     }
 
     public mutating func replace(_ users: [UserID], suspended: [UserID], on node: NodeID) {
-        locations[0].removeAll(on: node)
+        locations.call { $0.removeAll(on: node) }
         byNode.removeValue(forKey: node)
         for user in users { update(user, on: node) { _ in true } }
         for user in suspended { update(user, on: node) { _ in false } }
@@ -136,7 +135,7 @@ public struct ConnectedUsers: Sendable {
     private mutating func update(
         _ user: UserID, on node: NodeID, _ change: (_ hasSocket: Bool?) -> Bool?
     ) -> Bool {
-        let old = locations[0].update(user, on: node, change)
+        let old = locations.call { $0.update(user, on: node, change) }
         if !isLarge { byNode[node, default: HashTable()][user] = change(old) }
         return old == true
     }
@@ -148,19 +147,19 @@ public struct ConnectedUsers: Sendable {
         acknowledged.removeValue(forKey: node)
         findSlowest()
         byNode.removeValue(forKey: node)
-        locations[0].lost(node, at: now)
+        locations.call { $0.lost(node, at: now) }
     }
 
     /// Whether the user has a socket, or had one on a lost node and may still come back.
     public func mayBeConnected(_ user: UserID) -> Bool {
-        locations.read(at: 0) { $0.hasSocket(user, countingLostNodes: true) }
+        locations.read { $0.hasSocket(user, countingLostNodes: true) }
     }
 
     /// When `takeLostUsers` has work.
-    public var nextDeadline: Instant? { locations.read(at: 0) { $0.nextSweep } }
+    public var nextDeadline: Instant? { locations.read { $0.nextSweep } }
 
     /// Takes some users of lost nodes whose time to come back is over, with the time of the loss.
     public mutating func takeLostUsers(at now: Instant) -> HashTable<UserID, WallTime> {
-        locations[0].sweepSegment(at: now)
+        locations.call { $0.sweepSegment(at: now) }
     }
 }
