@@ -30,8 +30,8 @@ struct ChatRecord: Sendable {
     /// The record of a deleted chat stays, so that no other chat gets its id.
     private(set) var isDeleted = false
     var title: String
-    /// One element, or none until `extras` is changed.
-    private var storedExtras: [GroupExtras] = []
+    /// Nil until `extras` is changed.
+    private var storedExtras: Boxed<GroupExtras>?
     /// Ascending by user.
     private(set) var members: [Member] = []
     /// The `seq` at which the message group applied version n is at n - 1.
@@ -48,14 +48,15 @@ struct ChatRecord: Sendable {
 
     /// Commands of format 1 must not give a chat extras, which programs of that format cannot read.
     var extras: GroupExtras {
-        get { storedExtras.first ?? GroupExtras() }
+        get { storedExtras?.read { $0 } ?? GroupExtras() }
         _modify {
-            if storedExtras.isEmpty { storedExtras = [GroupExtras()] }
-            yield &storedExtras[0]
+            var box: Boxed<GroupExtras> = storedExtras.take() ?? Boxed(GroupExtras())
+            defer { storedExtras = box }
+            yield &box.value
         }
     }
 
-    var isSealed: Bool { storedExtras.first?.settings.isSealed == true }
+    var isSealed: Bool { storedExtras?.read { $0.settings.isSealed } == true }
 
     /// The version of the chat's latest change.
     var version: UInt64 { UInt64(delivered.count + pending.count) }
@@ -114,7 +115,7 @@ struct ChatRecord: Sendable {
     mutating func markAsDeleted() {
         (isDeleted, kind, members) = (true, .group, [])
         if isPlanted(.deletedChatKeepsRecord) { return }
-        (title, storedExtras) = ("", [])
+        (title, storedExtras) = ("", nil)
     }
 
     // MARK: Members
@@ -152,7 +153,7 @@ struct ChatRecord: Sendable {
     /// Adds a user who is no member, which ends a ban and a silence. The next change must be the
     /// one that does this.
     mutating func addMember(_ user: UserID, role: ChatRole) {
-        if !storedExtras.isEmpty {
+        if storedExtras != nil {
             extras.bans[user] = nil
             extras.silences[user] = nil
         }
@@ -165,14 +166,14 @@ struct ChatRecord: Sendable {
 
     /// Changes a role. A higher one ends a silence. The next change must be the one that does this.
     mutating func setRole(_ role: ChatRole, at index: Int) {
-        if role != .member, !storedExtras.isEmpty { extras.silences[members[index].user] = nil }
+        if role != .member, storedExtras != nil { extras.silences[members[index].user] = nil }
         members[index].role = role
         members[index].roleVersion = version + 1
     }
 
     /// Ends the invites of a user who is banned, removed or demoted.
     mutating func endInvites(of user: UserID) {
-        guard !storedExtras.isEmpty else { return }
+        guard storedExtras != nil else { return }
         extras.endInvites(of: user)
     }
 
@@ -201,7 +202,7 @@ extension ChatRecord {
 
     func encode(into writer: inout ByteWriter) {
         if isDeleted { writer.write(tag: Self.deletedTag) }
-        if let extras = storedExtras.first { writer.write(tag: Self.extrasTag, extras) }
+        storedExtras?.read { writer.write(tag: Self.extrasTag, $0) }
         writer.writeFlag(kind)
         writer.writeFlag(history)
         writer.write(title, UInt32(members.count))
@@ -217,11 +218,11 @@ extension ChatRecord {
     }
 
     init(from reader: inout ByteReader, chat: ChatID) throws(DecodeFailure) {
-        var (ahead, stored) = (reader, [GroupExtras]())
+        var (ahead, stored): (ByteReader, Boxed<GroupExtras>?) = (reader, nil)
         let isDeleted = try ahead.read(UInt8.self) == Self.deletedTag
         if isDeleted { reader = ahead } else { ahead = reader }
         if try ahead.read(UInt8.self) == Self.extrasTag {
-            stored = [try ahead.read()]
+            stored = Boxed(try GroupExtras(from: &ahead))
             reader = ahead
         }
         self.init(
