@@ -58,7 +58,7 @@ extension ChatState {
             entry.details = [.settings(settings)]
             return append(entry, removed: nil, at: position, into: &effects)
         case .devices(let devices):
-            if !storedRare.isEmpty {
+            if storedRare != nil {
                 rare.commits.forgetWelcomes(for: change.actor, on: devices.removed)
             }
             // Released clients know no further kind, and read this as settings that change nothing.
@@ -77,7 +77,7 @@ extension ChatState {
     private mutating func noteJoinAsActivity(
         by actor: UserID, at now: WallTime, under rules: MessageRules
     ) {
-        let isChannel = groupRules.first?.settings.posting == .admins
+        let isChannel = groupRules?.read { $0.settings.posting } == .admins
         if isChannel, rules.has(.quietChannelJoins) { return }
         let time = entryTime(at: now)
         recent?.activity.note(at: time, by: actor)
@@ -112,7 +112,7 @@ extension ChatState {
         let member = memberIndex(of: user)
         if let member { newestFormerID = max(newestFormerID, members.remove(at: member).newestID) }
         membersDidChange()
-        if !storedRare.isEmpty { rare.commits.forgetWelcomes(for: user) }
+        if storedRare != nil { rare.commits.forgetWelcomes(for: user) }
         var entry = entry(.leave, by: actor, users: [user], at: position)
         entry.details = details
         let removed = member == nil ? nil : user

@@ -99,7 +99,7 @@ extension ChatState {
             return nil
         }
         var entry = message
-        let seconds = groupRules.first?.settings.expireSeconds
+        let seconds = groupRules?.read { $0.settings.expireSeconds }
         let lifetime = expiry.lifetime(ofMessageAt: entry.time, lasting: seconds)
         if lifetime != Lifetime(start: entry.time) { entry.setLifetime(lifetime) }
         if let thread { append(entry, to: thread) } else { append(entry) }
@@ -114,7 +114,7 @@ extension ChatState {
     ) -> MessageOutcome? {
         let (key, hash) = (post.key, MessageIndex.hash(of: post.key, amongCount: entries.count))
         guard post.text.count <= rules.limits.textScalarsMaximum,
-            groupRules.isEmpty || groupRules[0].takesPlainMessages,
+            groupRules?.read({ $0.takesPlainMessages }) ?? true,
             recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 2 > 1,
             let member = memberIndex(of: key.sender),
             case nil = key.id.refusal(at: position.time),

@@ -32,7 +32,7 @@ extension ChatState {
             membersCount: UInt32(members.count),
             others: title.isEmpty ? Array(readers.lazy.filter { $0 != user }.prefix(4)) : [])
         row.details?.hasAnswered = hasAnswered(member)
-        if var listed = groupRules.first?.settings {
+        if var listed = groupRules?.read({ $0.settings }) {
             (listed.about, listed.posting, listed.slowSeconds) = (nil, nil, nil)
             if listed != GroupSettings() { row.details?.settings = listed }
         }
@@ -50,8 +50,8 @@ extension ChatState {
 
     /// As the answer about one chat shows them.
     var shownSettings: GroupSettings? {
-        guard kind == .group else { return groupRules.first?.settings }
-        var settings = groupRules.first?.settings ?? GroupSettings()
+        guard kind == .group else { return groupRules?.read { $0.settings } }
+        var settings = groupRules?.read { $0.settings } ?? GroupSettings()
         settings.posting = settings.posting ?? .all
         return settings
     }
@@ -68,7 +68,7 @@ extension ChatState {
     var memberList: [ChatMember] { members.map { ChatMember(user: $0.user, role: $0.role) } }
 
     var membersAnswer: MessageAnswer {
-        guard let silences = groupRules.first?.silences, !silences.isEmpty else {
+        guard let silences = groupRules?.read({ $0.silences }), !silences.isEmpty else {
             return .members(version: membersVersion, memberList)
         }
         return .silencedMembers(

@@ -14,8 +14,8 @@ struct ChatState: Sendable {
     /// A deleted chat has no members, title or settings, and gets no further entry.
     var isDeleted = false
     var title: String
-    /// One element, or none while a chat has never had settings or silences.
-    var groupRules: [GroupRules] = []
+    /// Nil while a chat has never had settings or silences.
+    var groupRules: Boxed<GroupRules>?
     var entries = EntryLog()
     /// Of `entries`.
     var index = MessageIndex()
@@ -29,8 +29,8 @@ struct ChatState: Sendable {
     /// The pinned messages, ascending.
     var pins: [SequenceNumber] = []
     var authors = MessageAuthors()
-    /// One element, or none until `rare` is changed.
-    var storedRare: [RareFields] = []
+    /// Nil until `rare` is changed.
+    var storedRare: Boxed<RareFields>?
     /// Nil until the chat's first command in format 4.
     var recent: RecentMessages?
     var membersVersion: UInt64 = 0
@@ -54,7 +54,7 @@ struct ChatState: Sendable {
 
     /// Whether its entries are not enough to restore it.
     var needsRow: Bool {
-        recent != nil || entries.end.amendments.hasTree || !authors.isEmpty || !storedRare.isEmpty
+        recent != nil || entries.end.amendments.hasTree || !authors.isEmpty || storedRare != nil
             || !endedMemberships.isEmpty || isDeleted
     }
 

@@ -40,8 +40,8 @@ struct EntryLog: Sendable {
     private(set) var bytesCount = 0
     /// Of these entries, the oldest first.
     private(set) var amendments = ChunkedArray<AmendmentRecord>()
-    /// One element or none, so that a log without amendments stays small.
-    private var trees: [AmendmentTree] = []
+    /// Boxed, so that a log without amendments stays small.
+    private var boxedTree: Boxed<AmendmentTree>?
     /// About what it takes.
     private var treeBytes = 0
     /// Before the first entry.
@@ -124,7 +124,7 @@ struct EntryLog: Sendable {
     // MARK: The index of amendments
 
     /// The nodes of the chat's index that these entries have changed.
-    var tree: AmendmentTree? { trees.first }
+    var tree: AmendmentTree? { boxedTree?.read { $0 } }
 
     /// Of the chat's tree at `end`; nil if it has none.
     var root: AmendmentTree? {
@@ -138,9 +138,10 @@ struct EntryLog: Sendable {
     mutating func index(
         _ summary: AmendmentSummary, of target: SequenceNumber, knowing sealed: SealedAmendments?
     ) {
-        if trees.isEmpty { trees = [root ?? AmendmentTree(number: 0)] }
+        if boxedTree == nil { boxedTree = Boxed(root ?? AmendmentTree(number: 0)) }
         let place = NodePlace(number: end.amendments.count, level: AmendmentTree.rootLevel)
-        treeBytes += trees[0].set(summary, of: target, at: place, knowing: sealed)
+        treeBytes +=
+            boxedTree?.call { $0.set(summary, of: target, at: place, knowing: sealed) } ?? 0
     }
 
     /// Notes what the last entry has made of a thread. That gets a number like an amendment, since
@@ -184,7 +185,7 @@ struct EntryLog: Sendable {
         let tree = try AmendmentTree(
             at: NodePlace(number: end.amendments.count, level: AmendmentTree.rootLevel),
             above: base.amendments.count, from: &reader)
-        trees = [tree]
+        boxedTree = Boxed(tree)
         let first = tree.loadedNodes.first?.place.number ?? 0
         try reader.expect(first > stored.recordedCount, "a node in the place of a record")
     }

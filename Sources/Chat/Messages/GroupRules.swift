@@ -61,17 +61,20 @@ extension ChatState {
     @inline(__always)
     func refusalToWrite(by member: Int, at time: WallTime, isMessage: Bool) -> MessageRefusal? {
         guard members[member].mayWrite else { return .notAllowed }
-        guard !groupRules.isEmpty else { return nil }
-        let user = members[member].user
-        if let end = groupRules[0].silences[user], time < end { return .silenced(until: end) }
-        guard isMessage, members[member].role == .member else { return nil }
-        return groupRules[0].refusalOfMessage(by: user, at: time)
+        guard groupRules != nil else { return nil }
+        let user: UserID = members[member].user
+        let isRestricted: Bool = isMessage && members[member].role == .member
+        return groupRules?.read { rules -> MessageRefusal? in
+            if let end = rules.silences[user], time < end { return .silenced(until: end) }
+            return isRestricted ? rules.refusalOfMessage(by: user, at: time) : nil
+        }
     }
 
     /// Slow mode counts from the newest entry, which is a message of `user`.
     mutating func noteMessage(by user: UserID) {
-        guard !groupRules.isEmpty, groupRules[0].isSlow else { return }
-        groupRules[0].noteMessage(by: user, at: entries.end.time)
+        guard groupRules?.read({ $0.isSlow }) == true else { return }
+        let time: WallTime = entries.end.time
+        groupRules?.call { $0.noteMessage(by: user, at: time) }
     }
 
     /// Changes the title and the rules as the newest entry says.
@@ -79,7 +82,7 @@ extension ChatState {
         guard entry.kind != .message else { return noteMessage(by: entry.from) }
         for case .title(let new) in entry.details { title = new }
         let isRule = [.settings, .role, .join].contains(entry.kind) && !entry.details.isEmpty
-        if isRule, groupRules.isEmpty { groupRules = [GroupRules()] }
-        if !groupRules.isEmpty { groupRules[0].follow(entry) }
+        if isRule, groupRules == nil { groupRules = Boxed(GroupRules()) }
+        groupRules?.call { $0.follow(entry) }
     }
 }

@@ -190,9 +190,8 @@ extension MessageMachine {
         if source.history.end.amendments.hasTree,
             let concerns = chats.concerns(of: user, in: chat, without: filter.uncounted)
         {
-            reading.follower = [
-                ThreadFollower(concerns: concerns, followsAll: source.kind == .direct)
-            ]
+            reading.follower = ThreadFollower(
+                concerns: concerns, followsAll: source.kind == .direct)
         }
         return .reading(reading)
     }

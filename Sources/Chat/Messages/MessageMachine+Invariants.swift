@@ -46,7 +46,7 @@ extension ChatState {
             formerMembers.allSatisfy { memberIndex(of: $0) == nil },
             "a member of \(chat) counts as a former one")
         invariant(
-            !isDeleted || members.isEmpty && title.isEmpty && groupRules.isEmpty,
+            !isDeleted || members.isEmpty && title.isEmpty && groupRules == nil,
             "the deleted chat \(chat) has members, a title or settings")
         invariant(entries.ord <= head.rawValue, "\(chat) has more messages than entries")
         invariant(changedAt <= applied, "\(chat) has changed at \(changedAt), after \(applied)")
@@ -54,7 +54,7 @@ extension ChatState {
         invariant(
             changes.count <= membersVersion && changes.last.map { $0 <= head } == true,
             "version \(membersVersion) of \(chat) has the changes \(changes)")
-        storedRare.first?.commits.checkInvariants()
+        storedRare?.read { $0.commits.checkInvariants() }
         for member in members { check(member) }
         for member in members { checkThreads(of: member) }
         guard let recent else { return }

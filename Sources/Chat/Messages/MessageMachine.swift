@@ -424,7 +424,7 @@ public struct MessageMachine: ReplicatedMachine {
         if rules.has(.endedMemberships) {
             chats.open[partition].chats[slot].noteMembership(endedBy: change)
         }
-        let avatar = chats.open[partition].chats[slot].groupRules.first?.settings.avatar
+        let avatar = chats.open[partition].chats[slot].groupRules?.read { $0.settings.avatar }
         let earlier = effects.count
         let reply = chats.open[partition].chats[slot].change(
             change, at: applied, under: rules, into: &effects)

@@ -29,10 +29,11 @@ extension RareFields: ByteCodable {
 
 extension ChatState {
     var rare: RareFields {
-        get { storedRare.first ?? RareFields() }
+        get { storedRare?.read { $0 } ?? RareFields() }
         _modify {
-            if storedRare.isEmpty { storedRare = [RareFields()] }
-            yield &storedRare[0]
+            var box: Boxed<RareFields> = storedRare.take() ?? Boxed(RareFields())
+            defer { storedRare = box }
+            yield &box.value
         }
     }
 
@@ -42,7 +43,7 @@ extension ChatState {
     }
 
     mutating func keepLifetimes(of kept: Set<SequenceNumber>) {
-        guard let all = storedRare.first?.lifetimes, !all.isEmpty else { return }
+        guard let all = storedRare?.read({ $0.lifetimes }), !all.isEmpty else { return }
         rare.lifetimes = SortedMap()
         for (seq, lifetime) in all where kept.contains(seq) { rare.lifetimes[seq] = lifetime }
     }

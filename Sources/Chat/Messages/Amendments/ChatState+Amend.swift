@@ -100,7 +100,7 @@ extension ChatState {
             return refusal
         }
         if action == .edit, amending.usesTree, members[member].role == .member,
-            groupRules.first?.settings.posting == .admins
+            groupRules?.read({ $0.settings.posting }) == .admins
         {
             return .adminsOnly
         }

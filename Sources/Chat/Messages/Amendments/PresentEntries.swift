@@ -12,8 +12,8 @@ struct PresentEntries {
     private let first: SequenceNumber
     /// For a caller that cannot load: it leaves the messages of edits from before format 3 unread.
     var isMemoryOnly = false
-    /// Has one element if first messages shall carry the reader's state in their threads.
-    var follower: [ThreadFollower] = []
+    /// Nil unless first messages shall carry the reader's state in their threads.
+    @OnHeap var follower: ThreadFollower?
 
     /// - Parameter reader: nil to leave out the reactions and the replies.
     /// - Parameter first: the first entry that the reader may read.
@@ -39,7 +39,7 @@ struct PresentEntries {
             let thread = try amendments.thread(of: entry.seq, load),
             var replies = thread.shown(in: amendments.history)
         else { return shown }
-        replies.state = follower.first?.state(of: thread, at: entry.seq)
+        replies.state = follower?.state(of: thread, at: entry.seq)
         shown.details.append(.replies(replies))
         return shown
     }

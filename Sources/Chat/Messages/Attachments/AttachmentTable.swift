@@ -29,19 +29,16 @@ struct AttachmentTable: Sendable {
     private var owners = BucketedMap<UserID, Owner>()
     private(set) var storedBytes = 0
     private(set) var openBytes = 0
-    /// Empty until the first ledger, so that a group without a bucket stays small.
-    private var boxedBucket: [BucketLedger?] = []
+    /// Boxed, so that a group without a bucket stays small.
+    private var boxedBucket: Boxed<BucketLedger?> = Boxed(nil)
 
     init() {}
 
     var isEmpty: Bool { records.isEmpty && removed.isEmpty && bucket == nil }
 
     var bucket: BucketLedger? {
-        get { boxedBucket.first ?? nil }
-        _modify {
-            if boxedBucket.isEmpty { boxedBucket = [nil] }
-            yield &boxedBucket[0]
-        }
+        get { boxedBucket.read { $0 } }
+        _modify { yield &boxedBucket.value }
     }
 
     /// - Parameter part: a living one.

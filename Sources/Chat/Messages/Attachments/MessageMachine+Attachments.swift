@@ -172,7 +172,9 @@ extension MessageMachine {
     }
 
     private func isPicture(_ id: AttachmentID, of chat: ChatID) -> Bool {
-        let avatar = chats.withChat(chat) { state, _ in state.groupRules.first?.settings.avatar }
+        let avatar = chats.withChat(chat) { state, _ in
+            state.groupRules?.read { $0.settings.avatar }
+        }
         return avatar == id.text
     }
 }

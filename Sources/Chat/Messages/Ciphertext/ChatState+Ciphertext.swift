@@ -5,7 +5,7 @@ internal import Settings
 
 // The rules of sealed chats. They have nothing to do with the seals of history.
 extension ChatState {
-    var takesOnlyCiphertext: Bool { !groupRules.isEmpty && groupRules[0].settings.isSealed }
+    var takesOnlyCiphertext: Bool { groupRules?.read { $0.settings.isSealed } ?? false }
 
     /// Why the content of a message or an edit does not fit this kind of chat.
     func refusalOfContent(in post: Post, under rules: MessageRules) -> MessageRefusal? {
@@ -54,7 +54,7 @@ extension MessageMachine {
     /// Ends the attachments of the commits whose welcomes and GroupInfo the chat no longer keeps.
     mutating func releaseFilesOfCommits(_ partition: Int, _ slot: Int) {
         let (chat, released) = chats.open[partition].chats.read(at: slot) {
-            ($0.chat, $0.storedRare.first?.commits.released ?? [])
+            ($0.chat, $0.storedRare?.read { $0.commits.released } ?? [])
         }
         guard !released.isEmpty else { return }
         for seq in released { uses.remove(seq, in: chat) }

@@ -13,8 +13,8 @@ extension ChatState {
         newestFormerID = members.reduce(newestFormerID) { max($0, $1.newestID) }
         members = []
         membersDidChange()
-        (isDeleted, title, groupRules) = (true, "", [])
-        (pins, authors, storedRare) = ([], MessageAuthors(), [])
+        (isDeleted, title, groupRules) = (true, "", nil)
+        (pins, authors, storedRare) = ([], MessageAuthors(), nil)
     }
 }
 

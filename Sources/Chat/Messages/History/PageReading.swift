@@ -16,9 +16,8 @@ struct PageReading: EntryReading {
     /// Whether it passes over all entries that are no messages.
     var isOnlyMessages = false
     var threads = ThreadFilter.everything
-    /// Has one element since format 4, if the chat may have threads. An optional would make every
-    /// reading larger.
-    var follower: [ThreadFollower] = []
+    /// Nil unless the chat may have threads. On the heap, so that other readings stay small.
+    @OnHeap var follower: ThreadFollower?
 
     /// Entries in memory are copied sooner than a worker wakes. A page that reaches back to sealed
     /// entries is not tried from memory, since the worker would begin again.

@@ -55,7 +55,7 @@ extension ChatState {
             kind: kind, history: history, title: title,
             members: members.map { ChatMember(user: $0.user, role: $0.role) })
         image.blocked = members.filter { !$0.mayWrite }.map(\.user)
-        guard let rules = groupRules.first else { return image }
+        guard let rules = groupRules?.read({ $0 }) else { return image }
         image.settings = rules.settings
         image.silences = rules.silences
         return image
@@ -89,7 +89,7 @@ extension ChatState {
         }
         for user in image.members.map(\.user) { steps += rights(of: user, in: image) }
         if !title.utf8.elementsEqual(image.title.utf8) { steps.append(.title(image.title)) }
-        var settings = groupRules.first?.settings ?? GroupSettings()
+        var settings = groupRules?.read { $0.settings } ?? GroupSettings()
         var wanted = GroupSettings(
             avatar: image.settings.avatar ?? "", about: image.settings.about ?? "",
             posting: image.settings.posting ?? .all, slowSeconds: image.settings.slowSeconds ?? 0)
@@ -107,7 +107,7 @@ extension ChatState {
         if mayWrite != memberIndex(of: user).map({ members[$0].mayWrite }) ?? true {
             steps.append(.mayWrite(user, mayWrite))
         }
-        if image.silences[user] != groupRules.first?.silences[user] {
+        if image.silences[user] != groupRules?.read({ $0.silences[user] }) {
             steps.append(.silence(user, until: image.silences[user] ?? .zero))
         }
         return steps

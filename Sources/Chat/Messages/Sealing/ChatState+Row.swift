@@ -58,7 +58,7 @@ extension ChatState {
         Summary(
             end: entries.end, changedAt: changedAt, member: members[member], recent: recent,
             mentioning: MentioningMessages(
-                authors: authors, lifetimes: storedRare.first?.lifetimes ?? SortedMap()))
+                authors: authors, lifetimes: storedRare?.read { $0.lifetimes } ?? SortedMap()))
     }
 
     /// Reads no more of a row than it must. Nil if the user is no member.
@@ -125,20 +125,20 @@ extension ChatState {
         writer.writeVarint(count: title.utf8.count)
         if !title.isEmpty { writer.writeRaw(Bytes(title)) }
         writer.writeVarint(membersVersion)
-        writer.write(optional: groupRules.first)
+        writer.write(optional: groupRules?.read { $0 })
         writer.writeVarint(count: changes.count)
         for seq in changes { writer.writeVarint(seq.rawValue) }
         writer.writeVarint(signed: aheadMilliseconds)
         writer.writeVarint(signed: newestFormerID.milliseconds)
         writer.writeVarint(count: formerMembers.count)
         for user in formerMembers { writer.writeVarint(user.rawValue) }
-        var bits = (authors.isEmpty ? 0 : Self.authorsBit) | (storedRare.isEmpty ? 0 : Self.rareBit)
+        var bits = (authors.isEmpty ? 0 : Self.authorsBit) | (storedRare == nil ? 0 : Self.rareBit)
         if isDeleted { bits |= Self.deletedBit }
         writer.writeVarint(
             UInt64(pins.count) | bits | (endedMemberships.isEmpty ? 0 : Self.endedBit))
         for seq in pins { writer.writeVarint(seq.rawValue) }
         if !authors.isEmpty { writer.write(authors) }
-        if let rare = storedRare.first { writer.write(rare) }
+        storedRare?.read { writer.write($0) }
         if !endedMemberships.isEmpty { writer.write(endedMemberships) }
     }
 
@@ -163,7 +163,7 @@ extension ChatState {
         recent = try start.recent(withMessages: true)
         membersDidChange()
         membersVersion = try reader.readVarint(upTo: 1 << 62)
-        if let rules = try reader.readOptional(GroupRules.self) { groupRules = [rules] }
+        if let rules = try reader.readOptional(GroupRules.self) { groupRules = Boxed(rules) }
         for _ in 0..<(try reader.readVarintCount()) {
             changes.append(try reader.readPosition(after: .zero, upTo: end.head))
         }
@@ -184,7 +184,7 @@ extension ChatState {
             pins.append(try reader.readPosition(after: .zero, upTo: end.head))
         }
         if word & Self.authorsBit != 0 { authors = try reader.read() }
-        if word & Self.rareBit != 0 { storedRare = [try reader.read()] }
+        if word & Self.rareBit != 0 { storedRare = Boxed(try RareFields(from: &reader)) }
         if word & Self.endedBit != 0 { endedMemberships = try reader.read() }
         try reader.expect(
             endedMemberships.all.last?.left ?? .zero <= end.head, "ended memberships of \(chat)")

@@ -127,10 +127,10 @@ extension MessageMachine {
             if search.isNeeded { lookup.imported = search }
             let targets = batch.entries.compactMap(\.extras.target)
             let paths = AmendmentLookup(of: targets, in: history, isOpen: isOpen)
-            if hasTree, paths.isNeeded { lookup.amendments = [paths] }
+            if hasTree, paths.isNeeded { lookup.amendments = paths }
             return ()
         }
-        lookup.isNeeded = lookup.imported != nil || !lookup.amendments.isEmpty
+        lookup.isNeeded = lookup.imported != nil || lookup.amendments != nil
     }
 
     /// - Parameter post: the reply or the amendment; nil if the user follows the target's thread.
@@ -164,10 +164,10 @@ extension MessageMachine {
             let hasThreads = state.rare.lastReply != nil
             path.needsThreads = hasThreads && extras?.amendment?.action == .delete
             if needsRoom { path.pins = state.pins }
-            if hasTree, path.isNeeded { lookup.amendments = [path] }
+            if hasTree, path.isNeeded { lookup.amendments = path }
             return ()
         }
-        if lookup.target != nil || !lookup.amendments.isEmpty { lookup.isNeeded = true }
+        if lookup.target != nil || lookup.amendments != nil { lookup.isNeeded = true }
     }
 
     private func plan(
@@ -243,8 +243,8 @@ struct Lookup: HistoryReading {
     var findings = Findings()
     var searches: [IDSearch] = []
     var target: SealedTarget?
-    /// One or none. A list keeps the lookup of a plain message small.
-    var amendments: [AmendmentLookup] = []
+    /// On the heap, so that the lookup of a plain message stays small.
+    @OnHeap var amendments: AmendmentLookup?
     var imported: ImportLookup?
     var positions: [(history: ChatHistory, seq: SequenceNumber)] = []
 
@@ -260,7 +260,7 @@ struct Lookup: HistoryReading {
             if let entry = try search.find(load) { search.note(entry, in: &findings) }
         }
         findings.target = try target?.state(load)
-        findings.amendments = try amendments.first?.run(load)
+        findings.amendments = try amendments?.run(load)
         findings.imported = try imported?.run(load) ?? []
         for (history, seq) in positions {
             var cursor = EntryCursor(history)

@@ -7,8 +7,8 @@ struct SearchWalk {
     private let probe: WordProbe
     private var cursor: EntryCursor
     private var probed = ProbedChunk()
-    /// One element once a message may be amended, so that other walks stay small.
-    private var present: [PresentEntries] = []
+    /// Nil until a message may be amended, so that other walks stay small.
+    private var present: Boxed<PresentEntries>?
 
     init(through history: ChatHistory, _ candidates: SearchCandidates, _ probe: WordProbe) {
         (self.candidates, self.probe, cursor) = (candidates, probe, EntryCursor(history))
@@ -83,7 +83,9 @@ struct SearchWalk {
     ) throws(SealedPlace) -> EncodedEntry {
         let entry = try cursor.encoded(at: seq, load)
         guard entry.kind == .message, cursor.history.end.amendments.last > seq else { return entry }
-        if present.isEmpty { present = [PresentEntries(cursor.history, to: user)] }
-        return try present[0].show(entry, load)
+        var box: Boxed<PresentEntries> =
+            present.take() ?? Boxed(PresentEntries(cursor.history, to: user))
+        defer { present = box }
+        return try box.value.show(entry, load)
     }
 }
