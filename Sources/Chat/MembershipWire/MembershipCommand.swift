@@ -48,7 +48,7 @@ public struct CreateGroup: Hashable, Sendable {
     /// and only its `members`.
     public var isByKey = false
     /// Only a new group takes them.
-    @Indirect public var settings: GroupSettings?
+    @OnHeap public var settings: GroupSettings?
 
     public init(
         actor: UserID, title: String, members: [UserID], history: HistoryAccess = .all,

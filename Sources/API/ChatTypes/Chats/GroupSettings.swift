@@ -25,7 +25,7 @@ public struct GroupSettings: Hashable, Sendable {
 
     /// In a `GroupEdit` it has the fields to merge, and everywhere else the whole object. A direct
     /// chat can have it too.
-    @Indirect public var data: AppData?
+    @OnHeap public var data: AppData?
 
     public init(
         avatar: String? = nil, about: String? = nil, posting: Posting? = nil,

@@ -19,7 +19,7 @@ struct UserExtras: Sendable {
     var updates = UserUpdates()
     /// `UserState` stores these two.
     var privacy = UserPrivacy()
-    @Indirect var keyPackages: UserKeyPackages?
+    @OnHeap var keyPackages: UserKeyPackages?
 }
 
 extension UserExtras: ByteCodable {

@@ -36,7 +36,7 @@ struct UserState: Sendable {
     var lastSeenMinute: UInt32 = 0
     var devices = DeviceList()
     /// Only an `AccountGuard` changes it.
-    @Indirect var access: AccountAccess?
+    @OnHeap var access: AccountAccess?
     /// One element. All users share the same until they change it.
     private var extras = UserExtras.unused
     /// Ascending.

@@ -16,7 +16,7 @@ public struct Account: Hashable, Sendable {
     public var sharesReads = true
     public var app = AppProfile()
     /// Nil until the account has had an `AccessCommand`.
-    @Indirect public var storedAccess: AccessStatus?
+    @OnHeap public var storedAccess: AccessStatus?
 
     public init(
         user: UserID, name: String, displayName: String, email: String, hash: Bytes,

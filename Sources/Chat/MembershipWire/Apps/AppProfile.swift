@@ -9,7 +9,7 @@ public struct AppProfile: Hashable, Sendable {
     public var avatar = Bytes()
     /// The account belongs to a server key.
     public var isBot = false
-    @Indirect public var data: AppData?
+    @OnHeap public var data: AppData?
 
     public init() {}
 }

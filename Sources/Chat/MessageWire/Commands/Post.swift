@@ -17,7 +17,7 @@ public struct Post: Hashable, Sendable {
     public var hasDerivedID = false
     /// It is encoded likewise. Of an amendment's `body`, only the text and the
     /// `editedFields` of an edit count.
-    @Indirect public var extras: MessageExtras?
+    @OnHeap public var extras: MessageExtras?
 
     public init(
         chat: ChatID, sender: UserID, clientID: ClientMessageID, body: MessageBody,

@@ -12,14 +12,14 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     /// Only in the answer about one chat.
     public var pins: [SequenceNumber] = []
     /// A list has only the avatar, the expiry, `data`, and whether the chat is sealed.
-    @Indirect public var settings: GroupSettings?
+    @OnHeap public var settings: GroupSettings?
     public var news: RowNews?
 
     // Only the answer `listIn` carries these, since nodes of format 2 cannot read them.
 
     /// The newest message, if it is not the last entry and the user may read it. It has no
     /// reactions.
-    @Indirect public var lastMessage: ChatEntry?
+    @OnHeap public var lastMessage: ChatEntry?
     /// Whether the user has done in the chat what accepts a request.
     public var hasAnswered = false
 
@@ -55,7 +55,7 @@ public struct RowNews: Hashable, Sendable, ByteCodable {
     public var hasMore = false
     /// Whether the row's newest message is the one to show. Otherwise that is `preview`, or none.
     public var showsNewest = true
-    @Indirect public var preview: ChatEntry?
+    @OnHeap public var preview: ChatEntry?
 
     public init(active: WallTime) { self.active = active }
 

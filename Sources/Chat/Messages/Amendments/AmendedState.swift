@@ -54,7 +54,7 @@ extension AmendedState: ByteCodable {
 struct AmendmentSummary: Hashable, Sendable {
     var state = AmendedState()
     var reactions = StandingReactions()
-    @Indirect var thread: MessageThread?
+    @OnHeap var thread: MessageThread?
 
     /// About what it takes in a run.
     var bytesEstimate: Int { reactions.bytesEstimate + (thread?.bytesEstimate ?? 0) }

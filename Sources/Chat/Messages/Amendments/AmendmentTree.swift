@@ -29,14 +29,12 @@ struct AmendmentTree: Hashable, Sendable {
     private(set) var number: UInt64
     /// Ascending by key.
     private var children: [AmendmentTree] = []
-    @Indirect private(set) var summary: AmendmentSummary?
+    @OnHeap private(set) var summary: AmendmentSummary?
 
     /// A node that is not loaded.
     init(number: UInt64) { self.number = number }
 
-    var isLoaded: Bool {
-        if case .present = _summary { true } else { !children.isEmpty }
-    }
+    var isLoaded: Bool { !children.isEmpty || summary != nil }
 
     /// About what it takes in memory without the nodes below.
     var bytesEstimate: Int {

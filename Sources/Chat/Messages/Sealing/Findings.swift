@@ -36,8 +36,8 @@ struct Findings: Sendable {
     /// Whether the message that a post follows is sealed.
     var hasPrevious = false
     /// The message of an amendment, or the first one of a thread, if it is sealed.
-    @Indirect var target: TargetState?
-    @Indirect var amendments: SealedAmendments?
+    @OnHeap var target: TargetState?
+    @OnHeap var amendments: SealedAmendments?
     /// For each entry of an import, or none.
     var imported: [Imported] = []
     /// Ascending.
