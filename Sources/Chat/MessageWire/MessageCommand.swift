@@ -38,8 +38,8 @@ extension MessageCommand {
 }
 
 extension MessageCommand: ByteCodable {
-    private static let postTag: UInt8 = 0
-    private static let followingPostTag: UInt8 = 3
+    public static let postTag: UInt8 = 0
+    public static let followingPostTag: UInt8 = 3
     private static let attachmentTag: UInt8 = 9
     /// This tag stands before the tag of a post with `limitsSeenToColumn`.
     private static let seenInColumnTag: UInt8 = 128

@@ -106,6 +106,44 @@ extension ChatState {
         return lifetime
     }
 
+    /// Adds a plain message that is new, breaks no rule and is stored as it is. Otherwise it
+    /// returns nil and changes nothing.
+    mutating func post(
+        _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
+        into effects: inout [AppliedChange]
+    ) -> MessageOutcome? {
+        let (key, hash) = (post.key, MessageIndex.hash(of: post.key, amongCount: entries.count))
+        guard post.text.count <= rules.limits.textScalarsMaximum,
+            groupRules?.read({ $0.takesPlainMessages }) ?? true,
+            recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 2 > 1,
+            let member = memberIndex(of: key.sender),
+            case nil = key.id.refusal(at: position.time),
+            case nil = refusalToWrite(by: member, at: position.time, isMessage: true),
+            index.position(of: key, hash: hash, in: entries) == nil
+        else { return nil }
+        if let id = post.follows,
+            index.position(of: MessageKey(sender: key.sender, id: id), in: entries) == nil
+        {
+            return nil
+        }
+        noteID(key, of: member, rules, into: &effects)
+        let seen = post.seen.flatMap {
+            let mark = Mark(chat: chat, user: key.sender, read: $0)
+            return raise(member, to: mark, at: position.index, under: rules, knowing: Findings())
+        }
+        let time = entryTime(at: position.time)
+        entries.append(post, at: time)
+        aheadMilliseconds = max(aheadMilliseconds, key.id.time.milliseconds &- time.milliseconds)
+        index.noteLast(of: entries, key: key, hash: hash)
+        noteMessage(by: key.sender)
+        let message = RecentMessage(
+            seq: head, author: key.sender, lifetime: Lifetime(start: time), thread: nil)
+        recent?.append(message)
+        changedAt = position.index
+        return announceMessage(
+            by: key.sender, as: member, seen: seen, at: position.index, rules, into: &effects)
+    }
+
     /// The effects and the reply of the newest entry, which is a message of this sender.
     @inline(__always)
     private mutating func announceMessage(

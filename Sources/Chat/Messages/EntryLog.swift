@@ -80,6 +80,19 @@ struct EntryLog: Sendable {
         noteContent(from: start, in: piece)
     }
 
+    /// The same for the entry of a plain message.
+    mutating func append(_ post: PlainPost, at time: WallTime) {
+        (end.head, end.ord, end.time) = (end.head.next, end.ord + 1, time)
+        let fields = EntryDigest.Fields(
+            time: time, from: post.key.sender, kind: .message, id: post.key.id, target: 0,
+            body: XXH64.hash(post.text))
+        end.digest = EntryDigest.digest(of: fields, at: end.head, ord: end.ord, after: end.digest)
+        let piece = openPiece(for: post.contentBytes)
+        let start = pieces[piece].content.count
+        post.encodeContent(at: time, into: &pieces[piece].content)
+        noteContent(from: start, in: piece)
+    }
+
     /// The bytes of the piece from `start` on are the entry at `end`.
     @inline(__always) private mutating func noteContent(from start: Int, in piece: Int) {
         let stop = pieces[piece].content.count

@@ -13,6 +13,8 @@ struct GroupRules: Sendable {
 
     var isSlow: Bool { settings.slowSeconds != nil }
 
+    var takesPlainMessages: Bool { settings.expireSeconds == nil && !settings.isSealed }
+
     private var slowMilliseconds: Int64 { Int64(settings.slowSeconds ?? 0) * 1_000 }
 
     mutating func follow(_ entry: ChatEntry) {

@@ -44,7 +44,15 @@ struct MessageIndex: Sendable {
     /// Offsets from the log's base.
     private var offsets = HashIndex()
 
-    func position(of key: MessageKey, in entries: borrowing EntryLog) -> SequenceNumber? {
+    /// The key's hash; nil if a log with so many entries is searched without it.
+    static func hash(of key: MessageKey, amongCount count: Int) -> UInt32? {
+        count > searchedEntriesMaximum ? key.hash : nil
+    }
+
+    /// - Parameter hash: that of the key, if the caller has it.
+    func position(
+        of key: MessageKey, hash: UInt32? = nil, in entries: borrowing EntryLog
+    ) -> SequenceNumber? {
         let base = entries.base.head.rawValue
         func isAt(_ offset: UInt32) -> Bool {
             entries.isEntry(
@@ -52,13 +60,13 @@ struct MessageIndex: Sendable {
         }
         let offset =
             entries.count > Self.searchedEntriesMaximum
-            ? offsets.find(key.hash, where: isAt)
+            ? offsets.find(hash ?? key.hash, where: isAt)
             : (0..<UInt32(entries.count)).first(where: isAt)
         return offset.map { SequenceNumber(base + UInt64($0) + 1) }
     }
 
     /// Call it after each entry. `key` is nil unless that has a client id.
-    mutating func noteLast(of entries: borrowing EntryLog, key: MessageKey?) {
+    mutating func noteLast(of entries: borrowing EntryLog, key: MessageKey?, hash: UInt32? = nil) {
         guard entries.count > Self.searchedEntriesMaximum else { return }
         invariant(entries.count >> 31 == 0, "\(entries.count) entries do not fit their index")
         if entries.count == Self.searchedEntriesMaximum + 1 {
@@ -69,7 +77,7 @@ struct MessageIndex: Sendable {
                 offsets.insert(offset, hash: MessageKey(sender: entry.sender, id: id).hash)
             }
         }
-        if let key { offsets.insert(UInt32(entries.count - 1), hash: key.hash) }
+        if let key { offsets.insert(UInt32(entries.count - 1), hash: hash ?? key.hash) }
     }
 }
 

@@ -243,8 +243,41 @@ public struct MessageMachine: ReplicatedMachine {
     private mutating func outcome(
         of command: Bytes, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
-        let start: Int = effects.count
+        let start = effects.count
+        let plain = command.withUnsafeBytes { bytes in
+            PlainPost(bytes).flatMap { carryOut($0, into: &effects) }
+        }
+        // The only effect of most messages is their entry.
+        if let plain, effects.count == start + 1 { return plain }
         defer { effects.addReceipts(from: start) }
+        return plain ?? outcome(decoding: command, into: &effects)
+    }
+
+    /// Nil unless the message is added: repeats and refusals take the general path.
+    private mutating func carryOut(
+        _ post: PlainPost, into effects: inout [AppliedChange]
+    ) -> MessageOutcome? {
+        let number = PartitionID.of(chat: post.chat).rawValue
+        let partition = Int(number)
+        let now = applied.time
+        guard ownPartitions.contains(number),
+            chats.erasures.schedule.horizons.allSatisfy({ $0.sentThrough < now }),
+            let slot = chats.openSlot(of: post.chat, in: partition)
+        else { return nil }
+        if post.seen != nil || !rules.has(.threadReadPositions) { followExpiry() }
+        let before = chats.open[partition].chats[slot].entries.memoryBytes
+        let outcome = chats.open[partition].chats[slot].post(
+            post, at: applied, under: rules, into: &effects)
+        if noteGrowth(from: before, partition, slot) {
+            totals.openMessages += 1
+            recentIDs.insert(post.key.id, at: now)
+        }
+        return outcome
+    }
+
+    @inline(never) private mutating func outcome(
+        decoding command: Bytes, into effects: inout [AppliedChange]
+    ) -> MessageOutcome {
         let decoded: MessageCommand
         var findings = Findings()
         do throws(DecodeFailure) {

@@ -8,7 +8,7 @@ struct MessageRules: Sendable {
     var format: ClusterFormat = .first
     /// The users whose messages are erased.
     var erased = SortedMap<UserID, UInt64>()
-    /// The expiry at log time.
+    /// The expiry at log time. Since format 4, a plain message without `seen` does not update it.
     var expiry = Expiry()
 
     @inline(__always) func has(_ feature: Feature) -> Bool { format.has(feature) }

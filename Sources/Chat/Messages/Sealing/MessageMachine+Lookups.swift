@@ -8,7 +8,8 @@ internal import MessageWire
 /// open ones itself.
 extension MessageMachine {
     public func chat(keepingOrderOf command: Bytes) -> ChatID? {
-        switch Self.decode(command) {
+        if let chat = command.withUnsafeBytes({ PlainPost($0)?.chat }) { return chat }
+        return switch Self.decode(command) {
         case .post(let post): post.chat
         case .importEntries(let batch): batch.chat
         case .follow(let following): following.chat
@@ -16,16 +17,34 @@ extension MessageMachine {
         }
     }
 
+    public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
+        guard chats.lastSeal.number > 0 else { return nil }
+        let plain: (ChatID, MessageKey, ClientMessageID?)? = command.withUnsafeBytes {
+            guard let post = PlainPost($0), post.seen == nil else { return nil }
+            return (post.chat, post.key, post.follows)
+        }
+        if let (chat, key, follows) = plain {
+            if min(key.id.time, (follows ?? key.id).time) > newestSealedID { return nil }
+            if !mayBeSealed(key.id, of: key.sender, in: chat),
+                !mayBeSealed(follows, of: key.sender, in: chat)
+            {
+                return nil
+            }
+        }
+        return lookUp(decoding: command, at: now)
+    }
+
     /// False for nearly all ids: they are newer than their sender's sealed ones, or in no filter.
     @inline(never) private func mayBeSealed(
-        _ id: ClientMessageID, of sender: UserID, in chat: ChatID
+        _ id: ClientMessageID?, of sender: UserID, in chat: ChatID
     ) -> Bool {
-        guard id.time <= newestSealedID, recentIDs.mayContain(id) else { return false }
+        guard let id, id.time <= newestSealedID, recentIDs.mayContain(id) else { return false }
         return chats.withChat(chat) { id.time <= $0.newestSealedID(of: sender, isOpen: $1) } == true
     }
 
-    public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
-        guard chats.lastSeal.number > 0 else { return nil }
+    @inline(never) private func lookUp(decoding command: Bytes, at now: WallTime)
+        -> MachineResponse?
+    {
         var lookup = Lookup(command: command)
         switch Self.decode(command) {
         case .post(let post): plan(post, at: now, in: &lookup)

@@ -7,10 +7,12 @@ import Testing
 
 @Suite("Unread counts against a model")
 struct UnreadModelTests {
-    /// Two replicas get the same commands, and must give the same answers.
+    /// Three replicas get the same commands, and must give the same answers.
     private struct Story {
         /// This replica never seals and keeps no list.
         var plain: TestGroup
+        /// This replica decodes every message.
+        var decoding: TestGroup
         /// This replica seals, restarts and keeps lists.
         var busy: TestGroup
         var model = UnreadModel()
@@ -23,7 +25,7 @@ struct UnreadModelTests {
                 recentCount: 2 + Int(seed % 3), positionsMaximum: seed % 2 == 0 ? 2 : 64)
             if isFifthFormat { plain.beginFifthFormat() }
             model.isFifthFormat = isFifthFormat
-            (busy, random) = (plain, SeededRandom(seed: seed))
+            (decoding, busy, random) = (plain, plain, SeededRandom(seed: seed))
         }
 
         mutating func number(_ range: ClosedRange<UInt64>) -> UInt64 {
@@ -44,15 +46,22 @@ struct UnreadModelTests {
 
         mutating func pass(milliseconds: Int64) {
             let now = plain.now + milliseconds
-            (plain.now, busy.now) = (now, now)
+            (plain.now, decoding.now, busy.now) = (now, now, now)
             plain.wait(seconds: 0)
+            decoding.wait(seconds: 0)
             busy.wait(seconds: 0)
         }
 
         mutating func apply(_ command: MessageCommand) throws -> MessageReply {
             let reply = try plain.apply(command)
             try #require(try busy.apply(command) == reply)
-            try #require(busy.effects == plain.effects)
+            if case .post(let post) = command, post.extras == nil {
+                let bytes = Bytes(PlainPostTests.noFindings + command.encoded().array)
+                try #require(decoding.apply(bytes: bytes) == reply.encoded())
+            } else {
+                try #require(try decoding.apply(command) == reply)
+            }
+            try #require(decoding.effects == plain.effects && busy.effects == plain.effects)
             return reply
         }
 
@@ -184,5 +193,6 @@ struct UnreadModelTests {
             try story.check(step: step)
         }
         #expect(story.exactCount > 3)
+        #expect(story.plain.machine.snapshot.encode() == story.decoding.machine.snapshot.encode())
     }
 }
