@@ -199,8 +199,6 @@ public struct SealChanges: Sendable {
     public var returnedParts: [AttachmentPart] = []
     /// The address of the group's bucket after this seal.
     public var bucket: String?
-    /// Whether this seal or an earlier one has returned the cold parts.
-    public var isLeavingBucket = false
     /// The newest one, also if it was ordered earlier.
     public var purge: (any HistoryPurge)?
     /// The stamps of this seal and of the earlier ones.
@@ -219,7 +217,6 @@ public struct SealedContents: Sendable {
     public var returnedParts: [AttachmentPart] = []
     /// The address of the group's bucket.
     public var bucket: String?
-    public var isLeavingBucket = false
     public var purge: (any HistoryPurge)?
     public var stamps = SealStamps()
 

@@ -21,12 +21,6 @@ public struct AdminAnswer: Error, Sendable {
         AdminAnswer(status: status, body: AdminError(code: code, message: message).encoded())
     }
 
-    /// The error for any answer but the expected one.
-    public init(failing answer: ClusterResponse) {
-        let (status, code, message) = Self.describe(answer)
-        self = .refusal(status, code, message)
-    }
-
     public static func describe(
         _ answer: ClusterResponse
     ) -> (status: Int, code: String, message: String) {

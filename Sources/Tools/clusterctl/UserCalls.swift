@@ -48,15 +48,7 @@ struct UserCalls {
         client = AdminClient(token: token, trust: trust, timeout: timeout ?? .seconds(12))
     }
 
-    /// Only for calls that may be repeated.
-    @discardableResult
-    mutating func call(
-        _ method: HTTPMethod, _ target: String, _ body: Bytes = Bytes(), as user: String? = nil
-    ) throws(ControlFailure) -> JSONValue {
-        try attempt(method, target, body, as: user).get()
-    }
-
-    /// The same for a caller that can go on after a refusal.
+    /// Only for calls that may be repeated. The caller decides whether it can go on after a refusal.
     mutating func attempt(
         _ method: HTTPMethod, _ target: String, _ body: Bytes = Bytes(), as user: String? = nil
     ) throws(ControlFailure) -> Answer {

@@ -33,20 +33,6 @@ struct BucketedMap<Key: Identifier, Value: Sendable>: Sendable where Key.RawValu
         buckets.isEmpty ? nil : buckets[Self.bucket(of: key)].update(key, body)
     }
 
-    /// Visits the values from `start` on, until `body` returns false. Returns the key for which it
-    /// did.
-    @discardableResult
-    func visit(from start: Key = Key(0), while body: (Key, Value) -> Bool) -> Key? {
-        let first = Self.bucket(of: start)
-        for (number, bucket) in buckets.enumerated().dropFirst(first) {
-            for index in (number == first ? bucket.lowerBound(of: start) : 0)..<bucket.count
-            where !body(bucket.keys[index], bucket.values[index]) {
-                return bucket.keys[index]
-            }
-        }
-        return nil
-    }
-
     func visitAll(_ body: (Key, Value) -> Void) {
         for bucket in buckets {
             for (key, value) in bucket { body(key, value) }

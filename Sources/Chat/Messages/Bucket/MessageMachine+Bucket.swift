@@ -171,13 +171,12 @@ extension MessageMachine {
             }
             attachments.bucket = ledger
         }
-        (changes.bucket, changes.isLeavingBucket) = (ledger.address, ledger.isReturning)
+        changes.bucket = ledger.address
     }
 
     /// Fills in the parts that the disks need.
     func listParts(in contents: inout SealedContents) {
         contents.bucket = attachments.bucket?.address
-        contents.isLeavingBucket = attachments.bucket?.isReturning == true
         guard let ledger = attachments.bucket, !ledger.isReturning else {
             contents.parts = sealedParts
             contents.returnedParts = contents.parts.filter(isCold)

@@ -66,7 +66,6 @@ struct ClientConnection: Sendable {
     var watchBytes = 0
     /// A ping waits for a leader. One reply answers any number of them.
     var isPingPending = false
-    var startedAt: Instant
     /// When the last frame was complete, or the first byte of the next request arrived.
     var lastReceivedAt: Instant
     /// Whether the client sent anything since the leader was last informed.
@@ -84,7 +83,6 @@ struct ClientConnection: Sendable {
         self.host = host
         self.identities = identities
         decoder = ZooKeeperFrameDecoder()
-        startedAt = moment.monotonic
         lastReceivedAt = moment.monotonic
         counters = ConnectionCounters(establishedAt: moment.wall)
     }

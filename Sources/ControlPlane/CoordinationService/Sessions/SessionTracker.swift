@@ -36,8 +36,6 @@ struct SessionTracker: Sendable {
 
     init(tick: Duration) { tickNanoseconds = tick.nanoseconds }
 
-    var count: Int { tracked.count }
-
     /// A session was opened or attached. Its whole timeout begins.
     mutating func track(_ session: CoordinationSession, at now: Instant) {
         guard !session.isClosing else { return }

@@ -146,14 +146,6 @@ extension ByteWriter {
     @inlinable
     public mutating func clear() { length = 0 }
 
-    /// Overwrites two bytes.
-    ///
-    /// - Precondition: `offset + 2 <= count`.
-    @inlinable
-    public mutating func overwrite(short value: UInt16, at offset: Int) {
-        replace(value.littleEndian, at: offset)
-    }
-
     /// Moves the bytes from `offset` to the end back by `distance`, over the bytes before them.
     ///
     /// - Precondition: `0 <= distance <= offset <= count`.

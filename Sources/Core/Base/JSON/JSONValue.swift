@@ -41,26 +41,6 @@ public enum JSONValue: Hashable, Sendable {
 }
 
 extension JSONValue {
-    /// Passes the members of one object to `body` in order, without building the object. It is for
-    /// frames that arrive very often. `body` must detect duplicate keys itself.
-    ///
-    /// - Parameter body: receives a member's key and value; returns false to stop.
-    /// - Returns: whether the document is one object and `body` accepted all of its members.
-    /// - Throws: if the parsed part is not JSON.
-    public static func walk(
-        _ bytes: Bytes, _ body: (Bytes, JSONValue) -> Bool
-    ) throws(JSONFailure) -> Bool {
-        let result: Result<Bool, JSONFailure> = bytes.withUnsafeBytes { buffer in
-            var parser = JSONParser(bytes: bytes, buffer: buffer)
-            do throws(JSONFailure) {
-                return .success(try parser.members(body))
-            } catch {
-                return .failure(error)
-            }
-        }
-        return try result.get()
-    }
-
     public var isNull: Bool { self == .null }
 
     public var bool: Bool? {

@@ -4,8 +4,6 @@ struct ArrivedBytes: Sendable {
     private var start = 0
     private var end = 0
 
-    var count: Int { end - start }
-
     mutating func append(_ bytes: UnsafeRawBufferPointer) {
         if start == end {
             start = 0
