@@ -1,5 +1,4 @@
 internal import Base
-internal import ChatTypes
 
 /// The state with which a successor begins: that of its parent, cut to its own partitions.
 ///

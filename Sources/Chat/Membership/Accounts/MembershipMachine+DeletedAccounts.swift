@@ -1,5 +1,4 @@
 public import Base
-internal import ChatTypes
 internal import Settings
 
 extension MembershipMachine {

@@ -1,5 +1,4 @@
 internal import Base
-internal import ChatTypes
 internal import MembershipWire
 
 /// One installation of an app in which a user has logged in.

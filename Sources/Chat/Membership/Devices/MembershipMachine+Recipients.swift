@@ -1,5 +1,4 @@
 internal import Base
-internal import ChatTypes
 internal import MembershipWire
 
 extension MembershipMachine {

@@ -1,5 +1,4 @@
 internal import Base
-internal import ChatTypes
 
 /// When the files of ended attachments leave the disks.
 ///

@@ -1,5 +1,4 @@
 internal import Base
-internal import ChatTypes
 internal import MessageWire
 
 /// Whose texts answers withhold, and which ones a purge takes out of the runs.

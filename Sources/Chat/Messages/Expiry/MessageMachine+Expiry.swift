@@ -1,5 +1,4 @@
 public import Base
-internal import ChatTypes
 public import MessageWire
 
 extension MessageMachine {

@@ -50,7 +50,7 @@ struct ReportTests {
 
     @Test("is always a repeat in a log of format 2")
     func earlierFormat() throws {
-        let last = try replies(to: [Self.first, #"{"text":"threat","edited":3}"#], in: .rules).last
+        let last = try replies(to: [Self.first, #"{"text":"threat","edited":3}"#], in: .second).last
         #expect(last == .app(.reported(ReportID(1), isNew: false)))
     }
 }

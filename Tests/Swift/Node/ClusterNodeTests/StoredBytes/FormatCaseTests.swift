@@ -33,7 +33,7 @@ struct FormatCaseTests {
         try recording.add(cases: "appQuery", FormatValues.appQueries)
         try recording.add(cases: "answer", FormatValues.membershipAnswers)
         try recording.add(cases: "appAnswer", FormatValues.appAnswers)
-        try recording.compare(with: "membership-cases.txt", of: .rules)
+        try recording.compare(with: "membership-cases.txt", of: .second)
     }
 
     @Test("cases of message groups are read and written the same")
@@ -56,7 +56,7 @@ struct FormatCaseTests {
         try recording.add(cases: "answer", FormatValues.messageAnswers)
         try recording.add(cases: "chatUpdate", FormatValues.chatUpdates)
         try recording.add(cases: "attachmentAnswer", FormatValues.attachmentAnswers)
-        try recording.compare(with: "messages-cases.txt", of: .rules)
+        try recording.compare(with: "messages-cases.txt", of: .second)
     }
 
     @Test("rows of the membership group are read and written the same")
@@ -76,7 +76,7 @@ struct FormatCaseTests {
             "snapshot.resumed"]
         machine = try MembershipMachine(group: Self.group, restoring: try #require(resumed))
         try recording.add(snapshot: "resumed", of: machine, in: Self.group)
-        try recording.compare(with: "membership-rows.txt", of: .rules)
+        try recording.compare(with: "membership-rows.txt", of: .second)
     }
 
     @Test("rows, runs and findings of message groups are read and written the same")
@@ -88,6 +88,6 @@ struct FormatCaseTests {
         for command in FormatValues.messageHistoryAfterSeal { try replica.apply(command) }
         try replica.recordSnapshot("open")
         try replica.seal()
-        try replica.recording.compare(with: "messages-rows.txt", of: .rules)
+        try replica.recording.compare(with: "messages-rows.txt", of: .second)
     }
 }
