@@ -1,6 +1,7 @@
 import Admin
 import AdminWire
 import Base
+import Settings
 
 /// An operator's request that waits for the partial answers of all nodes.
 public struct Gathering: Sendable {

@@ -3,6 +3,7 @@ import Base
 import HistoryStorage
 import LogStorage
 import Peering
+import Settings
 
 /// What hangs, what is missing, and what will fail later.
 extension SymptomFinder {
