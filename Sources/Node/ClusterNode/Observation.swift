@@ -220,7 +220,7 @@ extension Observation: Loggable {
                 "node.adopted_format", "the cluster writes format \(format.digits) now",
                 .format(format))
         case .upgradeAwaited(let format, let advice):
-            .warning("node.awaited_upgrade", advice, .format(format))
+            .warn("node.awaited_upgrade", advice, .format(format))
         case .formatUnknown(let format, let supported):
             .error(
                 "node.rejected_format",

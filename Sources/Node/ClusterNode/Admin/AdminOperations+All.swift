@@ -1,5 +1,5 @@
-package import Admin
-package import AdminWire
+import Admin
+import AdminWire
 import Base
 
 /// The table of all operations.

@@ -6,6 +6,7 @@ import Monitoring
 import NodeReplicas
 import Peering
 import Replication
+import Settings
 
 /// What the monitor reads of the other components, and what it wants from peers and operators.
 extension NodeInstance {

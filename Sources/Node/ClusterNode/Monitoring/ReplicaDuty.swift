@@ -1,5 +1,5 @@
 import Admin
-package import AdminWire
+import AdminWire
 package import Base
 import HistoryStorage
 import NodeReplicas

@@ -1,5 +1,6 @@
 import AdminWire
 import Base
+import NodeReplicas
 
 /// Upgrades a cluster whose data is older than `ClusterFormat.oldestServed`.
 ///

@@ -76,7 +76,8 @@ struct RulesTests {
         old.version = MachineRules.newestVersion(in: .fifth)
         want(old, &cluster)
         cluster.carryOut(["starts the timeline"], at: 0)
-        cluster.carryOut([], at: 0)
+        cluster.endTurn(0)
+        cluster.settle()
         cluster.pass(.milliseconds(100))
         _ = cluster.takeReplies(0)
 
