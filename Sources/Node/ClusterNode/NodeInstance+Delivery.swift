@@ -89,7 +89,7 @@ extension NodeInstance {
     /// Whether the node is registered, serves the cluster's format, and has read a list of revoked
     /// tokens. Others reject clients.
     public var acceptsClients: Bool {
-        !isFenced && servesFormat && revocations.mayServe
+        !isFenced && tables.isServed && revocations.mayServe
     }
 
     mutating func fenceGateway(at moment: Moment) {

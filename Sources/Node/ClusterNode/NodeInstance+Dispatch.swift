@@ -84,7 +84,7 @@ extension NodeInstance {
 
     /// Returns whether a batch was due. Heartbeats bring a node here often enough for repeats.
     private mutating func proposeAudit(at moment: Moment) -> Bool {
-        guard audit.read({ $0.hasWork }), servesFormat, plan.membershipGroup != nil,
+        guard audit.read({ $0.hasWork }), tables.isServed, plan.membershipGroup != nil,
             let batch = audit.call({ $0.takeBatch(at: moment.monotonic) })
         else { return false }
         submit(.record(.app(.audit(batch))), for: .audit, at: moment)
@@ -93,7 +93,7 @@ extension NodeInstance {
 
     /// Call it about once a second.
     mutating func removeLeftovers(at moment: Moment) {
-        guard isReady, !isFenced, stopping == nil, servesFormat else { return }
+        guard isReady, !isFenced, stopping == nil, tables.isServed else { return }
         let (now, reached) = (agreed(moment), peers.reachedTime(at: moment))
         let wanted = sweeps.call { [settings = plan.settings.history] in
             $0.timeDidAdvance(to: now, reached: reached, replicas, tables.partitions, settings)

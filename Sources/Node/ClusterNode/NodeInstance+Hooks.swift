@@ -12,7 +12,7 @@ import Replication
 extension NodeInstance {
     /// A leader comes here with each heartbeat.
     mutating func advanceHooks(to moment: Moment) {
-        guard !hooks.isEmpty, servesFormat else { return }
+        guard !hooks.isEmpty, tables.isServed else { return }
         let led = stopping == nil ? replicas.servedGroups : []
         hooks.timeDidAdvance(to: agreed(moment), leading: led, accounts: tables.accounts)
     }

@@ -208,7 +208,7 @@ extension NodeInstance {
     mutating func callIfNeeded(at now: Instant) {
         guard roster.read({ $0.isDue(at: now) }), stopping == nil else { return }
         roster.call {
-            $0.callIfNeeded(.init(isRegistered: !isFenced, links: Set(peers.formats.keys)), at: now)
+            $0.callIfNeeded(.init(isRegistered: !isFenced, links: Set(peers.linkedNodes)), at: now)
         }
     }
 

@@ -60,6 +60,7 @@ public struct NodeInstance: Sendable {
 
     // Clients.
     var gateway: Component<GatewayInstance, GatewayDirective>
+    /// It and `controller` are set by the start, and never nil afterwards.
     var coordination: CoordinationServer?
     var admin: Boxed<AdminServer>
     var treeReads = PendingTreeReads()

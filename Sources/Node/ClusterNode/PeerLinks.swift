@@ -56,9 +56,6 @@ package struct PeerLinks: Sendable {
         instance.isOpen(node, channel)
     }
 
-    /// The format that both ends of an open connection know; nil without one.
-    func format(of node: NodeID) -> ClusterFormat? { instance.format(of: node) }
-
     /// How long the node has sent nothing; nil if it is connected and lively. The connections to a
     /// process that hangs stay open, but a node sends something every second.
     func silence(of node: NodeID, at now: Instant) -> Duration? {
@@ -70,12 +67,8 @@ package struct PeerLinks: Sendable {
     /// How the links to each peer are doing.
     package var statuses: [PeerLinkStatus] { instance.statuses }
 
-    /// The format of the link to each connected peer.
-    var formats: SortedMap<NodeID, ClusterFormat> {
-        var formats = SortedMap<NodeID, ClusterFormat>()
-        for node in nodes { formats[node] = instance.format(of: node) }
-        return formats
-    }
+    /// The peers with an open connection, ascending.
+    var linkedNodes: [NodeID] { nodes.filter { instance.format(of: $0) != nil }.sorted() }
 
     var clusterID: ClusterID { instance.clusterID }
 

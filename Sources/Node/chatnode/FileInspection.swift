@@ -1,5 +1,5 @@
 public import Base
-public import ClusterNode
+import ClusterNode
 public import Configuration
 import Monitoring
 import Settings

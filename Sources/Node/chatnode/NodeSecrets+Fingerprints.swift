@@ -1,5 +1,5 @@
 import Base
-public import ClusterNode
+import ClusterNode
 import Configuration
 import Monitoring
 public import Settings

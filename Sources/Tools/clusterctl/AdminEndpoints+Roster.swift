@@ -1,5 +1,4 @@
 import AdminWire
-import Backup
 import Base
 import Configuration
 import Settings

@@ -27,7 +27,7 @@ extension NodeInstance {
         let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &output) }
         directives += output.map(NodeDirective.init)
         guard let (connection, steps) = next else { return }
-        guard servesFormat || AdminOperations.worksInAnyFormat(steps) else {
+        guard tables.isServed || AdminOperations.worksInAnyFormat(steps) else {
             let message: String = upgradeAdvice ?? "this node has not read all tables yet"
             return respond(.refusal(503, "not_ready", message), toOperator: connection)
         }

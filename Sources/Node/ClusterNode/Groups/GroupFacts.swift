@@ -24,9 +24,7 @@ struct GroupFacts: Sendable {
         let isReady: Bool
         let isStopping: Bool
         let isFenced: Bool
-        /// Whether it may lead groups other than `g0`. It must be registered (see `LostMajority`),
-        /// and serve the cluster's format.
-        let mayLead: Bool
+        let isFormatServed: Bool
         let space: SpaceLevel
         /// Whether any work hangs on its disk.
         let isStalled: Bool
@@ -47,7 +45,7 @@ struct GroupFacts: Sendable {
             self.isReady = isReady
             self.isStopping = isStopping
             self.isFenced = isFenced
-            mayLead = !isFenced && tables.format >= .oldestServed
+            isFormatServed = tables.isServed
             space = storage.level
             isStalled = storage.watch.hasStall
             readVerdict = storage.watch.slowReads?.verdict
@@ -55,6 +53,8 @@ struct GroupFacts: Sendable {
             diskIsSlowAfter = storage.oldestWait.map { $0 + slowWrite }
         }
 
+        /// Whether it may lead groups other than `g0`. Only a registered node may: see `LostMajority`.
+        var mayLead: Bool { !isFenced && isFormatServed }
         /// Whether the node takes part and does not stop.
         var isRunning: Bool { isReady && !isStopping }
     }

@@ -18,7 +18,6 @@ import Replication
 ///
 /// Each request is answered with what the node wants next, so a repeat does no harm.
 struct GroupRebuilder: Sendable {
-    /// What an operator's request comes to.
     enum Event: Sendable {
         case requested(RebuildStep, by: ConnectionID)
         /// The result of `Directive.make`.

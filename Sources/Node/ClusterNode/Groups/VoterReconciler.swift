@@ -70,6 +70,8 @@ package struct VoterReconciler: Sendable {
             newcomers[group.id]?.nodes = []
             return report
         }
+        // While the cluster waits for its upgrade, the earlier program must be able to take over.
+        guard group.node.isFormatServed else { return report }
         // This node's replica of the tree may lag, and still have an assignment that was replaced.
         // A write is answered when the replica has applied it, and so all that came before it.
         guard isReported, newcomers[group.id]?.hasWritten == true else {

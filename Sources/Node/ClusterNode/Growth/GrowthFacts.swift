@@ -121,7 +121,7 @@ struct GrowthFacts: Sendable {
 extension NodeHoldings {
     /// Nil while the node does not serve the cluster's format.
     init?(of node: borrowing NodeInstance) {
-        guard node.servesFormat else { return nil }
+        guard node.tables.isServed else { return nil }
         var replicas: [Replica] = []
         for group in node.replicas.groups {
             let runBytes = node.history.runs(of: group).reduce(0) { $0 + $1.bytes }

@@ -1,6 +1,5 @@
 import Base
 import HistoryStorage
-import LogStorage
 import NodeReplicas
 import Placement
 import Settings
@@ -17,7 +16,7 @@ extension HistoryStore {
         // copies. So the node keeps its orphans until that is over. The only exception is a group
         // that has not split, and whose replica the node has removed itself.
         let isWhole = !isFenced && !storage.hasLeftFiles
-        guard tables.format >= .oldestServed else { return }
+        guard tables.isServed else { return }
         for group in orphans where !storage.isRemoving(group) {
             let assignment = tables.assignments[group]
             let isElsewhere = assignment?.voters.contains(node) == false

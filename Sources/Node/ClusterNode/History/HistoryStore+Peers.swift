@@ -1,6 +1,5 @@
 import Base
 import HistoryStorage
-import LogStorage
 import NodeReplicas
 import Raft
 

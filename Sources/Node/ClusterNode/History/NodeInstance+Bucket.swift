@@ -12,7 +12,7 @@ import Settings
 extension NodeInstance {
     /// Call it about once a second.
     mutating func tendBucket(at moment: Moment) {
-        guard isReady, servesFormat else { return }
+        guard isReady, tables.isServed else { return }
         advanceBucket(at: moment)
         guard stopping == nil else { return }
         let mayDelete = !backup.isOpen

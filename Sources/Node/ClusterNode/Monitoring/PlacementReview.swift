@@ -14,7 +14,7 @@ struct PlacementReview {
     private(set) var symptoms: [Symptom] = []
 
     init(on node: borrowing NodeInstance) {
-        guard node.servesFormat else { return }
+        guard node.tables.isServed else { return }
         let tables = node.tables
         if node.replicas.isLeader(of: GroupNumbers.coordination),
             let symptom = Self.gatewaySymptom(among: tables.nodes)

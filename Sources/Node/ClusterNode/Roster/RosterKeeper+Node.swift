@@ -27,7 +27,7 @@ extension AdmissionFacts {
         hasTree = node.replicas.lastIndex(of: GroupNumbers.coordination) > .zero
         if let voters = node.plan.coordinationGroup?.initialVoters, !voters.contains(node.plan.node)
         {
-            let links: [NodeID] = node.peers.formats.keys
+            let links: [NodeID] = node.peers.linkedNodes
             initialVoters = voters.contains(where: links.contains) ? .linked : .unlinked
         }
         if node.isReady { founded = node.tables.began }

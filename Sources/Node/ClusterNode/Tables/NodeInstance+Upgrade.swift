@@ -14,19 +14,21 @@ import NodeReplicas
 /// the last one has registered, the cluster writes format 6 and serves. Format 7 remains the
 /// operator's decision, so release 0.8 can still open the data.
 extension NodeInstance {
-    /// False while the cluster waits for its upgrade, and until this node has read the format.
-    var servesFormat: Bool { tables.format >= .oldestServed }
-
     /// Why the node waits, and what the operator can do. Nil if it does not wait for an upgrade.
     var upgradeAdvice: String? {
-        // An empty disk also has the first format, until the node has read the tables.
-        guard diskFormat < .oldestServed, diskFormat > .first || tables.areComplete else {
-            return nil
-        }
+        // A fenced node may have outdated tables, so its disk counts too. An empty disk also has the
+        // first format, until the node has read the tables.
+        let format: ClusterFormat = isFenced ? diskFormat : tables.format
+        guard format < .oldestServed, format > .first || tables.areComplete else { return nil }
         let served: String = ClusterFormat.oldestServed.digits
         let problem: String =
-            "the cluster writes format \(diskFormat.digits), and this program serves only from"
+            "the cluster writes format \(format.digits), and this program serves only from"
             + " format \(served) on. The cluster upgrades when all its nodes run this program"
+        // Only the leaders of its groups could release that log, and none is elected meanwhile.
+        guard rollback.waiting == nil else {
+            return "\(problem). This node holds its log back and cannot register, so run"
+                + " \"clusterctl upgrade finish --without \(plan.node.digits)\""
+        }
         guard !isFenced else {
             return "\(problem). Stop all nodes and start this program on each, or go back to the"
                 + " earlier program here and upgrade one release at a time"
@@ -40,7 +42,7 @@ extension NodeInstance {
 
     /// Call it once a second. The tree refuses the write if another node was quicker.
     mutating func upgradeIfDue(at moment: Moment) {
-        guard !servesFormat else { return }
+        guard !tables.isServed else { return }
         if !isFenced, tables.areComplete, upgradeStatus.obstacle() == nil {
             let operations = TableOrder.raising(upgradeStatus, tables, tree: replicas.tree)
             writeTables(operations, for: .automaticUpgrade, at: moment)

@@ -29,7 +29,7 @@ struct AccountRig {
     /// Of the last second factor that was begun.
     private(set) var secret = Bytes()
     private var machine = MembershipMachine(group: Rig.group)
-    private var rules = MachineRules(version: MachineRules.newestVersion(in: .third))
+    private var rules = MachineRules(version: MachineRules.newestVersion(in: .oldestServed))
     private var index: UInt64 = 0
 
     init(

@@ -24,15 +24,13 @@ struct FormatAppDataTests {
     }
 
     @Test(
-        "commands, changes and look-ups are read and written the same, and only format 4 takes them"
+        "commands, changes and look-ups are read and written the same"
     )
     func bytes() throws {
         var recording = FormatRecording()
         for command in Self.commands {
             recording.add("command", command.encoded())
             #expect(try MembershipCommand(decoding: command.encoded()) == command)
-            #expect(command.command(in: .fourth) == command)
-            #expect(command.command(in: .third) == nil)
         }
         let creation = MembershipChange.Action.create(
             kind: .group, history: .joined, title: "", members: [], isSealed: true,

@@ -23,7 +23,5 @@ struct FormatCreationTests {
         try recording.add(cases: "query", [MembershipQuery.image(of: FormatValues.chat)])
         try recording.add(cases: "answer", [MembershipAnswer.image(image)])
         try recording.compare(with: "creation.txt", of: .fifth)
-
-        #expect(command.command(in: .fourth) == nil && command.command(in: .fifth) == command)
     }
 }

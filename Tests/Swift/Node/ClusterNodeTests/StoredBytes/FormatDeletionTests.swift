@@ -21,10 +21,6 @@ struct FormatDeletionTests {
         let deletion = MembershipChange.Action.delete(members: [anna, ben])
         let notice = ExpiryCommand.forgetDeletedChats(generation: 12)
         let command = MembershipCommand.group(GroupCommand(.delete, in: chat, by: anna))
-        #expect(command.command(in: .fourth) == command && command.command(in: .third) == nil)
-        for command in [change(2, deletion), change(2, .repair(.deleted)), .expiry(notice)] {
-            #expect(command.fits(.fourth) && !command.fits(.third))
-        }
         var recording = FormatRecording()
         recording.tags = 180...189
         try recording.add(cases: "command", [command])

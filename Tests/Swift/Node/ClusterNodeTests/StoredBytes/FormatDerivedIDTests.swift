@@ -11,9 +11,8 @@ struct FormatDerivedIDTests {
                 clientID: FormatValues.clientID(1), body: MessageBody(text: "a"))
         ) { $0.hasDerivedID = true })
 
-    @Test("they are read and written the same, and only format 6 takes them")
+    @Test("they are read and written the same")
     func bytes() throws {
-        #expect(command.fits(.sixth) && !command.fits(.fifth))
         var recording = FormatRecording()
         recording.tags = 251...251
         try recording.add(cases: "command", [command])

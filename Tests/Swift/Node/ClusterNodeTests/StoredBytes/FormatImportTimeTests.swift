@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Bytes of the time that an import gives to a change")
 struct FormatImportTimeTests {
-    @Test("commands and the outbox are read and written the same, and only format 4 takes them")
+    @Test("commands and the outbox are read and written the same")
     func bytes() throws {
         let (anna, ben, chat) = (FormatValues.anna, FormatValues.ben, FormatValues.chat)
         var removal = GroupCommand(.removeMember(ben), in: chat, by: anna)
@@ -21,9 +21,5 @@ struct FormatImportTimeTests {
         try recording.add(cases: "command", [MessageCommand.change(change)])
         try recording.add(cases: "accountAnswer", [MembershipAnswer.outbox([change])])
         try recording.compare(with: "import-time.txt", of: .fourth)
-
-        let command = MembershipCommand.group(removal)
-        #expect(command.command(in: .third) == nil && command.command(in: .fourth) == command)
-        #expect(!MessageCommand.change(change).fits(.third))
     }
 }

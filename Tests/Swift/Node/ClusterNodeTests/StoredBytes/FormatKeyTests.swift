@@ -45,16 +45,4 @@ struct FormatKeyTests {
         try recording.add(cases: "answer", [MessageAnswer.removals(found)])
         try recording.compare(with: "keys-cases.txt", of: .fourth)
     }
-
-    @Test("no node sends a key's command before format 4")
-    func formats() {
-        for command in Self.commands {
-            #expect(command.command(in: .third) == nil && command.command(in: .fourth) == command)
-        }
-        var post = Post(
-            chat: Self.chat, sender: Self.anna, clientID: FormatValues.clientID(1),
-            body: MessageBody(text: "shipped"))
-        post.extras = FormatValues.with(MessageExtras()) { $0.key = "shop" }
-        #expect(!MessageCommand.post(post).fits(.third))
-    }
 }

@@ -12,7 +12,6 @@ struct FormatLimitTests {
             .chats(of: anna), .blocks(by: anna), .bans(in: chat), .silences(in: chat),
         ]
         let command = PartitionCommand.makeRoom(in: lists[0], deleted: [ben])
-        #expect(MembershipCommand.partition(command).command(in: .fifth) == nil)
         var recording = FormatRecording()
         try recording.add(cases: "list", lists)
         recording.tags = 6...255

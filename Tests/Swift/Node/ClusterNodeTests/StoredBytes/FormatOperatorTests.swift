@@ -24,8 +24,5 @@ struct FormatOperatorTests {
             cases: "appQuery", [AppQuery.matchingAccounts("an", before: ben, limit: 3)])
         try recording.add(cases: "appAnswer", answers)
         try recording.compare(with: "operator.txt", of: .fourth)
-
-        let command = MembershipCommand.app(closing)
-        #expect(command.command(in: .third) == nil && command.command(in: .fourth) == command)
     }
 }

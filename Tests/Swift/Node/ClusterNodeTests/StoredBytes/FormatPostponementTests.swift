@@ -9,7 +9,6 @@ struct FormatPostponementTests {
         let rest = Postponement(
             chat: FormatValues.chat, through: FormatValues.seq, users: [FormatValues.ben])
         let move = MessageCommand.moveHook(reader: "hook", past: [], postponed: [rest])
-        #expect(move.fits(.fifth) && !move.fits(.fourth))
         var recording = FormatRecording()
         recording.tags = 237...237
         try recording.add(cases: "command", [move])

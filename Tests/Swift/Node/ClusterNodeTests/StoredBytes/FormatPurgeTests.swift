@@ -4,11 +4,10 @@ import Testing
 
 @Suite("Bytes that format 5 adds for partial purges")
 struct FormatPurgeTests {
-    @Test("the command is read and written the same, and no earlier format gets it")
+    @Test("the command is read and written the same")
     func cases() throws {
         let order = ExpiryOrder(through: FormatValues.laterTime, graceSeconds: 71)
         let command = MessageCommand.expiry(.purgeExpired(order))
-        #expect(command.fits(.fifth) && !command.fits(.fourth))
         var recording = FormatRecording()
         recording.tags = 239...239
         try recording.add(cases: "expiryCommand", [ExpiryCommand.purgeExpired(order)])

@@ -14,7 +14,7 @@ struct FormatPushTests {
             provider: "fcm", token: "9", options: PushOptions(isDataOnly: true, channel: "chats")),
     ]
 
-    @Test("targets are read and written the same, and only format 4 takes them")
+    @Test("targets are read and written the same")
     func targets() throws {
         var recording = FormatRecording()
         let (device, user) = (FormatValues.device, FormatValues.anna)
@@ -26,8 +26,6 @@ struct FormatPushTests {
             ]
             for command in changes.map({ MembershipCommand.account(AccountCommand(user, $0)) }) {
                 #expect(try MembershipCommand(decoding: command.encoded()) == command)
-                #expect(command.command(in: .fourth) == command)
-                #expect(command.command(in: .third) == nil)
             }
         }
         try recording.compare(with: "push-options.txt", of: .fourth)

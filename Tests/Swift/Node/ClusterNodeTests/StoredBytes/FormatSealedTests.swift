@@ -51,10 +51,6 @@ struct FormatSealedTests {
             .store(of: Self.anna, by: logIn, oneTime: ["a"], lastResort: "b", Self.label),
             .claim(claim),
         ]
-        #expect(Self.commands.allSatisfy { $0.fits(.fourth) && !$0.fits(.third) })
-        for command in keys.map(MembershipCommand.keyPackages) {
-            #expect(command.command(in: .fourth) == command && command.command(in: .third) == nil)
-        }
         let welcome = ReceivedWelcome(
             seq: FormatValues.seq, epoch: 15, bytes: "w", attachments: ["a"])
         var recording = FormatRecording()

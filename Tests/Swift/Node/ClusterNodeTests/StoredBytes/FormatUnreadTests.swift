@@ -46,7 +46,7 @@ struct FormatUnreadTests {
         .follow(Following(chat: chat, user: user, thread: first, isOn: isOn))
     }
 
-    @Test("commands are read and written the same, and only format 4 takes them")
+    @Test("commands are read and written the same")
     func commands() throws {
         let (seq, later) = (FormatValues.seq, FormatValues.laterSeq)
         let threads: [Mark.Threads] = [
@@ -63,7 +63,6 @@ struct FormatUnreadTests {
                 Self.post(2, by: Self.anna, in: Self.first, seen: seq),
                 Self.follow(true, by: Self.ben),
             ]
-        #expect(commands.allSatisfy { $0.fits(.fourth) && !$0.fits(.third) })
         var recording = FormatRecording()
         recording.tags = 128...139
         try recording.add(cases: "command", commands)
