@@ -123,7 +123,7 @@ enum ErrorAdvice {
         ("not_registered", "The node is not registered.", "Give g0 its majority back first."),
         (
             "old_format", "The cluster still writes an older format.",
-            "Run `clusterctl upgrade finish`."
+            "Upgrade the cluster, as the manual says under Upgrade."
         ),
         (
             "not_supported",

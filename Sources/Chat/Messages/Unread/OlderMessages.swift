@@ -143,6 +143,11 @@ extension OlderMessages.Sum {
 
 // Adding first drops the sums that have expired, so that their messages do not count again.
 extension OlderMessages? {
+    init(_ messages: [RecentMessage], _ expiry: Expiry) {
+        self = nil
+        for message in messages { add(message, expiry) }
+    }
+
     mutating func add(_ message: RecentMessage, _ expiry: Expiry) {
         if expiry.isUsed { self = self?.keeping { !expiry.hasEnded($0.lifetime) } }
         guard self != nil else { return self = OlderMessages(message) }
