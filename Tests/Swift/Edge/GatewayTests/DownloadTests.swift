@@ -13,7 +13,7 @@ import Testing
 struct DownloadTests {
     private static let partitions = PartitionMap.balanced(shardsCount: 64)
     private static let rules = MachineRules(
-        version: MachineRules.newestVersion(in: .third), shardsCount: 64)
+        version: MachineRules.newestVersion(in: .oldestServed), shardsCount: 64)
     private static let owner = UserID(500)
     private static let file = AttachmentID(from: 77, for: owner)
 
