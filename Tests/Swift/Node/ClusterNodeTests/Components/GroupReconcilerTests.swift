@@ -1,3 +1,4 @@
+import Admin
 import AdminWire
 import Base
 import ClusterNode

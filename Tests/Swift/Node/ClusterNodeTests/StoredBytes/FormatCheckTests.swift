@@ -17,7 +17,7 @@ struct FormatCheckTests {
             body: MessageBody(text: "changed"))
     ) { $0.extras = FormatValues.with(MessageExtras(type: "t", data: "1")) { $0.isChanged = true } }
 
-    @Test("cases are read and written the same, and only format 4 takes a changed post")
+    @Test("cases are read and written the same")
     func cases() throws {
         let command = MessageCommand.post(Self.post)
         var recording = FormatRecording()

@@ -7,7 +7,6 @@ struct FormatPurgeTests {
     @Test("the command is read and written the same")
     func cases() throws {
         let order = ExpiryOrder(through: FormatValues.laterTime, graceSeconds: 71)
-        let command = MessageCommand.expiry(.purgeExpired(order))
         var recording = FormatRecording()
         recording.tags = 239...239
         try recording.add(cases: "expiryCommand", [ExpiryCommand.purgeExpired(order)])
