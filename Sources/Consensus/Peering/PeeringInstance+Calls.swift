@@ -10,8 +10,8 @@ import Settings
 ///       ◀── answer: bytes ─────────────────────
 ///
 /// The caller closes the connection. All frames are written in `PeerFrame.commonFormat`, so that
-/// programs that cannot have a link can tell each other why. If both know cluster ids, the challenge
-/// ends with the acceptor's id, and the question with the caller's and the node that it calls.
+/// programs that cannot have a link can tell each other why. If both know cluster ids, the
+/// challenge ends with the acceptor's id, and the question with the caller's and the called node.
 extension PeeringInstance {
     /// No node has this id. A caller does not know who listens at a seed's address.
     static var anyNode: NodeID { NodeID(0) }

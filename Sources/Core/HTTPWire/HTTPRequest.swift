@@ -35,11 +35,6 @@ public struct HTTPRequest: Hashable, Sendable {
     }
 
     public var path: String { target.path }
-    public var pathSegments: [String] { target.pathSegments }
-    public var queryItems: [HTTPTarget.QueryItem] { target.queryItems }
-
-    /// The value of the query item `name`.
-    public func query(_ name: String) -> String? { target.query(name) }
 
     /// The token of `Authorization: Bearer` (RFC 6750 §2.1); nil without exactly one such field.
     public var bearerToken: String? {
@@ -51,11 +46,6 @@ public struct HTTPRequest: Hashable, Sendable {
         else { return nil }
         let token = bytes.suffix(from: start)
         return token.withUnsafeBytes { $0.contains(UInt8(ascii: " ")) } ? nil : token.text
-    }
-
-    /// Whether the client requests an upgrade to a protocol such as `websocket`.
-    public func asksForUpgrade(to name: String) -> Bool {
-        headers.list("Connection", contains: "upgrade") && headers.list("Upgrade", contains: name)
     }
 
     /// Appends the encoded request. It states the body's length if there is a body, or if requests

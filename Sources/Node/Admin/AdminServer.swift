@@ -91,8 +91,8 @@ public struct AdminServer: Sendable {
         metricsToken = secrets.metrics
     }
 
-    // The node calls `has`, `hasWork` and `nextDeadline` in every turn. They are inlined, so that it
-    // need not copy the server to pass it to this module.
+    // The node calls `has`, `hasWork` and `nextDeadline` in every turn. They are inlined, so that
+    // it need not copy the server to pass it to this module.
 
     @inlinable public func has(_ connection: ConnectionID) -> Bool {
         connections[connection] != nil

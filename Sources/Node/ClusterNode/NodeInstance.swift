@@ -73,7 +73,7 @@ public struct NodeInstance: Sendable {
     var vitals: NodeVitals { storedVitals ?? NodeVitals() }
     @OnHeap private var storedVitals: NodeVitals?
     var random: SeededRandom
-    /// The life that this node gives its cluster if it is the controller while the cluster has none.
+    /// The life that this node gives its cluster as the controller, if the cluster has none.
     let newLife: UInt64
     var work = PendingWork()
     var buffers = NodeBuffers()

@@ -68,7 +68,7 @@ struct ClusterReport {
         return redundancy.isComplete ? .good : .bad
     }
 
-    /// Nil in a format without cluster ids. All nodes that count as answering have this id, or a part of it.
+    /// Nil in a format without ids. All nodes that count as answering have this id or a part of it.
     private var clusterID: ClusterID? {
         let ids = nodes.compactMap(\.clusterID)
         return ids.first { $0.life != nil } ?? ids.first

@@ -48,7 +48,7 @@ struct UserCalls {
         client = AdminClient(token: token, trust: trust, timeout: timeout ?? .seconds(12))
     }
 
-    /// Only for calls that may be repeated. The caller decides whether it can go on after a refusal.
+    /// Only for calls that may be repeated. The caller decides what a refusal means.
     mutating func attempt(
         _ method: HTTPMethod, _ target: String, _ body: Bytes = Bytes(), as user: String? = nil
     ) throws(ControlFailure) -> Answer {

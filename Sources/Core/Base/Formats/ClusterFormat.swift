@@ -11,18 +11,18 @@ public struct ClusterFormat: Identifier {
 
     /// The formats of releases 0.4 (commits 66b1e09 and f2280241) to 0.9. Code asks for a `Feature`
     /// instead of comparing with these.
-    public static let first: ClusterFormat = ClusterFormat(1)
-    public static let second: ClusterFormat = ClusterFormat(2)
-    public static let third: ClusterFormat = ClusterFormat(3)
-    public static let fourth: ClusterFormat = ClusterFormat(4)
-    public static let fifth: ClusterFormat = ClusterFormat(5)
-    public static let sixth: ClusterFormat = ClusterFormat(6)
-    public static let seventh: ClusterFormat = ClusterFormat(7)
+    @inlinable public static var first: ClusterFormat { ClusterFormat(1) }
+    @inlinable public static var second: ClusterFormat { ClusterFormat(2) }
+    @inlinable public static var third: ClusterFormat { ClusterFormat(3) }
+    @inlinable public static var fourth: ClusterFormat { ClusterFormat(4) }
+    @inlinable public static var fifth: ClusterFormat { ClusterFormat(5) }
+    @inlinable public static var sixth: ClusterFormat { ClusterFormat(6) }
+    @inlinable public static var seventh: ClusterFormat { ClusterFormat(7) }
 
-    public static let newest = seventh
+    @inlinable public static var newest: ClusterFormat { seventh }
     /// The format of the previous release. A node serves clients and talks to peers only from this
     /// format on. A cluster with older data first upgrades to it by itself.
-    public static let oldestServed = sixth
+    @inlinable public static var oldestServed: ClusterFormat { sixth }
     /// All that this program reads from disk.
     public static let supported = first...newest
 }

@@ -1,7 +1,7 @@
 /// A behaviour or an encoding that a format has introduced.
 ///
 /// Code asks `format.has(.formerVoters)` or `rules.has(.threadReadPositions)`, and does not compare
-/// formats. So each check says what it decides, and this file lists all differences between formats.
+/// formats. So each check says what it decides, and this file lists how the formats differ.
 public struct Feature: Sendable {
     /// The first format that has it.
     public let format: ClusterFormat
@@ -24,144 +24,144 @@ extension Feature {
     // MARK: Format 2
 
     /// A write to the tree names the leader's term, and obeys quotas. Before, it did neither.
-    public static let checkedTreeWrites: Feature = Feature(since: .second)
+    @inlinable public static var checkedTreeWrites: Self { Self(since: .second) }
     /// Every node has a replica of the tree. Before, a group had at most seven learners.
-    public static let learnersOnAllNodes: Feature = Feature(since: .second)
-    /// Limits and the version of the rules stand in the tables and in each group's log. Before, each
-    /// replica followed its own configuration file.
-    public static let loggedRules: Feature = Feature(since: .second)
+    @inlinable public static var learnersOnAllNodes: Self { Self(since: .second) }
+    /// Limits and the version of the rules stand in the tables and in each group's log. Before,
+    /// each replica followed its own configuration file.
+    @inlinable public static var loggedRules: Self { Self(since: .second) }
 
     // MARK: Format 3
 
     /// A member's first message or mark in a chat has the effect `answered`, which accepts a chat
     /// request. Before, there were no chat requests.
-    public static let acceptanceByAnswer: Feature = Feature(since: .third)
+    @inlinable public static var acceptanceByAnswer: Self { Self(since: .third) }
     /// A chat indexes its amendments in a tree. Before, it kept a list of records, and each
     /// spelling of an emoji was another reaction.
-    public static let amendmentTrees: Feature = Feature(since: .third)
+    @inlinable public static var amendmentTrees: Self { Self(since: .third) }
     /// Attachments, and the messages that use them, record their times. Before, they had none.
-    public static let attachmentTimes: Feature = Feature(since: .third)
+    @inlinable public static var attachmentTimes: Self { Self(since: .third) }
     /// Nobody can write to a deleted account. Before, its direct chats stayed open.
-    public static let closedChatsOfDeletedAccounts: Feature = Feature(since: .third)
+    @inlinable public static var closedChatsOfDeletedAccounts: Self { Self(since: .third) }
     /// Messages can expire, and the cluster has a retention. Before, they stayed until deleted.
-    public static let expiry: Feature = Feature(since: .third)
+    @inlinable public static var expiry: Self { Self(since: .third) }
     /// A new friendship accepts the friend's chat requests. Before, there were no chat requests.
-    public static let friendshipAcceptsRequests: Feature = Feature(since: .third)
+    @inlinable public static var friendshipAcceptsRequests: Self { Self(since: .third) }
     /// Silenced members, bots and disabled accounts inherit a group chat last. Before, only the
     /// role and the time of joining counted.
-    public static let heirsByStanding: Feature = Feature(since: .third)
+    @inlinable public static var heirsByStanding: Self { Self(since: .third) }
     /// An invite names its author, and ends with the author's rights. Before, it named nobody.
-    public static let inviteAuthors: Feature = Feature(since: .third)
+    @inlinable public static var inviteAuthors: Self { Self(since: .third) }
     /// The refresh token that was used last is accepted again at any time. Before, that held for
     /// ten minutes.
-    public static let lateRefreshRetries: Feature = Feature(since: .third)
+    @inlinable public static var lateRefreshRetries: Self { Self(since: .third) }
     /// A push token can have `pushTokenBytesMaximum` bytes. Before, it could have 1,024.
-    public static let longPushTokens: Feature = Feature(since: .third)
+    @inlinable public static var longPushTokens: Self { Self(since: .third) }
     /// A chat records the sender of each mention. Before, it did so only if a mentioned user had
     /// blocked the sender.
-    public static let mentionAuthors: Feature = Feature(since: .third)
+    @inlinable public static var mentionAuthors: Self { Self(since: .third) }
     /// A push token ends with the log-in that registered it. Before, it stayed with its device.
-    public static let pushTokensEndWithLogIns: Feature = Feature(since: .third)
+    @inlinable public static var pushTokensEndWithLogIns: Self { Self(since: .third) }
     /// An account remembers whose friend request it has declined. Before, the sender could ask
     /// again at once.
-    public static let rememberedDeclines: Feature = Feature(since: .third)
+    @inlinable public static var rememberedDeclines: Self { Self(since: .third) }
     /// A report about a message that has changed is a new report. Before, it repeated the first
     /// one.
-    public static let reportsOfEdits: Feature = Feature(since: .third)
+    @inlinable public static var reportsOfEdits: Self { Self(since: .third) }
     /// The tables and the file `marks` list the nodes, and a node can join through seeds. Before,
     /// only the configuration files named the nodes.
-    public static let roster: Feature = Feature(since: .third)
+    @inlinable public static var roster: Self { Self(since: .third) }
     /// Incoming friend requests have a limit of their own. Before, they counted towards the limit
     /// of friends.
-    public static let separateFriendRequestLimit: Feature = Feature(since: .third)
+    @inlinable public static var separateFriendRequestLimit: Self { Self(since: .third) }
     /// An assignment names its partitions, and a group can end in two successors. Before, the
     /// groups were fixed.
-    public static let splits: Feature = Feature(since: .third)
+    @inlinable public static var splits: Self { Self(since: .third) }
     /// A new, recovered or restored group begins a timeline. Before, clients could not notice a
     /// loss.
-    public static let timelines: Feature = Feature(since: .third)
+    @inlinable public static var timelines: Self { Self(since: .third) }
 
     // MARK: Format 4
 
     /// A change of what counts as unread has the effect `countingChanged`. Before, it had none.
-    public static let badgeCorrections: Feature = Feature(since: .fourth)
+    @inlinable public static var badgeCorrections: Self { Self(since: .fourth) }
     /// A large chat streams the receipts of one command together. Before, each mark had its own
     /// list of readers.
-    public static let batchedReceipts: Feature = Feature(since: .fourth)
+    @inlinable public static var batchedReceipts: Self { Self(since: .fourth) }
     /// Logs, handshakes and the tables carry the cluster's id. Before, only its name told clusters
     /// apart.
-    public static let clusterID: Feature = Feature(since: .fourth)
+    @inlinable public static var clusterID: Self { Self(since: .fourth) }
     /// An MLS commit that admits devices can have attachments. Before, it was refused.
-    public static let commitAttachments: Feature = Feature(since: .fourth)
+    @inlinable public static var commitAttachments: Self { Self(since: .fourth) }
     /// A sealed chat records the sender of each MLS commit. Before, all counted as one sender's.
-    public static let commitSenders: Feature = Feature(since: .fourth)
+    @inlinable public static var commitSenders: Self { Self(since: .fourth) }
     /// A chat can be deleted, so its files are purged like deleted texts, and a pair of users can
     /// get a second direct chat. Before, chats stayed for ever.
-    public static let deletedChats: Feature = Feature(since: .fourth)
+    @inlinable public static var deletedChats: Self { Self(since: .fourth) }
     /// A user's sealed chats get an entry when a device comes or goes. Before, they got none.
-    public static let deviceNotices: Feature = Feature(since: .fourth)
+    @inlinable public static var deviceNotices: Self { Self(since: .fourth) }
     /// A chat remembers its last memberships that have ended. Before, it forgot a member who left.
-    public static let endedMemberships: Feature = Feature(since: .fourth)
+    @inlinable public static var endedMemberships: Self { Self(since: .fourth) }
     /// The findings of an amendment say whether its message was imported. Before, they did not.
-    public static let importedTargets: Feature = Feature(since: .fourth)
+    @inlinable public static var importedTargets: Self { Self(since: .fourth) }
     /// A member can set the expiry of a direct chat only if both may write. Before, the member's
     /// own right was enough.
-    public static let mutualExpiry: Feature = Feature(since: .fourth)
+    @inlinable public static var mutualExpiry: Self { Self(since: .fourth) }
     /// An account records the senders of recent requests and additions, to decide which of them
     /// ring. Before, it recorded none.
-    public static let requestNotifications: Feature = Feature(since: .fourth)
+    @inlinable public static var requestNotifications: Self { Self(since: .fourth) }
     /// Threads have read positions, and a chat keeps `RecentMessages` to count what is unread.
     /// Before, a chat had one read position for all its messages.
-    public static let threadReadPositions: Feature = Feature(since: .fourth)
+    @inlinable public static var threadReadPositions: Self { Self(since: .fourth) }
     /// Voiding all tokens drops all key packages. Before, they stayed.
-    public static let voidedKeyPackages: Feature = Feature(since: .fourth)
+    @inlinable public static var voidedKeyPackages: Self { Self(since: .fourth) }
 
     // MARK: Format 5
 
     /// Attachment parts can be in a bucket. Before, they were only on the nodes' disks.
-    public static let attachmentsInBucket: Feature = Feature(since: .fifth)
+    @inlinable public static var attachmentsInBucket: Self { Self(since: .fifth) }
     /// Members whom a thread's first message names follow the thread. Before, that mention made
     /// nobody follow.
-    public static let followersByMention: Feature = Feature(since: .fifth)
+    @inlinable public static var followersByMention: Self { Self(since: .fifth) }
     /// A cluster can have `Limits.nodesMaximum` nodes. Before, it could have 100.
-    public static let largeClusters: Feature = Feature(since: .fifth)
+    @inlinable public static var largeClusters: Self { Self(since: .fifth) }
     /// A node offers the files of a group that it has left to the group's leader, which may lack
     /// them. Before, the node removed them at once.
-    public static let lastCopyOffers: Feature = Feature(since: .fifth)
+    @inlinable public static var lastCopyOffers: Self { Self(since: .fifth) }
     /// A purge spares the history files that have nothing to remove. Before, it rewrote all of
     /// them.
-    public static let partialPurges: Feature = Feature(since: .fifth)
+    @inlinable public static var partialPurges: Self { Self(since: .fifth) }
     /// After a group has handed over removed attachment parts, it pauses in proportion to the size
     /// of its snapshot. Before, it made no pause.
-    public static let removalPauses: Feature = Feature(since: .fifth)
+    @inlinable public static var removalPauses: Self { Self(since: .fifth) }
 
     // MARK: Format 6
 
     /// A successor keeps only the erasures of its own chats. Before, it kept all of its parent's.
-    public static let dividedErasures: Feature = Feature(since: .sixth)
+    @inlinable public static var dividedErasures: Self { Self(since: .sixth) }
     /// What refers to a deleted account counts towards no limit. Before, it counted.
-    public static let limitsWithoutDeletedAccounts: Feature = Feature(since: .sixth)
+    @inlinable public static var limitsWithoutDeletedAccounts: Self { Self(since: .sixth) }
     /// New attachment parts lie in subdirectories. Before, all lay in the data directory itself.
-    public static let nestedParts: Feature = Feature(since: .sixth)
+    @inlinable public static var nestedParts: Self { Self(since: .sixth) }
     /// A join is no activity in a channel. Before, it moved the channel up in all chat lists.
-    public static let quietChannelJoins: Feature = Feature(since: .sixth)
+    @inlinable public static var quietChannelJoins: Self { Self(since: .sixth) }
     /// An account's updates record all that can outdate a row of its chat list. Before, they had
     /// only what is streamed to devices.
-    public static let updatesForSync: Feature = Feature(since: .sixth)
+    @inlinable public static var updatesForSync: Self { Self(since: .sixth) }
 
     // MARK: Format 7
 
     /// Replicas understand `wantAnyRun` and `wantAnyPiece`. Before, they lent only intact runs.
-    public static let damagedRunsLent: Feature = Feature(since: .seventh)
+    @inlinable public static var damagedRunsLent: Self { Self(since: .seventh) }
     /// Assignments list their former voters. An earlier leader would never empty that list, and an
     /// earlier controller would lose it.
-    public static let formerVoters: Feature = Feature(since: .seventh)
+    @inlinable public static var formerVoters: Self { Self(since: .seventh) }
     /// A backup's hold on every node covers attachments. Before, a node's hold might not.
-    public static let heldAttachments: Feature = Feature(since: .seventh)
+    @inlinable public static var heldAttachments: Self { Self(since: .seventh) }
     /// A message group keeps the stamp of each seal, and a purged run names that of its purge.
     /// Before, it kept only the last one.
-    public static let recordedStamps: Feature = Feature(since: .seventh)
+    @inlinable public static var recordedStamps: Self { Self(since: .seventh) }
     /// The leader of a successor stores a recovery that it has inherited from its parent. Before,
     /// the controller copied it to all successors, also to one that had lost no majority.
-    public static let successorsStoreRecoveries: Feature = Feature(since: .seventh)
+    @inlinable public static var successorsStoreRecoveries: Self { Self(since: .seventh) }
 }

@@ -28,8 +28,7 @@ extension NodeInstance {
         directives += output.map(NodeDirective.init)
         guard let (connection, steps) = next else { return }
         guard tables.isServed || AdminOperations.worksInAnyFormat(steps) else {
-            let message: String = upgradeAdvice ?? "this node has not read all tables yet"
-            return respond(.refusal(503, "not_ready", message), toOperator: connection)
+            return start(AwaitFormat(then: steps, at: moment), for: connection, at: moment)
         }
         start(steps, for: connection, at: moment)
     }

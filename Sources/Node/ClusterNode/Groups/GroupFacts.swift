@@ -53,7 +53,7 @@ struct GroupFacts: Sendable {
             diskIsSlowAfter = storage.oldestWait.map { $0 + slowWrite }
         }
 
-        /// Whether it may lead groups other than `g0`. Only a registered node may: see `LostMajority`.
+        /// Whether it may lead groups other than `g0`. A fenced node may not: see `LostMajority`.
         var mayLead: Bool { !isFenced && isFormatServed }
         /// Whether the node takes part and does not stop.
         var isRunning: Bool { isReady && !isStopping }

@@ -16,8 +16,8 @@ import NodeReplicas
 extension NodeInstance {
     /// Why the node waits, and what the operator can do. Nil if it does not wait for an upgrade.
     var upgradeAdvice: String? {
-        // A fenced node may have outdated tables, so its disk counts too. An empty disk also has the
-        // first format, until the node has read the tables.
+        // A fenced node may have outdated tables, so its disk counts too. An empty disk also has
+        // the first format, until the node has read the tables.
         let format: ClusterFormat = isFenced ? diskFormat : tables.format
         guard format < .oldestServed, format > .first || tables.areComplete else { return nil }
         let served: String = ClusterFormat.oldestServed.digits

@@ -157,7 +157,7 @@ struct ScriptedServer {
         do throws(HTTPFailure) {
             guard let request = try requests.next() else { return nil }
             #expect(request.path == "/v1/socket")
-            #expect(request.asksForUpgrade(to: "websocket"))
+            #expect(request.headers.list("Upgrade", contains: "websocket"))
             messages = WebSocketDecoder(
                 role: .server, limits: WebSocketLimits(messageBytesMaximum: 2 << 20))
             return request.headers["Sec-WebSocket-Key"]

@@ -32,6 +32,10 @@ struct FormatTests {
         var world = World()
         Self.register(1, ClusterFormat.supported, in: &world)
         Self.register(2, .first ... .oldestServed, in: &world)
+        // The controller began before any node had registered.
+        for path in [RookeryPaths.format, RookeryPaths.ring] {
+            #expect(world.tree.apply([.delete(DeleteRequest(path: path))]) == nil)
+        }
         world.tell()
         world.run(for: .seconds(10))
         #expect(try Self.format(world) == .oldestServed)

@@ -27,7 +27,7 @@ import ZooKeeperWire
         world.run(for: .seconds(60))
         for group in groups {
             let assignment = try #require(world.tree.group(group))
-            #expect(assignment.voters.count == 3)
+            #expect(assignment.voters.count == (group == 0 ? 5 : 3))
             #expect(!assignment.voters.contains(NodeID(2)))
             // Three zones of two nodes each: still one replica in each zone.
             #expect(Set(assignment.voters.map { $0.rawValue % 3 }).count == 3)

@@ -36,8 +36,8 @@ struct HTTPFuzzTests {
                 copy.headers.replace("Host", with: "a")
                 let again = requests(in: copy.encoded())
                 #expect(again.failure == nil)
-                #expect(again.messages.map(\.target.pathSegments) == [request.pathSegments])
-                #expect(again.messages.map(\.queryItems) == [request.queryItems])
+                #expect(again.messages.map(\.target.pathSegments) == [request.target.pathSegments])
+                #expect(again.messages.map(\.target.queryItems) == [request.target.queryItems])
                 #expect(again.messages.map(\.body) == [request.body])
             }
         }

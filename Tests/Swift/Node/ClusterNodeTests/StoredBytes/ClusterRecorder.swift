@@ -204,7 +204,7 @@ private struct ClusterRecorder {
     }
 
     func save() throws {
-        try? FileManager.default.removeItem(at: recording.folder)
+        try #require(!FileManager.default.fileExists(atPath: recording.folder.path))
         for node in cluster.nodes {
             let directory: URL = recording.folder.appending(path: "\(node.plan.node)")
             try FileManager.default.createDirectory(
