@@ -46,10 +46,4 @@ extension AdminOperation {
     where Answer == [Shape] {
         .respond(AdminAnswer(status: 200, body: Shape.encodeList(list)))
     }
-
-    public static var path: AdminPath { route.path }
-
-    static func read(_ parts: AdminParts) throws(AdminFailure) -> any AdminSteps {
-        Self(input: try Input(parts: parts))
-    }
 }

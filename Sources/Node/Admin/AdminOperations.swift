@@ -5,25 +5,26 @@ import HTTPWire
 /// The lists of operations. Each family declares its own, and `ClusterNode` joins them.
 public enum AdminOperations {
     /// Finding chats, and deleting what a list of erasures names.
-    public static let chats: [any AdminOperation.Type] = [
-        ListErasures.self, ApplyErasure.self, DeleteChat.self, FindChat.self,
+    public static let chats: [AdminHandler] = [
+        .operation(ListErasures.self), .operation(ApplyErasure.self), .operation(DeleteChat.self),
+        .operation(FindChat.self),
     ]
 
     /// The operation for a received request, and who may use it.
     public static func find(
-        method: String, target: String, body: Bytes, among all: [any AdminOperation.Type]
+        method: String, target: String, body: Bytes, among all: [AdminHandler]
     ) throws(AdminAnswer) -> (
         steps: any AdminSteps, access: AdminPath.Access
     ) {
         var otherMethod: AdminRequest.Method?
-        for operation in all {
-            guard let parts = operation.path.parts(of: target, body: body) else { continue }
-            guard operation.path.method.rawValue == method else {
-                otherMethod = otherMethod ?? operation.path.method
+        for handler in all {
+            guard let parts = handler.path.parts(of: target, body: body) else { continue }
+            guard handler.path.method.rawValue == method else {
+                otherMethod = otherMethod ?? handler.path.method
                 continue
             }
             do throws(AdminFailure) {
-                return (try operation.read(parts), operation.path.access)
+                return (try handler.begin(parts), handler.path.access)
             } catch {
                 throw .refusal(400, "malformed", "\(error)")
             }

@@ -54,7 +54,7 @@ public struct AdminServer: Sendable {
     private static let pagePolicy =
         "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-    private let operations: [any AdminOperation.Type]
+    private let operations: [AdminHandler]
     private var date = HTTPDate()
     private let token: Bytes
     private let metricsToken: Bytes?
@@ -83,7 +83,7 @@ public struct AdminServer: Sendable {
 
     /// - Parameter beganEmpty: whether the process found no replica on its disk.
     public init(
-        serving operations: [any AdminOperation.Type], secrets: NodeSecrets, beganEmpty: Bool
+        serving operations: [AdminHandler], secrets: NodeSecrets, beganEmpty: Bool
     ) {
         self.operations = operations
         readiness = ReplicaReadiness(beganEmpty: beganEmpty)

@@ -6,7 +6,7 @@ enum NodeRules {
         let served = Set(
             files.filter { folders.contains(where: $0.path.hasPrefix) }.flatMap(\.code)
                 .compactMap {
-                    $0.firstMatch(of: /let route = AdminRoutes\.(\w+)/)?.1
+                    $0.firstMatch(of: /(?:let route = |\.passing\()AdminRoutes\.(\w+)/)?.1
                 })
         return files.filter { $0.name == "AdminRoutes.swift" }.flatMap { file in
             file.code.enumerated().compactMap { index, line in

@@ -7,9 +7,9 @@ import MembershipWire
 
 extension AdminOperations {
     /// Server keys, reports and the audit log.
-    public static let apps: [any AdminOperation.Type] = [
-        ListKeys.self, CreateKey.self, RevokeKeys.self, ListReports.self, CloseReport.self,
-        ListAudit.self,
+    public static let apps: [AdminHandler] = [
+        .operation(ListKeys.self), .operation(CreateKey.self), .operation(RevokeKeys.self),
+        .operation(ListReports.self), .operation(CloseReport.self), .operation(ListAudit.self),
     ]
 }
 

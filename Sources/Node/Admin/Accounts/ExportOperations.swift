@@ -33,7 +33,6 @@ struct ShowUserView: AdminOperation {
             var answer = AdminAnswer(status: 200, body: body)
             answer.headers.append("Content-Type", "application/octet-stream")
             return .respond(answer)
-        // A node of an earlier version answers this path with 404.
         case .missing: return .respond(AdminAnswer(status: 204, body: Bytes()))
         case .refused(let status, let code, let message):
             return .respond(.refusal(status, code, message))

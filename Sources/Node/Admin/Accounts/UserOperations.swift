@@ -10,10 +10,13 @@ import Placement
 
 extension AdminOperations {
     /// Accounts, their devices and tokens.
-    public static let users: [any AdminOperation.Type] = [
-        ShowUser.self, FindUser.self, ListDevices.self, ChangeUser.self, ImportUser.self,
-        IssueToken.self, VoidTokens.self, ShowUserView.self, ListUserEntries.self, TestPush.self,
-        TestMail.self, ListAccounts.self, ListLogIns.self, ListIdentities.self,
+    public static let users: [AdminHandler] = [
+        .passing(AdminRoutes.userInQuery) { input, _ in [.run(ShowUser(input: input.user))] },
+        .operation(ShowUser.self), .operation(ListDevices.self), .operation(ChangeUser.self),
+        .operation(ImportUser.self), .operation(IssueToken.self), .operation(VoidTokens.self),
+        .operation(ShowUserView.self), .operation(ListUserEntries.self), .operation(TestPush.self),
+        .operation(TestMail.self), .operation(ListAccounts.self), .operation(ListLogIns.self),
+        .operation(ListIdentities.self),
     ]
 }
 
@@ -47,15 +50,6 @@ struct ShowUser: AdminOperation {
         status?.access = AccessSummary(account)
         // This node may have no replica of the user's group.
         return [.ask(.lookUp(.chatList(user: account.user, since: LogIndex(.max))))]
-    }
-}
-
-struct FindUser: AdminOperation {
-    static let route = AdminRoutes.userInQuery
-    let input: UserQuery
-
-    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
-        [.run(ShowUser(input: input.user))]
     }
 }
 

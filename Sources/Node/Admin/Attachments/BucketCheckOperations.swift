@@ -7,9 +7,10 @@ import Placement
 extension AdminOperations {
     /// The steps of `clusterctl bucket check`. The node keeps nothing from one to the next, so each
     /// may be interrupted and repeated.
-    public static let bucketChecks: [any AdminOperation.Type] = [
-        ListColdParts.self, ListObjects.self, FindStandings.self, ReadLocalPart.self,
-        VerifyObject.self, RepairPart.self,
+    public static let bucketChecks: [AdminHandler] = [
+        .passing(AdminRoutes.localPart) { input, _ in [.readFile(of: input.part)] },
+        .operation(ListColdParts.self), .operation(ListObjects.self),
+        .operation(FindStandings.self), .operation(VerifyObject.self), .operation(RepairPart.self),
     ]
 }
 
@@ -96,15 +97,6 @@ struct FindStandings: AdminOperation {
             return [input.subjects[0].propose(.doom(found.stray), in: bucket)]
         case .coldParts, nil: return response == .message(.marked) ? [.audit, respond(found)] : nil
         }
-    }
-}
-
-struct ReadLocalPart: AdminOperation {
-    static let route = AdminRoutes.localPart
-    let input: PartQuery
-
-    func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
-        [.readFile(of: input.part)]
     }
 }
 

@@ -4,22 +4,22 @@ import Base
 
 /// The table of all operations.
 extension AdminOperations {
-    static let all: [any AdminOperation.Type] =
-        monitoring + cluster + growth + storage + chats + users + [MakeResetLink.self] + apps
-        + rebuilds + bucket + bucketChecks
+    static let all: [AdminHandler] =
+        (monitoring + cluster + growth + storage + chats + users + [.operation(MakeResetLink.self)]
+        + apps + rebuilds + bucket + bucketChecks).map { handler in
+            forAnyFormat.contains(handler.path)
+                ? handler : handler.wrapped { AwaitFormat(then: $0) }
+        }
 
     /// What an operator needs to understand and to finish an upgrade from an old format.
-    private static let forAnyFormat: [any AdminOperation.Type] =
-        monitoring + [
-            ShowStatus.self, ListNodes.self, ListGroups.self, ListShards.self, ShowRing.self,
-            ShowPlacement.self, ShowUpgrade.self, FinishUpgrade.self, ShowSettings.self,
-            ShowZnode.self, ListSessions.self, ShowRoster.self, ShowStorage.self,
+    private static let forAnyFormat: [AdminPath] =
+        monitoring.map(\.path) + [
+            AdminRoutes.status.path, AdminRoutes.nodes.path, AdminRoutes.groups.path,
+            AdminRoutes.shards.path, AdminRoutes.ring.path, AdminRoutes.placement.path,
+            AdminRoutes.upgrade.path, AdminRoutes.finishUpgrade.path, AdminRoutes.settings.path,
+            AdminRoutes.znode.path, AdminRoutes.sessions.path, AdminRoutes.roster.path,
+            AdminRoutes.storage.path,
         ]
-
-    /// Steps that are no operation serve a page, or continue an operation that has begun.
-    static func worksInAnyFormat(_ steps: any AdminSteps) -> Bool {
-        !(steps is any AdminOperation) || forAnyFormat.contains { $0 == type(of: steps) }
-    }
 
     package static var paths: [AdminPath] { all.map { $0.path } }
 
@@ -35,15 +35,15 @@ extension AdminOperations {
 /// not know the format yet, so there the operation first waits for the tables.
 struct AwaitFormat: AdminSteps {
     private let operation: any AdminSteps
-    private let deadline: Instant
+    private var deadline: Instant?
 
-    init(then operation: any AdminSteps, at moment: Moment) {
-        (self.operation, deadline) = (operation, moment.monotonic + .seconds(5))
-    }
+    init(then operation: any AdminSteps) { self.operation = operation }
 
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         if node.tables.isServed { return [.run(operation)] }
-        if node.upgradeAdvice == nil, moment.monotonic < deadline { return [.runSoon(self)] }
+        let end: Instant = deadline ?? moment.monotonic + .seconds(5)
+        deadline = end
+        if node.upgradeAdvice == nil, moment.monotonic < end { return [.runSoon(self)] }
         let message: String = node.upgradeAdvice ?? "this node has not read all tables yet"
         return [.respond(.refusal(503, "not_ready", message))]
     }

@@ -13,36 +13,14 @@ import Settings
 
 extension AdminOperations {
     /// The bucket for old attachments. Each operation may be interrupted and repeated.
-    static let bucket: [any AdminOperation.Type] = [
-        ShowBucket.self, TurnBucketOn.self, TurnBucketOff.self, TestBucket.self,
+    static let bucket: [AdminHandler] = [
+        .passing(AdminRoutes.bucket) { input, _ in
+            [.run(SurveyBucket(to: .show, dueBy: input.dueBy))]
+        },
+        .passing(AdminRoutes.bucketOn) { input, _ in [.run(SurveyBucket(to: .turnOn(input)))] },
+        .passing(AdminRoutes.bucketOff) { _, _ in [.run(SurveyBucket(to: .turnOff))] },
+        .operation(TestBucket.self),
     ]
-}
-
-struct ShowBucket: AdminOperation {
-    static let route = AdminRoutes.bucket
-    let input: BucketProgressQuery
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.run(SurveyBucket(to: .show, dueBy: input.dueBy))]
-    }
-}
-
-struct TurnBucketOn: AdminOperation {
-    static let route = AdminRoutes.bucketOn
-    let input: BucketOrder
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.run(SurveyBucket(to: .turnOn(input)))]
-    }
-}
-
-struct TurnBucketOff: AdminOperation {
-    static let route = AdminRoutes.bucketOff
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.run(SurveyBucket(to: .turnOff))]
-    }
 }
 
 /// Tries this node's own key and network. The key must be able to delete, or erased files would

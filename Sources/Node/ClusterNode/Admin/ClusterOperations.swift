@@ -6,20 +6,16 @@ import MembershipWire
 
 extension AdminOperations {
     /// Nodes, groups, tables and the coordination tree.
-    static let cluster: [any AdminOperation.Type] = [
-        ShowStatus.self, ListNodes.self, ListGroups.self, ChangeGroup.self, ListShards.self,
-        ShowRing.self, ShowRingOwner.self, ShowPlacement.self, ShowUpgrade.self, FinishUpgrade.self,
-        ShowSettings.self, ChangeSetting.self, ShowZnode.self, ListSessions.self,
+    static let cluster: [AdminHandler] = [
+        .passing(AdminRoutes.status) { _, _ in [.report] },
+        .passing(AdminRoutes.changeGroup) { input, _ in [.changeGroup(input.subject, input.body)] },
+        .passing(AdminRoutes.znode) { input, _ in [.readTree(.znode(input))] },
+        .passing(AdminRoutes.sessions) { _, _ in [.readTree(.sessions)] },
+        .operation(ListNodes.self), .operation(ListGroups.self), .operation(ListShards.self),
+        .operation(ShowRing.self), .operation(ShowRingOwner.self), .operation(ShowPlacement.self),
+        .operation(ShowUpgrade.self), .operation(ShowSettings.self), .operation(ChangeSetting.self),
+        .passing(AdminRoutes.finishUpgrade) { input, _ in [.finishUpgrade(input)] },
     ]
-}
-
-struct ShowStatus: AdminOperation {
-    static let route = AdminRoutes.status
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.report]
-    }
 }
 
 struct ListNodes: AdminOperation {
@@ -42,15 +38,6 @@ struct ListGroups: AdminOperation {
         let replicas = node.replicas
         let digested = groups.map { $0.withDigest(from: replicas) }
         return [.keepDigests(digested), respond(digested)]
-    }
-}
-
-struct ChangeGroup: AdminOperation {
-    static let route = AdminRoutes.changeGroup
-    let input: ChangeOf<ReplicaGroupID, GroupChange>
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.changeGroup(input.subject, input.body)]
     }
 }
 
@@ -122,15 +109,6 @@ struct ShowUpgrade: AdminOperation {
     }
 }
 
-struct FinishUpgrade: AdminOperation {
-    static let route = AdminRoutes.finishUpgrade
-    let input: UpgradeOrder
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.finishUpgrade(input)]
-    }
-}
-
 struct ShowSettings: AdminOperation {
     static let route = AdminRoutes.settings
     let input: NoInput
@@ -147,23 +125,5 @@ struct ChangeSetting: AdminOperation {
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         guard input.key == SettingsStatus.replicasKey else { return [.changeSetting(input)] }
         return [.survey(GiveOrder(.replicas(input.value), at: moment))]
-    }
-}
-
-struct ShowZnode: AdminOperation {
-    static let route = AdminRoutes.znode
-    let input: ZnodeRequest
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.readTree(.znode(input))]
-    }
-}
-
-struct ListSessions: AdminOperation {
-    static let route = AdminRoutes.sessions
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.readTree(.sessions)]
     }
 }

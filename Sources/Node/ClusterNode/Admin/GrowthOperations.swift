@@ -5,9 +5,23 @@ import ZooKeeperWire
 
 extension AdminOperations {
     /// The roster, and the orders that change it or the groups.
-    static let growth: [any AdminOperation.Type] = [
-        ShowRoster.self, ShowProgress.self, AddNode.self, ChangeNode.self, MoveReplica.self,
-        CancelMove.self, SplitGroup.self,
+    static let growth: [AdminHandler] = [
+        .passing(AdminRoutes.addNode) { input, moment in
+            [.survey(GiveOrder(.add(input), at: moment))]
+        },
+        .passing(AdminRoutes.changeNode) { input, moment in
+            [.survey(GiveOrder(.node(input.subject, input.body), at: moment))]
+        },
+        .passing(AdminRoutes.moveReplica) { input, moment in
+            [.survey(GiveOrder(.move(input.subject, input.body), at: moment))]
+        },
+        .passing(AdminRoutes.cancelMove) { input, moment in
+            [.survey(GiveOrder(.cancel(input), at: moment))]
+        },
+        .passing(AdminRoutes.splitGroup) { input, moment in
+            [.survey(GiveOrder(.split(input), at: moment))]
+        },
+        .operation(ShowRoster.self), .operation(ShowProgress.self),
     ]
 }
 
@@ -29,51 +43,6 @@ struct ShowProgress: AdminOperation, ResumedSteps {
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
         guard case .reports(let reports) = result else { return [.survey(self)] }
         return [respond(RosterStatus(GrowthFacts(of: node, reports: reports)))]
-    }
-}
-
-struct AddNode: AdminOperation {
-    static let route = AdminRoutes.addNode
-    let input: NodeAddition
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.survey(GiveOrder(.add(input), at: moment))]
-    }
-}
-
-struct ChangeNode: AdminOperation {
-    static let route = AdminRoutes.changeNode
-    let input: ChangeOf<NodeID, NodeChange>
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.survey(GiveOrder(.node(input.subject, input.body), at: moment))]
-    }
-}
-
-struct MoveReplica: AdminOperation {
-    static let route = AdminRoutes.moveReplica
-    let input: ChangeOf<ReplicaGroupID, ReplicaMove>
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.survey(GiveOrder(.move(input.subject, input.body), at: moment))]
-    }
-}
-
-struct CancelMove: AdminOperation {
-    static let route = AdminRoutes.cancelMove
-    let input: ReplicaGroupID
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.survey(GiveOrder(.cancel(input), at: moment))]
-    }
-}
-
-struct SplitGroup: AdminOperation {
-    static let route = AdminRoutes.splitGroup
-    let input: ReplicaGroupID
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.survey(GiveOrder(.split(input), at: moment))]
     }
 }
 

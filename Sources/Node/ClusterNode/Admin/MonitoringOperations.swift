@@ -4,19 +4,17 @@ import Base
 
 extension AdminOperations {
     /// Probes, and reads that one node collects from all.
-    static let monitoring: [any AdminOperation.Type] = [
-        CheckHealth.self, CheckReadiness.self, ShowMetrics.self, ShowProblems.self,
-        ShowOverview.self, ShowHistory.self, ShowEvents.self,
+    static let monitoring: [AdminHandler] = [
+        .passing(AdminRoutes.health) { _, _ in
+            [.respond(AdminAnswer(status: 200, body: "{\"status\":\"alive\"}"))]
+        },
+        .passing(AdminRoutes.metrics) { _, _ in [.gather(nil)] },
+        .passing(AdminRoutes.problems) { _, _ in [.gather(.problems)] },
+        .passing(AdminRoutes.overview) { _, _ in [.gather(.overview)] },
+        .passing(AdminRoutes.history) { span, _ in [.gather(.history(spanSeconds: span.seconds))] },
+        .passing(AdminRoutes.events) { input, _ in [.gather(.events(input))] },
+        .operation(CheckReadiness.self),
     ]
-}
-
-struct CheckHealth: AdminOperation {
-    static let route = AdminRoutes.health
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.respond(AdminAnswer(status: 200, body: "{\"status\":\"alive\"}"))]
-    }
 }
 
 struct CheckReadiness: AdminOperation, ResumedSteps {
@@ -46,50 +44,5 @@ struct CheckReadiness: AdminOperation, ResumedSteps {
 
     private func answer(_ readiness: Readiness) -> AdminDirective {
         respond(readiness, status: readiness.status == .ready ? 200 : 503)
-    }
-}
-
-struct ShowMetrics: AdminOperation {
-    static let route = AdminRoutes.metrics
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.gather(nil)]
-    }
-}
-
-struct ShowProblems: AdminOperation {
-    static let route = AdminRoutes.problems
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.gather(.problems)]
-    }
-}
-
-struct ShowOverview: AdminOperation {
-    static let route = AdminRoutes.overview
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.gather(.overview)]
-    }
-}
-
-struct ShowHistory: AdminOperation {
-    static let route = AdminRoutes.history
-    let input: HistorySpan
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.gather(.history(spanSeconds: input.seconds))]
-    }
-}
-
-struct ShowEvents: AdminOperation {
-    static let route = AdminRoutes.events
-    let input: EventFilter
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.gather(.events(input))]
     }
 }

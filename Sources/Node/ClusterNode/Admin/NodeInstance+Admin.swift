@@ -26,11 +26,7 @@ extension NodeInstance {
         let (pages, now) = (monitor.read { $0.pages }, agreed(moment))
         let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &output) }
         directives += output.map(NodeDirective.init)
-        guard let (connection, steps) = next else { return }
-        guard tables.isServed || AdminOperations.worksInAnyFormat(steps) else {
-            return start(AwaitFormat(then: steps, at: moment), for: connection, at: moment)
-        }
-        start(steps, for: connection, at: moment)
+        if let (connection, steps) = next { start(steps, for: connection, at: moment) }
     }
 
     mutating func respond(_ answer: AdminAnswer, toOperator connection: ConnectionID) {

@@ -9,8 +9,9 @@ import Placement
 
 extension AdminOperations {
     /// The way on for a group that has lost every replica.
-    static let rebuilds: [any AdminOperation.Type] = [
-        RebuildGroup.self, TakeRebuildPiece.self, JudgeBackupOrigin.self,
+    static let rebuilds: [AdminHandler] = [
+        .passing(AdminRoutes.rebuildPiece) { input, _ in [.rebuild(.take(input))] },
+        .operation(RebuildGroup.self), .operation(JudgeBackupOrigin.self),
     ]
 }
 
@@ -120,15 +121,6 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
 
     private func refuse(_ status: Int, _ code: String, _ message: String) -> AdminDirective {
         .refuse(status, AdminError(code: code, message: message))
-    }
-}
-
-struct TakeRebuildPiece: AdminOperation {
-    static let route = AdminRoutes.rebuildPiece
-    let input: RebuildPiece
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.rebuild(.take(input))]
     }
 }
 

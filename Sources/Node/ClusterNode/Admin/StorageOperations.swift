@@ -10,9 +10,17 @@ import Settings
 
 extension AdminOperations {
     /// This node's chats, files and backups.
-    static let storage: [any AdminOperation.Type] = [
-        ShowChat.self, ShowStorage.self, BeginScrub.self, Purge.self, ServeBackup.self,
-        AcceptTime.self,
+    static let storage: [AdminHandler] = [
+        .passing(AdminRoutes.scrub) { input, _ in [.beginScrub, .run(ShowStorage(input: input))] },
+        .passing(AdminRoutes.backup) { input, _ in [.backup(input)] },
+        .passing(AdminRoutes.acceptTime) { input, _ in
+            [
+                .run(
+                    TellEveryGroup(
+                        .expiry(.acceptTime), as: .acceptTime, then: ShowStorage(input: input)))
+            ]
+        },
+        .operation(ShowChat.self), .operation(ShowStorage.self), .operation(Purge.self),
     ]
 }
 
@@ -81,15 +89,6 @@ struct ShowStorage: AdminOperation {
     }
 }
 
-struct BeginScrub: AdminOperation {
-    static let route = AdminRoutes.scrub
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.beginScrub, .run(ShowStorage(input: input))]
-    }
-}
-
 struct Purge: AdminOperation {
     static let route = AdminRoutes.purge
     let input: NoInput
@@ -124,24 +123,5 @@ struct Purge: AdminOperation {
         var again = self
         again.waitsLeft -= 1
         return .runSoon(again)
-    }
-}
-
-struct AcceptTime: AdminOperation {
-    static let route = AdminRoutes.acceptTime
-    let input: NoInput
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        let last = ShowStorage(input: input)
-        return [.run(TellEveryGroup(.expiry(.acceptTime), as: .acceptTime, then: last))]
-    }
-}
-
-struct ServeBackup: AdminOperation {
-    static let route = AdminRoutes.backup
-    let input: BackupRequest
-
-    func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        [.backup(input)]
     }
 }
