@@ -56,9 +56,9 @@ public actor RookeryClient {
     /// Each wakes the reader of an `Inbox`.
     var inboxAlarms: [AsyncStream<Void>.Continuation] = []
     var watched: [UserID] = []
-    /// Whether the cluster is known to have finished its upgrade to format 3.
+    /// Whether the cluster is known to have the privacy calls, and so all else that format 3 added.
     var hasPrivacyCalls = false
-    /// The same for format 4.
+    /// The same for the thread calls and format 4.
     var hasThreadCalls = false
 
     /// Without a folder, `outbox` and `cache` stay empty.

@@ -13,7 +13,7 @@ public struct AdminHandler: Sendable {
     }
 
     /// For a route that reads nothing of the node, and leaves its request to a component or to
-    /// other steps.
+    /// other steps. The row names no `change`, so only those steps can write to the audit log.
     public static func passing<Input: Sendable, Answer>(
         _ route: AdminRoute<Input, Answer>,
         to directives: @escaping @Sendable (Input, Moment) -> [AdminDirective]

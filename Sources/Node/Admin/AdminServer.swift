@@ -82,9 +82,7 @@ public struct AdminServer: Sendable {
     public var readiness: ReplicaReadiness
 
     /// - Parameter beganEmpty: whether the process found no replica on its disk.
-    public init(
-        serving operations: [AdminHandler], secrets: NodeSecrets, beganEmpty: Bool
-    ) {
+    public init(serving operations: [AdminHandler], secrets: NodeSecrets, beganEmpty: Bool) {
         self.operations = operations
         readiness = ReplicaReadiness(beganEmpty: beganEmpty)
         token = secrets.admin

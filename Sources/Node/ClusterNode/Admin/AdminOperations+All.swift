@@ -30,21 +30,3 @@ extension AdminOperations {
         try find(method: method, target: target, body: Bytes(), among: all).access
     }
 }
-
-/// Refuses an operation while the cluster waits for its upgrade. A node that has just started does
-/// not know the format yet, so there the operation first waits for the tables.
-struct AwaitFormat: AdminSteps {
-    private let operation: any AdminSteps
-    private var deadline: Instant?
-
-    init(then operation: any AdminSteps) { self.operation = operation }
-
-    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
-        if node.tables.isServed { return [.run(operation)] }
-        let end: Instant = deadline ?? moment.monotonic + .seconds(5)
-        deadline = end
-        if node.upgradeAdvice == nil, moment.monotonic < end { return [.runSoon(self)] }
-        let message: String = node.upgradeAdvice ?? "this node has not read all tables yet"
-        return [.respond(.refusal(503, "not_ready", message))]
-    }
-}

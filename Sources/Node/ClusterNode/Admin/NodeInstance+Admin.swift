@@ -26,7 +26,10 @@ extension NodeInstance {
         let (pages, now) = (monitor.read { $0.pages }, agreed(moment))
         let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &output) }
         directives += output.map(NodeDirective.init)
-        if let (connection, steps) = next { start(steps, for: connection, at: moment) }
+        guard let (connection, steps) = next else { return }
+        // An operation must not begin after its operator has left, perhaps to ask another node.
+        if steps is AwaitFormat, !admin.read({ $0.has(connection) }) { return }
+        start(steps, for: connection, at: moment)
     }
 
     mutating func respond(_ answer: AdminAnswer, toOperator connection: ConnectionID) {

@@ -14,11 +14,8 @@ extension AdminOperations {
         .passing(AdminRoutes.scrub) { input, _ in [.beginScrub, .run(ShowStorage(input: input))] },
         .passing(AdminRoutes.backup) { input, _ in [.backup(input)] },
         .passing(AdminRoutes.acceptTime) { input, _ in
-            [
-                .run(
-                    TellEveryGroup(
-                        .expiry(.acceptTime), as: .acceptTime, then: ShowStorage(input: input)))
-            ]
+            let last: ShowStorage = ShowStorage(input: input)
+            return [.run(TellEveryGroup(.expiry(.acceptTime), as: .acceptTime, then: last))]
         },
         .operation(ShowChat.self), .operation(ShowStorage.self), .operation(Purge.self),
     ]

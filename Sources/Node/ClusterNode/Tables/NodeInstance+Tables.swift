@@ -37,7 +37,7 @@ extension NodeInstance {
     /// Something at or below `/rookery` has changed in the replica of the tree, or that is new.
     mutating func tablesDidChange(in scope: TableScope = .all, at moment: Moment) {
         guard let machine = replicas.tree else { return }
-        let servedFormat: Bool = tables.isServed
+        let wasServed: Bool = tables.isServed
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
         // A node with tables is no longer empty, also if they have no id.
         if tables.areComplete { peers.adopt(tables.clusterID ?? .legacy, at: moment) }
@@ -45,7 +45,7 @@ extension NodeInstance {
         router.follow(tables, replicas: replicas, at: moment.monotonic)
         delivery.leaveRetiredGroups(
             at: moment.monotonic, successorsOfRetired: tables.successors(ofRetired:))
-        if tables.isServed != servedFormat {
+        if tables.isServed != wasServed {
             fenceGateway(at: moment)
             reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)
         }

@@ -16,9 +16,8 @@ import NodeReplicas
 extension NodeInstance {
     /// Why the node waits, and what the operator can do. Nil if it does not wait for an upgrade.
     var upgradeAdvice: String? {
-        // A fenced node may have outdated tables, so its disk counts too. An empty disk also has
-        // the first format, until the node has read the tables.
-        let format: ClusterFormat = isFenced ? diskFormat : tables.format
+        // An empty disk also has the first format, until the node has read the tables.
+        let format: ClusterFormat = knownFormat
         guard format < .oldestServed, format > .first || tables.areComplete else { return nil }
         let served: String = ClusterFormat.oldestServed.digits
         let problem: String =
@@ -36,6 +35,9 @@ extension NodeInstance {
         return upgradeStatus.obstacle().map { "\(problem), but \($0)" } ?? problem
     }
 
+    /// A fenced node may have outdated tables, so its disk counts instead.
+    private var knownFormat: ClusterFormat { isFenced ? diskFormat : tables.format }
+
     var upgradeStatus: UpgradeStatus {
         UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
     }
@@ -49,7 +51,7 @@ extension NodeInstance {
         } else if let advice = upgradeAdvice, advice != reconciler.read({ $0.loggedUpgradeAdvice })
         {
             reconciler.call { $0.loggedUpgradeAdvice = advice }
-            observations.append(.upgradeAwaited(diskFormat, advice: advice))
+            observations.append(.upgradeAwaited(knownFormat, advice: advice))
         }
     }
 }

@@ -33,7 +33,7 @@ struct FormatTests {
         Self.register(1, ClusterFormat.supported, in: &world)
         Self.register(2, .first ... .oldestServed, in: &world)
         // The controller began before any node had registered.
-        for path in [RookeryPaths.format, RookeryPaths.ring] {
+        for path in [RookeryPaths.format, RookeryPaths.deltas, RookeryPaths.ring] {
             #expect(world.tree.apply([.delete(DeleteRequest(path: path))]) == nil)
         }
         world.tell()

@@ -44,10 +44,7 @@ private struct ClusterRecorder {
         var plans: [NodePlan] = recording.plans
         for node in plans.indices { plans[node].formats = .first...recording.format }
         cluster = Cluster(stopped: plans.map { Cluster.Node(plan: $0) })
-        for node in plans.indices {
-            try cluster.start(node)
-            if recording.isJoined { cluster.pass(.seconds(3)) }
-        }
+        for node in plans.indices { try cluster.start(node) }
         cluster.waitForFormat(recording.format)
         let isWhole: Bool = cluster.run(atMost: .seconds(180)) { cluster in
             RecordedCluster.groups.allSatisfy { group in
@@ -92,12 +89,6 @@ private struct ClusterRecorder {
         let socket: Socket = try cluster.begin(
             .postMessage(group), draft, by: try list.onAllNodes.person("anna"), at: 0)
         cluster.pass(.milliseconds(20))
-        if recording.isHalfway {
-            let finish: HTTPResponse = try cluster.ask(
-                AdminRoutes.finishUpgrade(UpgradeOrder()), at: 0)
-            try #require(finish.status == 200, "\(finish.body.text ?? "")")
-            cluster.pass(.milliseconds(100))
-        }
         cluster.heldGroups.insert(GroupNumbers.coordination)
         cluster.ask(Self.creation(of: "/uncommitted"), of: &client)
         cluster.pass(.milliseconds(20))
@@ -111,7 +102,7 @@ private struct ClusterRecorder {
         for node in cluster.nodes.indices {
             cluster.nodes[node].plan.settings.replica = ReplicaSettings()
             cluster.nodes[node].plan.settings.controller.balanceDelay = .seconds(3_600)
-            try cluster.install(.first...recording.newestFormat, at: node)
+            try cluster.install(.first...recording.format, at: node)
         }
         cluster.waitForFormat(recording.format)
         cluster.pass(.seconds(15))
@@ -186,19 +177,18 @@ private struct ClusterRecorder {
     }
 
     func checkFormats() throws {
-        let (old, new): (ClusterFormat, ClusterFormat) = (recording.format, recording.newestFormat)
-        try #require(cluster.formats == [new, new, nil])
-        try #require(cluster.nodes.map(\.newestFileFormat) == [new, new, old])
+        let format: ClusterFormat = recording.format
+        try #require(cluster.formats == [format, format, nil])
+        try #require(cluster.nodes.map(\.newestFileFormat) == [format, format, format])
         for node in cluster.nodes {
-            try #require(node.files.keys.contains(where: RunName.isHistory) == (old > .first))
-            try #require(node.plan.nodes.count == (recording.isJoined ? 1 : 3))
+            try #require(node.files.keys.contains(where: RunName.isHistory))
             try #require(node.files.values.reduce(0) { $0 + $1.count } < 100 << 10)
         }
         for node in cluster.nodes.compactMap(\.instance) {
             let rules: [ClusterFormat] = RecordedCluster.groups.map {
                 node.rules(of: $0)?.format ?? .first
             }
-            try #require(rules == [new, new, old])
+            try #require(rules == [format, format, format])
         }
         cluster.expectNoDamage()
     }

@@ -23,9 +23,7 @@ struct FormatAppDataTests {
         ]
     }
 
-    @Test(
-        "commands, changes and look-ups are read and written the same"
-    )
+    @Test("commands, changes and look-ups are read and written the same")
     func bytes() throws {
         var recording = FormatRecording()
         for command in Self.commands {

@@ -1,0 +1,24 @@
+import Admin
+import AdminWire
+import Base
+
+/// Refuses an operation while the cluster waits for its upgrade. A node that has just started does
+/// not know the format yet, so there the operation first waits for the tables.
+struct AwaitFormat: AdminSteps {
+    /// Shorter than the 5 s after which `clusterctl` gives up, so that it learns of the refusal.
+    private static let waitMaximum: Duration = .seconds(3)
+
+    private let operation: any AdminSteps
+    private var deadline: Instant?
+
+    init(then operation: any AdminSteps) { self.operation = operation }
+
+    mutating func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        if node.tables.isServed { return [.run(operation)] }
+        let end: Instant = deadline ?? moment.monotonic + Self.waitMaximum
+        deadline = end
+        if node.upgradeAdvice == nil, moment.monotonic < end { return [.runSoon(self)] }
+        let message: String = node.upgradeAdvice ?? "this node has not read all tables yet"
+        return [.respond(.refusal(503, "not_ready", message))]
+    }
+}
