@@ -5,26 +5,26 @@ import HTTPWire
 /// The lists of operations. Each family declares its own, and `ClusterNode` joins them.
 public enum AdminOperations {
     /// Finding chats, and deleting what a list of erasures names.
-    public static let chats: [AdminHandler] = [
+    public static let chats: [ServedRoute] = [
         .operation(ListErasures.self), .operation(ApplyErasure.self), .operation(DeleteChat.self),
         .operation(FindChat.self),
     ]
 
     /// The operation for a received request, and who may use it.
     public static func find(
-        method: String, target: String, body: Bytes, among all: [AdminHandler]
+        method: String, target: String, body: Bytes, among all: [ServedRoute]
     ) throws(AdminAnswer) -> (
         steps: any AdminSteps, access: AdminPath.Access
     ) {
         var otherMethod: AdminRequest.Method?
-        for handler in all {
-            guard let parts = handler.path.parts(of: target, body: body) else { continue }
-            guard handler.path.method.rawValue == method else {
-                otherMethod = otherMethod ?? handler.path.method
+        for route in all {
+            guard let parts = route.path.parts(of: target, body: body) else { continue }
+            guard route.path.method.rawValue == method else {
+                otherMethod = otherMethod ?? route.path.method
                 continue
             }
             do throws(AdminFailure) {
-                return (try handler.begin(parts), handler.path.access)
+                return (try route.begin(parts), route.path.access)
             } catch {
                 throw .refusal(400, "malformed", "\(error)")
             }

@@ -54,7 +54,7 @@ public struct AdminServer: Sendable {
     private static let pagePolicy =
         "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-    private let operations: [AdminHandler]
+    private let operations: [ServedRoute]
     private var date = HTTPDate()
     private let token: Bytes
     private let metricsToken: Bytes?
@@ -82,7 +82,7 @@ public struct AdminServer: Sendable {
     public var readiness: ReplicaReadiness
 
     /// - Parameter beganEmpty: whether the process found no replica on its disk.
-    public init(serving operations: [AdminHandler], secrets: NodeSecrets, beganEmpty: Bool) {
+    public init(serving operations: [ServedRoute], secrets: NodeSecrets, beganEmpty: Bool) {
         self.operations = operations
         readiness = ReplicaReadiness(beganEmpty: beganEmpty)
         token = secrets.admin

@@ -7,7 +7,7 @@ import MembershipWire
 
 extension AdminOperations {
     /// Server keys, reports and the audit log.
-    public static let apps: [AdminHandler] = [
+    public static let apps: [ServedRoute] = [
         .operation(ListKeys.self), .operation(CreateKey.self), .operation(RevokeKeys.self),
         .operation(ListReports.self), .operation(CloseReport.self), .operation(ListAudit.self),
     ]

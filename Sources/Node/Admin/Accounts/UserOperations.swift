@@ -10,7 +10,7 @@ import Placement
 
 extension AdminOperations {
     /// Accounts, their devices and tokens.
-    public static let users: [AdminHandler] = [
+    public static let users: [ServedRoute] = [
         .passing(AdminRoutes.userInQuery) { input, _ in [.run(ShowUser(input: input.user))] },
         .operation(ShowUser.self), .operation(ListDevices.self), .operation(ChangeUser.self),
         .operation(ImportUser.self), .operation(IssueToken.self), .operation(VoidTokens.self),

@@ -7,7 +7,7 @@ import Placement
 extension AdminOperations {
     /// The steps of `clusterctl bucket check`. The node keeps nothing from one to the next, so each
     /// may be interrupted and repeated.
-    public static let bucketChecks: [AdminHandler] = [
+    public static let bucketChecks: [ServedRoute] = [
         .passing(AdminRoutes.localPart) { input, _ in [.readFile(of: input.part)] },
         .operation(ListColdParts.self), .operation(ListObjects.self),
         .operation(FindStandings.self), .operation(VerifyObject.self), .operation(RepairPart.self),

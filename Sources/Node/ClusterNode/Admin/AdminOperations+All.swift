@@ -4,11 +4,11 @@ import Base
 
 /// The table of all operations.
 extension AdminOperations {
-    static let all: [AdminHandler] =
+    static let all: [ServedRoute] =
         (monitoring + cluster + growth + storage + chats + users + [.operation(MakeResetLink.self)]
-        + apps + rebuilds + bucket + bucketChecks).map { handler in
-            forAnyFormat.contains(handler.path)
-                ? handler : handler.wrapped { AwaitFormat(then: $0) }
+        + apps + rebuilds + bucket + bucketChecks).map { route in
+            forAnyFormat.contains(route.path)
+                ? route : route.wrapped { AwaitFormat(then: $0) }
         }
 
     /// What an operator needs to understand and to finish an upgrade from an old format.

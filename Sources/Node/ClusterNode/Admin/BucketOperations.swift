@@ -13,7 +13,7 @@ import Settings
 
 extension AdminOperations {
     /// The bucket for old attachments. Each operation may be interrupted and repeated.
-    static let bucket: [AdminHandler] = [
+    static let bucket: [ServedRoute] = [
         .passing(AdminRoutes.bucket) { input, _ in
             [.run(SurveyBucket(to: .show, dueBy: input.dueBy))]
         },

@@ -6,7 +6,7 @@ import MembershipWire
 
 extension AdminOperations {
     /// Nodes, groups, tables and the coordination tree.
-    static let cluster: [AdminHandler] = [
+    static let cluster: [ServedRoute] = [
         .passing(AdminRoutes.status) { _, _ in [.report] },
         .passing(AdminRoutes.changeGroup) { input, _ in [.changeGroup(input.subject, input.body)] },
         .passing(AdminRoutes.znode) { input, _ in [.readTree(.znode(input))] },

@@ -5,7 +5,7 @@ import ZooKeeperWire
 
 extension AdminOperations {
     /// The roster, and the orders that change it or the groups.
-    static let growth: [AdminHandler] = [
+    static let growth: [ServedRoute] = [
         .passing(AdminRoutes.addNode) { input, moment in
             [.survey(GiveOrder(.add(input), at: moment))]
         },

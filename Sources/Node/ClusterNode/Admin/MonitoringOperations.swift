@@ -4,7 +4,7 @@ import Base
 
 extension AdminOperations {
     /// Probes, and reads that one node collects from all.
-    static let monitoring: [AdminHandler] = [
+    static let monitoring: [ServedRoute] = [
         .passing(AdminRoutes.health) { _, _ in
             [.respond(AdminAnswer(status: 200, body: "{\"status\":\"alive\"}"))]
         },

@@ -9,7 +9,7 @@ import Placement
 
 extension AdminOperations {
     /// The way on for a group that has lost every replica.
-    static let rebuilds: [AdminHandler] = [
+    static let rebuilds: [ServedRoute] = [
         .passing(AdminRoutes.rebuildPiece) { input, _ in [.rebuild(.take(input))] },
         .operation(RebuildGroup.self), .operation(JudgeBackupOrigin.self),
     ]

@@ -10,7 +10,7 @@ import Settings
 
 extension AdminOperations {
     /// This node's chats, files and backups.
-    static let storage: [AdminHandler] = [
+    static let storage: [ServedRoute] = [
         .passing(AdminRoutes.scrub) { input, _ in [.beginScrub, .run(ShowStorage(input: input))] },
         .passing(AdminRoutes.backup) { input, _ in [.backup(input)] },
         .passing(AdminRoutes.acceptTime) { input, _ in

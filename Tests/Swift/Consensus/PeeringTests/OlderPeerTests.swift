@@ -29,8 +29,8 @@ struct OlderPeerTests {
             #expect(
                 refusal(of: older, at: newer, in: pair)
                     == "\(older) reads at most format \(format), this node needs formats 6 to 7:"
-                    + " \(older) runs release 0.7 or earlier. Either go back to that release on"
-                    + " this node and upgrade the cluster through 0.8 first, or stop all nodes and"
+                    + " \(older) runs release 0.7 or earlier. Either go back to that release"
+                    + " here and upgrade the cluster through 0.8 first, or stop all nodes and"
                     + " start this program on all of them")
         }
     }

@@ -2,7 +2,7 @@ import AdminWire
 import Base
 
 /// A row of the table of operations: a route, and the steps with which its requests begin.
-public struct AdminHandler: Sendable {
+public struct ServedRoute: Sendable {
     public let path: AdminPath
     let begin: @Sendable (AdminParts) throws(AdminFailure) -> any AdminSteps
 
