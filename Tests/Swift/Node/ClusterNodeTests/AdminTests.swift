@@ -218,24 +218,6 @@ struct AdminTests {
         }
     }
 
-    @Test(
-        "begins an operation once it knows the format, unless the operator has left",
-        .needsOptimizer, arguments: [false, true])
-    func awaitedFormat(operatorLeaves: Bool) throws {
-        var cluster = try Cluster(4, shards: 1, replicas: 3)
-        cluster.withheldGroups[3] = GroupNumbers.coordination
-        cluster.pass(.seconds(10))
-        let anna = try cluster.register("anna")
-        let socket = try cluster.begin(AdminRoutes.voidTokens().request, at: 3)
-        cluster.pass(.milliseconds(200))
-        try #require(try cluster.answer(on: socket) == nil)
-        if operatorLeaves { cluster.tell(3, .clientClosed(socket.connection)) }
-        cluster.withheldGroups = [:]
-        cluster.pass(.seconds(10))
-        #expect(try cluster.answer(on: socket)?.status == (operatorLeaves ? nil : 200))
-        #expect(try cluster.call(.ownUser, by: anna, at: 0).status == (operatorLeaves ? 200 : 401))
-    }
-
     @Test("refuses malformed requests")
     func malformedRequests() throws {
         var cluster = try Cluster(1, shards: 1)

@@ -1,5 +1,8 @@
+import AdminWire
 import Base
+import ChatWire
 import ClusterNode
+import HTTPWire
 import LogStorage
 import Placement
 import Replication
@@ -55,6 +58,30 @@ struct StartTests {
     /// an answer would later miss changes.
     @Test("lets no client in before the format of a new cluster is known", .needsOptimizer)
     func unknownFormat() throws {
+        var cluster = try clusterWhoseN4LacksTheFormat()
+        let servesTooEarly = cluster.serves(3)
+        #expect(!servesTooEarly)
+        cluster.withheldGroups = [:]
+        cluster.waitForFormat(.newest)
+    }
+
+    @Test(
+        "begins an admin operation once it knows the format, unless the operator has left",
+        .needsOptimizer, arguments: [false, true])
+    func awaitedFormat(operatorLeaves: Bool) throws {
+        var cluster = try clusterWhoseN4LacksTheFormat()
+        let anna = try cluster.register("anna")
+        let socket = try cluster.begin(AdminRoutes.voidTokens().request, at: 3)
+        cluster.pass(.milliseconds(200))
+        try #require(try cluster.answer(on: socket) == nil)
+        if operatorLeaves { cluster.tell(3, .clientClosed(socket.connection)) }
+        cluster.withheldGroups = [:]
+        cluster.pass(.seconds(10))
+        #expect(try cluster.answer(on: socket)?.status == (operatorLeaves ? nil : 200))
+        #expect(try cluster.call(.ownUser, by: anna, at: 0).status == (operatorLeaves ? 200 : 401))
+    }
+
+    private func clusterWhoseN4LacksTheFormat() throws -> Cluster {
         // The controller's first write fails, because its node has no session yet.
         var cluster = try Cluster(4, shards: 1, replicas: 3) {
             $0.controller.retryDelay = .seconds(5)
@@ -66,10 +93,7 @@ struct StartTests {
         cluster.pass(.seconds(2))
         try #require(cluster.serves(0) && cluster.nodes[3].instance?.isFenced == false)
         try #require(cluster.formats == [.newest, .newest, .newest, .first])
-        let servesTooEarly = cluster.serves(3)
-        #expect(!servesTooEarly)
-        cluster.withheldGroups = [:]
-        cluster.waitForFormat(.newest)
+        return cluster
     }
 
     /// A process may be killed before it has synced the name of a new segment. A power cut could
