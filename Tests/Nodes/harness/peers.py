@@ -61,11 +61,13 @@ def prove(connection, hello, secret):
             return False
         _, version, _, _, _, acceptor, dialer = HEADER.unpack_from(challenge)
         label, nonce = b"rookery peer greeting 1", hello[63:79]
+        # The challenge ends with the cluster's id, which a proof must have too.
+        cluster_id = challenge[100:]
         transcript = (struct.pack("<I", len(label)) + label + b"\1" + hello[56:61]
                       + struct.pack("<QQ", dialer, acceptor) + nonce + challenge[48:64])
-        proof = nonce + struct.pack("<I", 32) + hmac.digest(secret, transcript, "sha256")
+        proof = nonce + struct.pack("<I", 32) + hmac.digest(secret, transcript + cluster_id, "sha256")
         header = HEADER.pack(b"RKRY", version, PROOF, 0, 0, dialer, acceptor)
-        connection.sendall(with_payload(header, proof))
+        connection.sendall(with_payload(header, proof + cluster_id))
         return read_frame(stream)[5:6] == bytes([WELCOME])
 
 
