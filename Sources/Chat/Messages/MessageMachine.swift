@@ -326,11 +326,9 @@ public struct MessageMachine: ReplicatedMachine {
             }
             return MessageOutcome(repair(change, to: image, into: &effects))
         case .mark(let marks):
-            var hasMember = false
-            for mark in marks where carryOut(mark, knowing: findings, into: &effects) {
-                hasMember = true
-            }
-            if hasMember { return MessageOutcome(.marked) }
+            // The members' marks count in any case. A refusal says that some other mark did not.
+            let ignoredCount = marks.count { !carryOut($0, knowing: findings, into: &effects) }
+            if ignoredCount == 0, !marks.isEmpty { return MessageOutcome(.marked) }
             return .refused(marks.allSatisfy { isHere($0.chat) } ? .notFound : .notHere)
         case .follow(let following):
             guard isHere(following.chat) else { return .refused(.notHere) }

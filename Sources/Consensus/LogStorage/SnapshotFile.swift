@@ -18,13 +18,14 @@ public struct SnapshotFile: Hashable, Sendable {
     public let configuration: Bytes
     /// The machine's state, in pieces as they were encoded.
     public let body: [Bytes]
+    private let bodyChecksum: UInt32
 
     static let magic: UInt64 = 0x0A50_4E53_4B4F_4F52  // "ROOKSNP\n"
 
+    /// - Parameter bodyChecksum: the CRC-32C of `body`. Without it, this reads all of the body.
     public init(
         format: ClusterFormat = .first, cluster: UInt64, group: ReplicaGroupID, index: LogIndex,
-        term: Term,
-        configuration: Bytes, body: [Bytes]
+        term: Term, configuration: Bytes, body: [Bytes], bodyChecksum: UInt32? = nil
     ) {
         self.format = format
         self.cluster = cluster
@@ -33,6 +34,7 @@ public struct SnapshotFile: Hashable, Sendable {
         self.term = term
         self.configuration = configuration
         self.body = body
+        self.bodyChecksum = bodyChecksum ?? body.reduce(0) { CRC32C.checksum(of: $1, after: $0) }
     }
 
     public var bodyBytes: Int { body.reduce(0) { $0 + $1.count } }
@@ -110,7 +112,7 @@ public struct SnapshotFile: Hashable, Sendable {
         writer.write(index.rawValue)
         writer.write(term.rawValue)
         writer.write(UInt64(bodyBytes))
-        writer.write(body.reduce(UInt32(0)) { CRC32C.checksum(of: $1, after: $0) })
+        writer.write(bodyChecksum)
         writer.writeCounted(configuration)
         _ = FileHeader.finish(from: 0, in: &writer)
         return writer.take()
@@ -173,6 +175,6 @@ public struct SnapshotFile: Hashable, Sendable {
         }
         return SnapshotFile(
             format: format, cluster: cluster, group: group, index: index, term: term,
-            configuration: configuration, body: [body])
+            configuration: configuration, body: [body], bodyChecksum: bodyChecksum)
     }
 }

@@ -94,18 +94,22 @@ public struct SnapshotMaterial: Hashable, Sendable {
     /// The group's configuration as of `position`.
     public var configuration: RaftConfiguration
     /// The log time and the rules at `position`, and the state machine's bytes.
-    public var body: Bytes
+    public let body: Bytes
+    /// CRC32C over `body`.
+    public let bodyChecksum: UInt32
     /// The oldest format that can express the body.
     public var format: ClusterFormat { SnapshotBody.format(of: body) }
 
+    /// Without `bodyChecksum` this reads all of the body, which only a worker may do.
     public init(
         group: ReplicaGroupID, position: SnapshotPosition, origin: Origin,
-        configuration: RaftConfiguration, body: Bytes
+        configuration: RaftConfiguration, body: Bytes, bodyChecksum: UInt32? = nil
     ) {
         self.group = group
         self.position = position
         self.origin = origin
         self.configuration = configuration
         self.body = body
+        self.bodyChecksum = bodyChecksum ?? CRC32C.checksum(of: body)
     }
 }

@@ -11,7 +11,8 @@ public enum ReplicaEvent: Sendable {
     /// The piece that was wanted for the member may leave.
     case pieceAllowed(to: RaftMember)
     case timeAdvanced
-    case turnEnded(clock: GroupClock)
+    /// Deferrable requests wait for up to `deferral`, so that others can join them.
+    case turnEnded(clock: GroupClock, deferral: Duration)
     case recordsPersisted(AwaitedRecords)
     case snapshotEncoded(Bytes, SnapshotPurpose)
     /// What a `MachineRestoration` returned.
@@ -70,7 +71,8 @@ extension ReplicaInstance {
             guard replica == raft.identity.replica else { return }
             receive(result, from: member, at: now, into: &directives)
         case .timeAdvanced: timeDidAdvance(to: now, into: &directives)
-        case .turnEnded(let clock): endTurn(clock: clock, at: now, into: &directives)
+        case .turnEnded(let clock, let deferral):
+            endTurn(clock: clock, deferral: deferral, at: now, into: &directives)
         case .recordsPersisted(let awaited):
             recordsDidPersist(awaited, at: now, into: &directives)
         case .snapshotEncoded(let bytes, let purpose):

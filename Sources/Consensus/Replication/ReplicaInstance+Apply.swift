@@ -162,7 +162,7 @@ extension ReplicaInstance {
             stamped = lastTimeInLog()
             (seals.barrier, seals.proposedEnd, hasWantedRules) = (raft.lastIndex, .zero, false)
         case .becameFollower:
-            forgetTransfers()
+            forgetTransfers(into: &directives)
             refuseHeld(into: &directives)
         case .configurationChanged(let configuration, _):
             forgetTransfers(outside: configuration)

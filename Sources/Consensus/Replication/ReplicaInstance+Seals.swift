@@ -93,7 +93,7 @@ extension ReplicaInstance {
         {
             let encoding = SnapshotEncoding(
                 configuration: written.configuration, time: written.time, rules: written.rules,
-                state: adopted.snapshot)
+                state: adopted.snapshot, bytesEstimate: 2 * snapshots.lastBytes)
             keep(encoding, at: written.position, seal: seal, into: &directives)
         }
         reportEndIfDue(into: &directives)

@@ -5,6 +5,10 @@ import Settings
 
 /// A snapshot that comes in pieces and takes the state's place.
 extension ReplicaInstance {
+    /// A buffer that grows is copied, so it has the snapshot's size from the start. A peer names
+    /// that size, so it has a bound: four times that at which a group splits by default.
+    private static var reservedBytesMaximum: UInt64 { 1 << 30 }
+
     mutating func receive(
         _ piece: SnapshotPiece, from sender: RaftMember, at now: Instant,
         into directives: inout [ReplicaDirective]
@@ -24,9 +28,11 @@ extension ReplicaInstance {
             return answer(piece, .goOn, next: has(piece), to: sender, into: &directives)
         }
         if piece.offset == 0, snapshots.arrival?.isOf(piece) != true {
+            snapshots.dropArrival(into: &directives)
+            let capacity = Int(min(piece.totalBytes, Self.reservedBytesMaximum))
             snapshots.arrival = SnapshotState<Machine>.Arrival(
                 from: sender, position: piece.position, totalBytes: piece.totalBytes,
-                checksum: piece.checksum, lastPiece: now)
+                checksum: piece.checksum, received: ByteWriter(reserving: capacity), lastPiece: now)
         }
         guard piece.offset == has(piece), var arrival = snapshots.arrival, arrival.isOf(piece)
         else {
@@ -92,7 +98,7 @@ extension ReplicaInstance {
         _ arrival: SnapshotState<Machine>.Arrival, _ failure: DecodeFailure,
         into directives: inout [ReplicaDirective]
     ) {
-        directives.append(.observeSnapshotFailure(from: arrival.from, failure))
+        directives += [.observeSnapshotFailure(from: arrival.from, failure), .release(arrival)]
         directives.append(
             .sendPieceResult(
                 SnapshotPieceResult(position: arrival.position, nextOffset: 0, outcome: .refused),
@@ -113,7 +119,7 @@ extension ReplicaInstance {
         case .success(let (restored, body)):
             snapshots.arrival?.restored = restored
             guard let whole = snapshots.arrival.take() else { return }
-            if let older = snapshots.stalled { directives.append(.release(older.arrival)) }
+            if let older = snapshots.stalled { directives.append(.release(older)) }
             snapshots.stalled = (whole, body)
             let seal = restored.machine.lastSeal
             if isPlanted(.installedWithoutRuns) {
@@ -147,13 +153,14 @@ extension ReplicaInstance {
             .save(
                 SnapshotMaterial(
                     group: group, position: arrival.position, origin: .received(from: arrival.from),
-                    configuration: restored.configuration, body: body)))
+                    configuration: restored.configuration, body: body,
+                    bodyChecksum: restored.bodyChecksum)))
     }
 
     mutating func dropStalledArrival(into directives: inout [ReplicaDirective]) {
-        guard let (arrival, _) = snapshots.stalled.take() else { return }
-        directives.append(.release(arrival))
-        giveUp(arrival, into: &directives)
+        guard let stalled = snapshots.stalled.take() else { return }
+        directives.append(.release(stalled))
+        giveUp(stalled.arrival, into: &directives)
     }
 
     private func giveUp(
@@ -171,7 +178,7 @@ extension ReplicaInstance {
         _ position: SnapshotPosition, into directives: inout [ReplicaDirective]
     ) {
         guard let arrival = snapshots.arrival, arrival.position == position else { return }
-        snapshots.arrival = nil
+        snapshots.dropArrival(into: &directives)
         giveUp(arrival, into: &directives)
     }
 
@@ -204,6 +211,8 @@ extension ReplicaInstance {
                 directives.append(
                     .reply(waiting.requester, waiting.index > position.index ? .lost : .unknown))
             }
+        } else {
+            directives.append(.release(arrival))
         }
         directives.append(
             .sendPieceResult(

@@ -25,7 +25,7 @@ extension ReplicaInstance {
                 endTransfer(to: other, succeeded: false, at: now)
             }
         }
-        snapshots.offer = nil
+        snapshots.dropOffer(into: &directives)
         let position = snapshots.encoding ?? appliedPosition
         snapshots.transfers[member] = SnapshotState<Machine>.Transfer(
             position: position, phase: .encoding)
@@ -44,9 +44,9 @@ extension ReplicaInstance {
         _ stream: SnapshotStream, at position: SnapshotPosition, _ now: Instant,
         into directives: inout [ReplicaDirective]
     ) {
-        guard snapshots.encoding == position else { return }
+        guard snapshots.encoding == position else { return directives.append(.release(stream)) }
         snapshots.encoding = nil
-        guard isLeader else { return }
+        guard isLeader else { return directives.append(.release(stream)) }
         snapshots.offer = SnapshotState<Machine>.Offer(
             position: position, stream: stream, lastUse: now,
             logBytesLeft: snapshots.bytesSince + stream.bytes.count + settings.keptBytesMaximum)
@@ -134,7 +134,7 @@ extension ReplicaInstance {
     }
 
     /// Ends transfers to silent followers, and drops bytes that no transfer needs any more.
-    mutating func giveUpLateTransfers(at now: Instant) {
+    mutating func giveUpLateTransfers(at now: Instant, into directives: inout [ReplicaDirective]) {
         for (member, transfer) in snapshots.transfers {
             guard case .sent(_, let deadline) = transfer.phase, deadline <= now else { continue }
             endTransfer(to: member, succeeded: false, at: now)
@@ -142,19 +142,19 @@ extension ReplicaInstance {
         if let offer = snapshots.offer, snapshots.transfers.isEmpty,
             now - offer.lastUse >= settings.snapshotResumeTimeout
         {
-            snapshots.offer = nil
+            snapshots.dropOffer(into: &directives)
         }
         if let arrival = snapshots.arrival, !arrival.isWhole,
             now - arrival.lastPiece >= settings.snapshotResumeTimeout
         {
-            snapshots.arrival = nil
+            snapshots.dropArrival(into: &directives)
         }
     }
 
     /// This replica no longer leads.
-    mutating func forgetTransfers() {
+    mutating func forgetTransfers(into directives: inout [ReplicaDirective]) {
         snapshots.transfers = SortedMap()
-        snapshots.offer = nil
+        snapshots.dropOffer(into: &directives)
     }
 
     /// Replicas outside the configuration get nothing more; Raft does not track them either.

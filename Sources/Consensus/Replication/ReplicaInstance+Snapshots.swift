@@ -18,16 +18,30 @@ extension ReplicaInstance {
     }
 
     /// Begins one unless the log since the last is short, compared with the state that the next
-    /// start has to read in any case. A byte of the log costs several times as much there.
+    /// start has to read in any case. A byte of the log costs several times as much there, and an
+    /// entry as much as several hundred bytes. If an older snapshot or the replay is under way, the
+    /// new snapshot follows it.
     mutating func keepSnapshotBeforeStop(into directives: inout [ReplicaDirective]) {
-        guard snapshots.bytesSince > snapshots.lastBytes / 64 else { return }
+        guard
+            snapshots.bytesSince > snapshots.lastBytes / 64
+                || snapshots.entriesSince > snapshots.lastBytes / 16_384 || isReplaying
+        else { return }
+        snapshots.isWanted = true
         keepSnapshot(into: &directives)
     }
 
-    /// Whether a snapshot is being encoded or written, or waits for a run.
+    /// Whether a snapshot is being encoded or written, or waits for a run or for committed entries.
     public var isKeepingSnapshot: Bool {
-        snapshots.isKeeping || snapshots.isWanted && !seals.unwritten.isEmpty
+        snapshots.isKeeping
+            || snapshots.isWanted && (!seals.unwritten.isEmpty || applied < raft.commitIndex)
     }
+
+    /// Whether the log with which the replica started still has entries to apply.
+    ///
+    /// A snapshot shares the state's memory until it is encoded. If one began now, the rest of the
+    /// replay would copy each account that it changes, and the node could need twice its memory.
+    /// Later entries do not count, or a follower that always lags would never cut its log.
+    private var isReplaying: Bool { applied < min(snapshots.replayEnd, raft.lastIndex) }
 
     /// Begins one if there is anything new to keep. A snapshot stands for its runs, so it waits for
     /// them.
@@ -42,10 +56,11 @@ extension ReplicaInstance {
         keep(encodingOfState, at: appliedPosition, seal: machine.lastSeal, into: &directives)
     }
 
+    /// A damaged snapshot is replaced even during the replay, which may wait long for a majority.
     func canKeepSnapshot(at index: LogIndex) -> Bool {
         let last = raft.snapshotPosition?.index ?? .zero
         return !snapshots.isKeeping && snapshots.arrival?.isWhole != true
-            && (index > last || index == last && snapshots.isDamaged)
+            && (snapshots.isDamaged ? index >= last : index > last && !isReplaying)
     }
 
     mutating func keep(
@@ -63,7 +78,7 @@ extension ReplicaInstance {
 
     /// The last snapshot found no space. The next one has the newest state.
     mutating func keepPostponedSnapshot(into directives: inout [ReplicaDirective]) {
-        snapshots.keeping = nil
+        (snapshots.keeping, snapshots.isWanted) = (nil, true)
         keepSnapshot(into: &directives)
     }
 
@@ -76,7 +91,7 @@ extension ReplicaInstance {
     var encodingOfState: SnapshotEncoding {
         SnapshotEncoding(
             configuration: raft.configuration(at: applied), time: logTime, rules: loggedRules,
-            state: machine.snapshot)
+            state: machine.snapshot, bytesEstimate: 2 * stateBytes)
     }
 
     var appliedPosition: SnapshotPosition {
@@ -102,7 +117,8 @@ extension ReplicaInstance {
                 .save(
                     SnapshotMaterial(
                         group: group, position: position, origin: .own,
-                        configuration: stream.configuration, body: stream.body)))
+                        configuration: stream.configuration, body: stream.body,
+                        bodyChecksum: stream.bodyChecksum)))
         case .transfer(let position): offer(stream, at: position, now, into: &directives)
         }
     }

@@ -94,6 +94,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             identity: identity, initialVoters: initialVoters, recovery: recovery.raft,
             settings: settings.raft, random: random, now: now)
         snapshots.lastBytes = recovery.snapshotBody?.count ?? 0
+        snapshots.replayEnd = raft.lastIndex
         machine.follow(rules)
     }
 
@@ -162,7 +163,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     ///
     /// - Parameter clock: for log time.
     mutating func endTurn(
-        clock: GroupClock, at now: Instant, into directives: inout [ReplicaDirective]
+        clock: GroupClock, deferral: Duration, at now: Instant,
+        into directives: inout [ReplicaDirective]
     ) {
         refuseCommandsIfEnded(into: &directives)
         machine.setQueryTime(max(clock.correction(of: stamped) ?? stamped, clock.time))
@@ -177,13 +179,15 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             isDeferring =
                 now < deferralEnd && raft.role == .leader && !held.hasNews
                 && queuedCommands.allSatisfy(\.requester.isDeferrable)
-            if !isDeferring { proposeQueued(clock: clock, at: now, into: &directives) }
+            if !isDeferring {
+                proposeQueued(clock: clock, deferral: deferral, at: now, into: &directives)
+            }
         }
         guard !queuedQueries.isEmpty else { return }
         if isDeferringReads, now < readDeferralEnd, raft.role == .leader { return }
         askQueued(at: now, into: &directives)
-        // Heartbeats leave at multiples of their interval too, so many rounds share their frames.
-        let interval = RoutedRequest.deferralMaximum.nanoseconds
+        // All groups of the node use the same multiples, so their rounds share frames.
+        let interval = deferral.nanoseconds
         readDeferralEnd = now + .nanoseconds(interval - abs(now.nanoseconds % interval))
         // A sole voter needs no round, and so has answered already.
         isDeferringReads = reads.hasUnconfirmed
@@ -205,7 +209,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     }
 
     private mutating func proposeQueued(
-        clock: GroupClock, at now: Instant, into directives: inout [ReplicaDirective]
+        clock: GroupClock, deferral: Duration, at now: Instant,
+        into directives: inout [ReplicaDirective]
     ) {
         var queued: [QueuedRequest] = []
         swap(&queued, &queuedCommands)
@@ -216,7 +221,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         switch raft.propose(payloads, at: now, into: &raftDirectives) {
         case .accepted(let firstIndex, let term):
             stamped = time
-            deferralEnd = now + RoutedRequest.deferralMaximum
+            deferralEnd = now + deferral
             for (offset, request) in queued.enumerated() {
                 pending.append(
                     PendingProposals.Pending(
@@ -275,7 +280,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     ) {
         if deferralEnd <= now { isDeferring = false }
         if readDeferralEnd <= now { isDeferringReads = false }
-        giveUpLateTransfers(at: now)
+        giveUpLateTransfers(at: now, into: &directives)
         if let index = snapshots.stalled?.arrival.position.index, index <= raft.commitIndex {
             dropStalledArrival(into: &directives)
         }

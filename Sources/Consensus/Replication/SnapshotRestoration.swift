@@ -13,13 +13,14 @@ struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
 
     func restore() -> any Sendable {
         do throws(DecodeFailure) {
-            let stream = try SnapshotStream(received: bytes, checksum: checksum)
+            let stream = try SnapshotStream(bytes, checksum: checksum)
             let body = try SnapshotBody(stream.body)
             var machine = try Machine(group: group, restoring: body.machine)
             if let rules = body.rules { machine.follow(rules) }
             let restored = SnapshotState<Machine>.Restored(
                 machine: machine, contents: .boxed(machine.sealedContents), logTime: body.time,
-                rules: body.rules, configuration: stream.configuration, bytes: stream.body.count)
+                rules: body.rules, configuration: stream.configuration, bytes: stream.body.count,
+                bodyChecksum: stream.bodyChecksum)
             return Outcome.success((restored, body: stream.body))
         } catch {
             return Outcome.failure(error)

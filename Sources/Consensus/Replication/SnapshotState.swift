@@ -9,6 +9,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     var entriesSince = 0
     /// How large the last one was.
     var lastBytes = 0
+    /// The last entry of the log with which the replica started.
+    var replayEnd = LogIndex.zero
     /// One is due whatever has been applied since the last.
     var isWanted = false
     /// One is being encoded or saved, whose last seal this is.
@@ -59,7 +61,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         var position: SnapshotPosition
         var totalBytes: UInt64
         var checksum: UInt32
-        var received = ByteWriter()
+        var received: ByteWriter
         /// Over `received`.
         var sum: UInt32 = 0
         var lastPiece: Instant
@@ -95,6 +97,17 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         var rules: MachineRules?
         var configuration: RaftConfiguration
         var bytes: Int
+        var bodyChecksum: UInt32
+    }
+
+    /// Gives the offer's bytes to a worker, which frees them.
+    mutating func dropOffer(into directives: inout [ReplicaDirective]) {
+        if let dropped = offer.take() { directives.append(.release(dropped)) }
+    }
+
+    /// Gives the received bytes and the restored state to a worker, which frees them.
+    mutating func dropArrival(into directives: inout [ReplicaDirective]) {
+        if let dropped = arrival.take() { directives.append(.release(dropped)) }
     }
 
     /// When a transfer has waited too long for its follower.

@@ -11,22 +11,27 @@ struct SnapshotStream: Hashable, Sendable {
     let configuration: RaftConfiguration
     /// What a snapshot file keeps as its body: a `SnapshotBody`.
     let body: Bytes
+    /// CRC32C over `body`.
+    let bodyChecksum: UInt32
 
-    /// Takes what came in pieces and agrees with the checksum already.
-    init(received bytes: Bytes, checksum: UInt32) throws(DecodeFailure) {
+    /// Takes bytes that agree with `checksum` already. Without `bodyChecksum` it reads all of the
+    /// body, which only a worker may do.
+    init(_ bytes: Bytes, checksum: UInt32, bodyChecksum: UInt32? = nil) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
         configuration = try reader.read()
         body = try reader.readRaw(reader.left)
         self.bytes = bytes
         self.checksum = checksum
+        self.bodyChecksum = bodyChecksum ?? CRC32C.checksum(of: body)
     }
 
     /// Takes what a worker made of a `SnapshotEncoding`.
     init(encoded: Bytes) throws(DecodeFailure) {
-        guard encoded.count >= 4 else { throw .invalid(what: "an encoded snapshot", offset: 0) }
-        var reader = ByteReader(encoded.suffix(from: encoded.count - 4))
+        guard encoded.count >= 8 else { throw .invalid(what: "an encoded snapshot", offset: 0) }
+        var trailer = ByteReader(encoded.suffix(from: encoded.count - 8))
         try self.init(
-            received: encoded.slice(0..<(encoded.count - 4)), checksum: try reader.read())
+            encoded.slice(0..<(encoded.count - 8)), checksum: try trailer.read(),
+            bodyChecksum: try trailer.read(UInt32.self))
     }
 }
 
@@ -37,13 +42,20 @@ struct SnapshotEncoding: MachineSnapshot {
     let time: WallTime
     let rules: MachineRules?
     let state: any MachineSnapshot
+    /// This should be too high: unused pages cost no memory, but a buffer that grows is copied.
+    let bytesEstimate: Int
 
-    /// The stream, then its checksum.
+    /// Writes the stream, its checksum, and the checksum of its body.
     func encode(into writer: inout ByteWriter) {
+        writer.expect(bytesEstimate)
+        var bodyChecksum: UInt32 = 0
         writer.writeChecked { writer in
             writer.write(configuration)
+            let bodyStart = writer.count
             SnapshotBody.begin(time, rules, into: &writer)
             state.encode(into: &writer)
+            bodyChecksum = CRC32C.checksum(of: writer.written(bodyStart..<writer.count))
         }
+        writer.write(bodyChecksum)
     }
 }

@@ -130,6 +130,9 @@ extension NodeInstance {
         into directives: inout [NodeDirective]
     ) {
         guard let purpose = self.work.end(work) else { return }
+        func release(_ state: any Sendable) {
+            startWork(.release(state), for: .release, into: &directives)
+        }
         switch (purpose, result) {
         case (.gateway(let request), let result):
             gateway.call {
@@ -137,14 +140,14 @@ extension NodeInstance {
             }
         case (.snapshot(let group, let replica, let purpose), .encoded(let bytes)):
             // The replica may have been removed since, and another one created.
-            guard replicas.replicaID(of: group) == replica else { return }
+            guard replicas.replicaID(of: group) == replica else { return release(bytes) }
             drive(group, .snapshotEncoded(bytes, purpose), at: moment)
         case (.restoration(let group, let replica, let position), .restored(let state)):
-            guard replicas.replicaID(of: group) == replica else { return }
+            guard replicas.replicaID(of: group) == replica else { return release(state) }
             drive(group, .snapshotRestored(state, position), at: moment)
         case (.successor(let parent, let replica), .restored(let image as SuccessorImage)):
             guard replicas.replicaID(of: parent) == replica, !replicas.knows(image.material.group)
-            else { return }
+            else { return release(image) }
             storage.begin(image, as: replica)
         case (.splitTrial, .restored(let gain as GroupSize)):
             reconciler.call { [groups = replicas.groups] in

@@ -116,6 +116,12 @@ extension NodeInstance {
             return submit(wanted, for: .attachmentHold(request), at: moment)
         }
         if case .mark = wanted { return submit(wanted, for: .gateway(request), at: moment) }
+        if case .command(.mark(let marks), let chat) = wanted, marks.count == 1,
+            tables.format.has(.sharedMarkCalls)
+        {
+            let collected = CollectedMark(marks[0], calls: [request])
+            return chatRequests.add(collected, to: group(of: chat), at: moment.monotonic)
+        }
         if case .query(let query, let chat) = wanted,
             readOwnPart(query, of: group(of: chat), for: request, at: moment)
         {
@@ -138,7 +144,8 @@ extension NodeInstance {
             case .query(let query, let group, let request):
                 submit(.groupQuery(query, group), for: .heads(request, group), at: moment)
             case .propose(let marks, let group):
-                submit(.groupCommand(.mark(marks), group), for: .marks(marks, group), at: moment)
+                let command = MessageCommand.mark(marks.map(\.mark))
+                submit(.groupCommand(command, group), for: .marks(marks, group), at: moment)
             case .answer(let request, let response):
                 if let connection = admin.call({ $0.endList(request) }) {
                     continueOperation(of: connection, with: response, at: moment)

@@ -84,8 +84,10 @@ extension NodeInstance {
                 of: group, voters: router.voters(of: group), settings)
             replicas.setDelays(delays, in: group)
         }
-        let deferral = peers.queryDeferral
-        (chatRequests.queryDeferral, hooks.queryDeferral) = (deferral, deferral)
+        let (deferral, queryDeferral) = (peers.deferral, peers.queryDeferral)
+        (chatRequests.queryDeferral, hooks.queryDeferral) = (queryDeferral, queryDeferral)
+        chatRequests.markDeferral = deferral
+        gateway.call { gateway, _ in gateway.setReceiptDeferral(deferral) }
         router.followDelays(table.quorumDelay)
         reconciler.call { $0.leaders.delays = table }
         // A read takes a round trip to the leader, and one from there to its quorum.

@@ -46,7 +46,7 @@ extension NodeInstance {
                 command.encoded(), to: group, as: .command,
                 command.isRepeatable ? .harmless : .harmful)
         case .mark(let mark):
-            chatRequests.add(mark, to: group(of: mark.chat), at: now)
+            chatRequests.add(CollectedMark(mark), to: group(of: mark.chat), at: now)
             finish(purpose, with: .message(.marked), at: moment)
         case .query(let query, let chat):
             let place = tables.partitions.place(of: chat)

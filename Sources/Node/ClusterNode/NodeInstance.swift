@@ -265,7 +265,7 @@ public struct NodeInstance: Sendable {
         buffers.groups.replaceSubrange(buffers.groups.indices, with: replicas.queuedGroups)
         for group in buffers.groups {
             let clock = peers.clock(for: router.voters(of: group), at: moment)
-            drive(group, .turnEnded(clock: clock), at: moment)
+            drive(group, .turnEnded(clock: clock, deferral: peers.deferral), at: moment)
             beginTiming(group, at: moment.monotonic)
         }
     }

@@ -30,20 +30,26 @@ package struct PeerLinks: Sendable {
         watch = Boxed(DelayWatch(own: own))
         self.nodes = nodes
         outgoing = OutgoingFrames(
-            frameBytesMaximum: frameBytesMaximum, deferralMaximum: Self.deferral(among: nodes))
+            frameBytesMaximum: frameBytesMaximum, deferralMaximum: Self.linkDeferral(among: nodes))
     }
 
-    /// Deferrable sections cause at most 1,333 frames a second with up to 200 nodes. The upper
-    /// limit is half of the default silence after which a subscriber looks for another leader.
-    private static func deferral(among nodes: [NodeID]) -> Duration {
-        max(RoutedRequest.deferralMaximum, .microseconds(750 * min(nodes.count, 200)))
+    /// A link defers for 0.75 ms times the number of nodes, so deferrable sections cause at most
+    /// 1,333 frames a second with up to 200 nodes. The upper limit is half of the default silence
+    /// after which a subscriber looks for another leader.
+    private static func linkDeferral(among nodes: [NodeID]) -> Duration {
+        .microseconds(750 * min(nodes.count, 200))
     }
+
+    /// How long deferrable work waits at most for other work to join it: marks, appends, rounds of
+    /// confirmations and questions about receipts. These do not multiply with the nodes as frames
+    /// do, so their deferral stops growing at 25 ms.
+    var deferral: Duration { min(outgoing.deferralMaximum, .milliseconds(25)) }
 
     /// How long a query of a list or a notification can wait for its frame, its round and the frame
     /// of its answer. Zero in a small cluster, which does not defer them.
     var queryDeferral: Duration {
         guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
-        return outgoing.deferralMaximum * 2 + RoutedRequest.deferralMaximum
+        return outgoing.deferralMaximum * 2 + deferral
     }
 
     package var hasDirectives: Bool { !directives.isEmpty }
@@ -81,7 +87,7 @@ package struct PeerLinks: Sendable {
         guard nodes != self.nodes else { return }
         self.nodes = nodes
         outgoing.keepOnly(nodes)
-        outgoing.deferralMaximum = Self.deferral(among: nodes)
+        outgoing.deferralMaximum = Self.linkDeferral(among: nodes)
         instance.setPeers(nodes, at: now, into: &directives.waiting)
     }
 

@@ -2,7 +2,6 @@ import Admin
 import Base
 import CoordinationService
 import CrossGroup
-import MessageWire
 import Replication
 
 /// Who waits for the response to a request of this node. Each caller has its own case.
@@ -28,7 +27,7 @@ enum RequestPurpose: Sendable {
     /// A subrequest of a chat list.
     case heads(RequestID, ReplicaGroupID)
     /// Collected marks. They go to the successors if the group has ended.
-    case marks([Mark], ReplicaGroupID)
+    case marks([CollectedMark], ReplicaGroupID)
     /// A membership change that the message group of its chat has to apply.
     case applyChange(ChatID, version: UInt64)
     /// A membership change that is applied and leaves the outbox.

@@ -41,7 +41,10 @@ extension UserExtras: ByteCodable {
                 index: try reader.read(), at: try reader.read(), lastIssued: try reader.read())
         }
         friends = try reader.read()
-        let settingsCount = try reader.read(UInt32.self)
+        let settingsCount = Int(try reader.read(UInt32.self))
+        try reader.expect(settingsCount <= reader.left, "\(settingsCount) settings")
+        // Arrays that grow by doubling would waste up to half of their memory in every account.
+        if settingsCount > 0 { settings.reserveCapacity(settingsCount) }
         for _ in 0..<settingsCount {
             let chat: ChatID = try reader.read()
             try reader.expect(

@@ -12,8 +12,6 @@ public struct RoutedRequest: Hashable, Sendable {
         case query = 2
     }
 
-    /// The longest time for which one step of a deferrable request is put off.
-    public static let deferralMaximum: Duration = .milliseconds(25)
     /// Stands in the byte of the kind.
     private static let deferrableBit: UInt8 = 0x80
 

@@ -96,6 +96,12 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
         orderedValues = []
     }
 
+    @inlinable
+    public mutating func reserveCapacity(_ count: Int) {
+        sortedKeys.reserveCapacity(count)
+        orderedValues.reserveCapacity(count)
+    }
+
     /// Returns the position of the first key that is not less than `key`.
     @inlinable
     public func lowerBound(of key: Key) -> Int {

@@ -161,6 +161,9 @@ extension Feature {
     /// A message group keeps the stamp of each seal, and a purged run names that of its purge.
     /// Before, it kept only the last one.
     @inlinable public static var recordedStamps: Self { Self(since: .seventh) }
+    /// The marks of calls share commands. An earlier leader would not report a non-member's mark
+    /// among those of members, so its call would succeed.
+    @inlinable public static var sharedMarkCalls: Self { Self(since: .seventh) }
     /// The leader of a successor stores a recovery that it has inherited from its parent. Before,
     /// the controller copied it to all successors, also to one that had lost no majority.
     @inlinable public static var successorsStoreRecoveries: Self { Self(since: .seventh) }

@@ -29,6 +29,19 @@ public final class Mailbox<Message: Sendable>: Sendable {
         if mustSignal { wakeUp.ring() }
     }
 
+    /// Posts the messages and empties the array, both under the lock. The receiver therefore has the
+    /// last references to their contents, and it is the receiver's thread that frees them.
+    @inlinable
+    public func post(taking messages: inout [Message]) {
+        let mustSignal = state.withLock { state in
+            state.messages.append(contentsOf: messages)
+            messages.removeAll(keepingCapacity: true)
+            defer { state.hasSignaled = true }
+            return !state.hasSignaled
+        }
+        if mustSignal { wakeUp.ring() }
+    }
+
     /// Takes all messages without waiting.
     ///
     /// - Parameter messages: replaced by the messages. Reuse the array to avoid allocations.

@@ -84,6 +84,11 @@ extension GatewayInstance {
         receipts.isDelaying = isOverloaded
     }
 
+    /// Receipts that arrive within this time after a question share the next one.
+    public mutating func setReceiptDeferral(_ deferral: Duration) {
+        receipts.questionInterval = deferral
+    }
+
     /// The node has refused a message because the leader of its group had no room.
     public mutating func countShedMessage() { traffic.messagesShedByRouter += 1 }
 

@@ -23,10 +23,6 @@ struct ReceiptQueue: Sendable {
         fileprivate(set) var isFull = false
     }
 
-    /// The marks of one node reach several groups at about the same time, and share a question.
-    private static let gatheringDelay: Duration = .milliseconds(3)
-    /// Limits the questions of a node on which receipts keep arriving.
-    private static let questionInterval: Duration = .milliseconds(10)
     /// A question waits at the leader for a shared round. With a single batch, the receipts that
     /// arrive meanwhile would miss that round, and wait for a whole further one.
     private static let batchesMaximum = 4
@@ -39,6 +35,8 @@ struct ReceiptQueue: Sendable {
     var sessions = ReceiptSessions()
     /// Whether new receipts wait for `overloadDelay`.
     var isDelaying = false
+    /// This limits the questions of a node on which receipts keep arriving.
+    var questionInterval: Duration = .zero
     /// Only used for look-ups. Each of these chats has a deadline, or a part in a batch.
     private var chats: [Key: ChatReceipts] = [:]
     private var size = 0
@@ -127,10 +125,7 @@ struct ReceiptQueue: Sendable {
             let due = chat.isInRound ? now : chat.pausedUntil
             deadlines.set(key, atNanoseconds: due.nanoseconds)
         } else if chat.hasWaiting {
-            if sharedDeadline <= now {
-                sharedDeadline = max(
-                    now + Self.gatheringDelay, sharedDeadline + Self.questionInterval)
-            }
+            if sharedDeadline < now { sharedDeadline = max(now, sharedDeadline + questionInterval) }
             let due = isDelaying ? sharedDeadline + Self.overloadDelay : sharedDeadline
             deadlines.set(key, atNanoseconds: due.nanoseconds)
         } else {

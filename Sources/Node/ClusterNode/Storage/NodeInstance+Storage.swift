@@ -50,6 +50,7 @@ extension NodeInstance {
         case .arrivalDropped(let group, let replica, let position):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .arrivalDropped(position), at: moment)
+        case .release(let body): startWork(.release(body), for: .release, into: &directives)
         }
     }
 

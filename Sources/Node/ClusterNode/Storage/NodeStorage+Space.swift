@@ -92,5 +92,6 @@ extension NodeStorage {
             directives.append(.arrivalDropped(material.group, replica, material.position))
         }
         directives.append(.snapshotPostponed(material.group, bytes: material.body.count))
+        directives.append(.release(material.body))
     }
 }

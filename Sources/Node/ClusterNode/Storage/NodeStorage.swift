@@ -41,6 +41,8 @@ package struct NodeStorage: Sendable {
         case snapshotPossible(ReplicaGroupID, ReplicaID)
         /// A received snapshot had no space.
         case arrivalDropped(ReplicaGroupID, ReplicaID, SnapshotPosition)
+        /// A worker frees the body of a snapshot, which takes longer than a turn may.
+        case release(Bytes)
     }
 
     /// What follows when a record about a replica is durable.
@@ -362,7 +364,7 @@ package struct NodeStorage: Sendable {
             format: material.format, cluster: cluster, group: material.group,
             index: material.position.index, term: material.position.term,
             configuration: material.configuration.encoded(),
-            body: [material.body])
+            body: [material.body], bodyChecksum: material.bodyChecksum)
     }
 
     /// The replica was removed while its snapshot was saved.
@@ -502,6 +504,7 @@ package struct NodeStorage: Sendable {
             }
             unnamedFiles.append(file)
             directives.append(.snapshotSaved(material, replica, as: file))
+            directives.append(.release(material.body))
         }
     }
 
@@ -515,6 +518,7 @@ package struct NodeStorage: Sendable {
             case .begin(let group):
                 guard let (image, replica) = successors.removeValue(forKey: group) else { continue }
                 directives.append(.successorBegan(image, replica))
+                directives.append(.release(image.material.body))
             case .create(let group, let replica, let requester):
                 directives.append(.replicaCreated(group, replica, requester: requester))
             }

@@ -19,7 +19,7 @@ public struct ChatRequests: Sendable {
         /// Ask the group, and report the answer to `received`.
         case query(MessageQuery, ReplicaGroupID, for: RequestID)
         /// Report the answer to `proposed`.
-        case propose([Mark], ReplicaGroupID)
+        case propose([CollectedMark], ReplicaGroupID)
         case answer(RequestID, ClusterResponse)
     }
 
@@ -77,6 +77,8 @@ public struct ChatRequests: Sendable {
     public var linkAllowance: Duration = .zero
     /// The longest time for which the nodes put off a list's query; zero if they do not defer it.
     public var queryDeferral: Duration = .zero
+    /// How long a mark waits at most for others, unless its group is busy.
+    public var markDeferral: Duration = .zero
     /// How long a list waits for the answer of a message group.
     public var groupTimeout: Duration { Self.answerTimeout + linkAllowance + queryDeferral }
     private var directives = DirectiveQueue<Directive>()
@@ -92,19 +94,28 @@ public struct ChatRequests: Sendable {
 
     // MARK: Marks
 
-    public mutating func add(_ mark: Mark, to group: ReplicaGroupID, at now: Instant) {
+    /// Each call of the mark gets an `answer` when its command has ended.
+    public mutating func add(_ mark: CollectedMark, to group: ReplicaGroupID, at now: Instant) {
         marks.add(mark, to: group, at: now)
     }
 
-    /// If their group has ended, the marks are divided among its successors.
+    /// Answers the calls of a command. If its group has ended, the marks go to the successors.
+    ///
+    /// A refusal does not say which mark has caused it. So the marks of calls are then proposed
+    /// again, each alone, and only the call of a non-member fails.
     public mutating func proposed(
-        _ sent: [Mark], to group: ReplicaGroupID, _ answer: ClusterResponse,
+        _ sent: [CollectedMark], to group: ReplicaGroupID, _ answer: ClusterResponse,
         _ partitions: PartitionMap, at now: Instant
     ) {
-        guard case .failed(.groupEnded) = answer else { return }
-        for mark in sent {
-            let successor = partitions.group(of: mark.chat)
-            if successor != group { marks.add(mark, to: successor, at: now) }
+        for collected in sent {
+            switch answer {
+            case .failed(.groupEnded) where partitions.group(of: collected.mark.chat) != group:
+                marks.add(collected, to: partitions.group(of: collected.mark.chat), at: now)
+            case .message(.refused) where sent.count > 1:
+                if !collected.calls.isEmpty { directives.append(.propose([collected], group)) }
+            default:
+                for call in collected.calls { directives.append(.answer(call, answer)) }
+            }
         }
     }
 
@@ -114,7 +125,7 @@ public struct ChatRequests: Sendable {
 
     public mutating func timeDidAdvance(to now: Instant) {
         while let first = deadlines.first, first.at <= now { finish(first.request) }
-        for (group, marks) in marks.take(at: now) {
+        for (group, marks) in marks.take(at: now, deferral: markDeferral) {
             directives.append(.propose(marks, group))
         }
     }

@@ -1,11 +1,25 @@
-import Base
-import MessageWire
+public import Base
+public import MessageWire
+
+/// A member's highest positions, with the calls that wait until they are committed.
+public struct CollectedMark: Hashable, Sendable {
+    public fileprivate(set) var mark: Mark
+    /// A `mark` frame has no answer, and so adds nothing here.
+    fileprivate(set) var calls: [RequestID]
+
+    public init(_ mark: Mark, calls: [RequestID] = []) {
+        self.mark = mark
+        self.calls = calls
+    }
+}
 
 /// The marks of all users of this node, by group. It keeps the highest positions until they are
 /// proposed together.
 ///
-/// A few marks are proposed soon, because receipts follow from them. The more there are, the longer
-/// the next ones are collected, so that more of them merge.
+/// A sender waits for the receipt, so a single mark should leave at once. But a thousand members
+/// who read one message should not cause a thousand log entries. So a mark waits for the cluster's
+/// deferral at most, unless its group is busy: its last command had several marks. The marks of busy
+/// groups leave together at the end of an interval, which is 20 ms by default.
 struct MarkCollector: Sendable {
     private struct Reader: Hashable, Comparable {
         var chat: ChatID
@@ -18,46 +32,66 @@ struct MarkCollector: Sendable {
         }
     }
 
-    private var marks: SortedMap<ReplicaGroupID, SortedMap<Reader, Mark>> = SortedMap()
-    private(set) var nextDeadline: Instant?
-    private let intervalMaximum: Duration
-    /// No marks are proposed before this time.
-    private var pauseEnd = Instant(nanoseconds: .min)
-    /// Since the last proposal, also those that were merged.
-    private var addedCount = 0
-
-    /// What each of them adds to the next interval. So the interval grows as long as a node
+    /// Each mark of an interval adds this to the next one. So the interval grows as long as a node
     /// gets more than 4,000 marks a second.
     private static let intervalPerMark: Duration = .microseconds(250)
+    /// A command must not grow with the number of readers.
+    private static let commandMarksMaximum = 4_096
+
+    private let intervalMaximum: Duration
+    private var marks: SortedMap<ReplicaGroupID, SortedMap<Reader, CollectedMark>> = SortedMap()
+    private(set) var nextDeadline: Instant?
+    /// No marks are proposed before this time.
+    private var pauseEnd = Instant(nanoseconds: .min)
+    /// No marks of `busyGroups` are proposed before this time.
+    private var intervalEnd = Instant(nanoseconds: .min)
+    /// Only used for look-ups.
+    private var busyGroups: Set<ReplicaGroupID> = []
+    /// The marks of this interval, including those that were merged.
+    private var addedCount = 0
 
     init(intervalMaximum: Duration) { self.intervalMaximum = intervalMaximum }
 
-    mutating func add(_ mark: Mark, to group: ReplicaGroupID, at now: Instant) {
+    mutating func add(_ added: CollectedMark, to group: ReplicaGroupID, at now: Instant) {
+        let mark = added.mark
         let reader = Reader(chat: mark.chat, user: mark.user, thread: mark.thread ?? .zero)
-        let merged = marks[group]?[reader].map(mark.merged) ?? mark
-        marks[group, default: SortedMap()][reader] = merged
+        let merged: Void? = marks[group, default: SortedMap()].update(reader) {
+            $0.mark = mark.merged(with: $0.mark)
+            $0.calls += added.calls
+        }
+        if merged == nil { marks[group, default: SortedMap()][reader] = added }
         addedCount += 1
-        if nextDeadline == nil { nextDeadline = max(now, pauseEnd) }
+        let due = max(now, busyGroups.contains(group) ? intervalEnd : pauseEnd)
+        nextDeadline = .earliest(nextDeadline, due)
     }
 
-    /// Marks in one command, which must not grow with the number of readers.
-    private static let commandMarksMaximum = 4_096
-
-    /// All marks in the parts that commands may have, if it is time to propose them.
-    mutating func take(at now: Instant) -> [(group: ReplicaGroupID, marks: [Mark])] {
+    /// Returns the marks that are due, in the parts that commands may have.
+    ///
+    /// - Parameter deferral: the pause before the next marks of groups that are not busy.
+    mutating func take(
+        at now: Instant, deferral: Duration
+    ) -> [(group: ReplicaGroupID, marks: [CollectedMark])] {
         guard let deadline = nextDeadline, deadline <= now else { return [] }
-        let taken = marks.flatMap { group, readers in
-            let marks = readers.values
-            return stride(from: 0, to: marks.count, by: Self.commandMarksMaximum).map { start in
-                let end = min(start + Self.commandMarksMaximum, marks.count)
-                return (group: group, marks: Array(marks[start..<end]))
+        pauseEnd = now + min(deferral, intervalMaximum / 10)
+        if intervalEnd <= now { beginInterval(at: now) }
+        var commands: [(group: ReplicaGroupID, marks: [CollectedMark])] = []
+        for group in marks.keys where !busyGroups.contains(group) {
+            let taken = marks.removeValue(forKey: group)?.values ?? []
+            if taken.count > 1 { busyGroups.insert(group) }
+            for start in stride(from: 0, to: taken.count, by: Self.commandMarksMaximum) {
+                commands.append((group, Array(taken[start...].prefix(Self.commandMarksMaximum))))
             }
         }
-        let wanted = max(intervalMaximum / 10, Self.intervalPerMark * addedCount)
-        pauseEnd = now + min(wanted, intervalMaximum)
+        nextDeadline = marks.isEmpty ? nil : intervalEnd
+        return commands
+    }
+
+    private mutating func beginInterval(at now: Instant) {
+        let (shortest, grown) = (intervalMaximum / 10, Self.intervalPerMark * addedCount)
+        intervalEnd = now + min(max(shortest, grown), intervalMaximum)
+        // A node with so many marks treats all groups as busy.
+        if grown > shortest { pauseEnd = intervalEnd }
         addedCount = 0
-        marks = SortedMap()
-        nextDeadline = nil
-        return taken
+        busyGroups.removeAll(keepingCapacity: true)
     }
 }

@@ -18,6 +18,7 @@ extension NodeShell {
             directiveBuffers.giveBack(batch)
             flushDirty()
         }
+        if !releases.isEmpty { encoding.tasks.post(taking: &releases) }
         disk.writeLog()
     }
 
@@ -44,7 +45,8 @@ extension NodeShell {
             let task = ComputeWorker.Task(work: work, request: request)
             switch request {
             case .hash, .verify: hashing.begin(task)
-            case .encode, .restore, .release: encoding.tasks.post(task)
+            case .encode, .restore: encoding.tasks.post(task)
+            case .release: releases.append(task)
             case .makeSuccessor: splitting.tasks.post(task)
             case .history(let step): history.begin(work, step)
             case .bucket(let request): askBucket(request, for: work)

@@ -85,7 +85,7 @@ struct PositionTests {
         #expect(try group.head(of: 2)?.unread == 1)
     }
 
-    @Test("of users who are not in the chat are ignored, others of the same command are not")
+    @Test("of users who are not in the chat cause a refusal, but the other marks count")
     func otherUsers() throws {
         var group = try TestGroup(users: [1, 2])
         _ = try group.post(by: 1)
@@ -95,7 +95,7 @@ struct PositionTests {
         #expect(
             try group.apply(
                 .mark([mark(TestGroup.chat, 3), mark(ChatID(9), 2), mark(TestGroup.chat, 2)]))
-                == .marked)
+                == .refused(.notFound))
         #expect(group.effects == [Self.marked(2, delivered: 2, read: 2)])
     }
 

@@ -18,6 +18,8 @@ struct Disk {
     mutating func wait(_ awaited: AwaitedRecords) { waiting.append((awaited, records.count)) }
     mutating func save(_ material: SnapshotMaterial) -> FileName {
         let file = SnapshotFile.name(group: material.group, index: material.position.index)
+        invariant(
+            material.bodyChecksum == CRC32C.checksum(of: material.body), "\(file) has a wrong sum")
         saved[file] = material
         return file
     }

@@ -88,7 +88,7 @@ private struct LoneLeader {
 
     private mutating func endTurn() {
         let time = WallTime(milliseconds: 1_000)
-        tell(.turnEnded(clock: GroupClock(time: time, majority: time)))
+        tell(.turnEnded(clock: GroupClock(time: time, majority: time), deferral: .milliseconds(25)))
     }
 
     private mutating func tell(_ event: ReplicaEvent) {

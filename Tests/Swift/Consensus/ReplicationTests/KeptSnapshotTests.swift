@@ -93,6 +93,93 @@ struct KeptSnapshotTests {
         #expect(words(&cluster) == ["encodeKept"])
     }
 
+    /// The replica has restarted with 21 entries in its log, and applies two of them in each step.
+    private func beforeReplay(
+        _ change: (inout ReplicaSettings) -> Void = { _ in }
+    ) throws -> ReplicaCluster {
+        var cluster = try ReplicaCluster(1) {
+            $0.raft.applyEntriesMaximum = 2
+            change(&$0)
+        }
+        cluster.elect(0)
+        cluster.members[0].holdsSaves = true
+        cluster.carryOut((1...20).map { "\($0)" }, at: 0)
+        try cluster.restart(0)
+        cluster.members[0].holdsSaves = false
+        cluster.elect(0)
+        try #require((1..<10).contains(cluster.members[0].replica.applied.rawValue))
+        return cluster
+    }
+
+    private func begunIndexes(_ cluster: inout ReplicaCluster) -> [UInt64] {
+        cluster.takeSaid(0).compactMap {
+            if case .encode(.keep(let position), _) = $0 { position.index.rawValue } else { nil }
+        }
+    }
+
+    @Test func thatTheLogWantsWaitsForTheEndOfTheReplay() throws {
+        var cluster = try beforeReplay()
+        for _ in 0..<20 {
+            cluster.tell(0, .snapshotWanted)
+            cluster.pass(.milliseconds(10))
+        }
+        #expect(begunIndexes(&cluster) == [22])
+    }
+
+    @Test func thatIsDueWaitsForTheEndOfTheReplay() throws {
+        var cluster = try beforeReplay { $0.snapshotLogEntries = 12 }
+        _ = cluster.takeSaid(0)
+        cluster.pass(.milliseconds(200))
+        #expect(begunIndexes(&cluster) == [22])
+    }
+
+    @Test func ofAStopDuringTheReplayFollowsIt() throws {
+        var cluster = try beforeReplay()
+        cluster.tell(0, .stopBegan)
+        #expect(cluster.members[0].replica.isKeepingSnapshot)
+        cluster.pass(.milliseconds(200))
+        #expect(begunIndexes(&cluster) == [22])
+        #expect(!cluster.members[0].replica.isKeepingSnapshot)
+    }
+
+    @Test func doesNotWaitForEntriesThatANewLeaderHasRemoved() throws {
+        var cluster = try ReplicaCluster(3)
+        cluster.elect(0)
+        cluster.members[0].isCutOff = true
+        cluster.carryOut(["lost", "lost", "lost", "lost"], at: 0)
+        try cluster.restart(0)
+        for index in [2, 1] { cluster.elect(index) }
+        cluster.members[0].isCutOff = false
+        cluster.pass(.seconds(1))
+        cluster.tell(0, .snapshotWanted)
+        #expect(cluster.texts(0).isEmpty)
+        #expect(begunIndexes(&cluster) == [cluster.members[0].replica.raft.lastIndex.rawValue])
+    }
+
+    @Test func ofAStopFollowsAnOlderOneThatIsBeingWritten() throws {
+        var cluster = try ReplicaCluster(1)
+        cluster.elect(0)
+        cluster.members[0].holdsSaves = true
+        cluster.tell(0, .snapshotWanted)
+        cluster.carryOut(["a", "b"], at: 0)
+        cluster.tell(0, .stopBegan)
+        cluster.members[0].holdsSaves = false
+        cluster.settle()
+        #expect(begunIndexes(&cluster) == [1, 3])
+    }
+
+    @Test(arguments: [(10, false), (100, true)])
+    func ofAStopIsMadeAfterManyShortEntries(count: Int, isMade: Bool) throws {
+        var cluster = try ReplicaCluster(1)
+        cluster.elect(0)
+        cluster.carryOut([String(repeating: "x", count: 1 << 19)], at: 0)
+        cluster.tell(0, .snapshotWanted)
+        cluster.carryOut(Array(repeating: "a", count: count), at: 0)
+        _ = cluster.takeSaid(0)
+        cluster.tell(0, .stopBegan)
+        #expect(words(&cluster) == (isMade ? ["encodeKept"] : []))
+    }
+
     @Test func cutsTheLogOnlyWhenItsRecordIsDurable() throws {
         var cluster = try ReplicaCluster(1) { $0.keptEntries = 1 }
         cluster.elect(0)

@@ -61,7 +61,7 @@ struct ProposalTests {
         #expect(texts(afterProposing: "b") == ["a"])
         #expect(texts(afterProposing: "c", isDeferrable: false) == ["a", "b", "c"])
         #expect(texts(afterProposing: "d") == ["a", "b", "c"])
-        let end = cluster.now + RoutedRequest.deferralMaximum
+        let end = cluster.now + ReplicaCluster.deferral
         let waiting = cluster.members[0].replica.pulse
         #expect(!waiting.hasQueued && waiting.nextDeadline.map { $0 <= end } == true)
         cluster.now = end

@@ -25,7 +25,7 @@ struct ReadTests {
         #expect(answersToTwoDeferrableQuestions(in: &cluster) == [1, 0])
         let waiting = cluster.members[0].replica.pulse
         let end = try #require(waiting.nextDeadline)
-        #expect(!waiting.hasQueued && end <= cluster.now + RoutedRequest.deferralMaximum)
+        #expect(!waiting.hasQueued && end <= cluster.now + ReplicaCluster.deferral)
         if isTakenAlong {
             _ = cluster.ask(0)
         } else {

@@ -41,6 +41,7 @@ struct ReplicaCluster {
     }
 
     static let group = ReplicaGroupID(7)
+    static let deferral = Duration.milliseconds(25)
 
     let settings: ReplicaSettings
     /// In the members' configuration files.
@@ -147,7 +148,8 @@ struct ReplicaCluster {
 
     mutating func endTurn(_ index: Int) {
         let clock = members[index].clock
-        tell(index, .turnEnded(clock: GroupClock(time: clock, majority: clock)))
+        let groupClock = GroupClock(time: clock, majority: clock)
+        tell(index, .turnEnded(clock: groupClock, deferral: Self.deferral))
     }
 
     private mutating func carryOut(_ directive: ReplicaDirective, of index: Int) {

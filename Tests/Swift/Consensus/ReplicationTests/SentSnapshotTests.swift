@@ -50,6 +50,18 @@ struct SentSnapshotTests {
 
     private enum Missing: Error { case piece }
 
+    @Test func thatIsGivenUpIsFreedByWorkersOnBothSides() throws {
+        var cluster = try absence()
+        for (from, to, envelope) in cluster.takeHeld() {
+            cluster.hand(envelope, from: from, to: to)
+        }
+        cluster.members[2].isCutOff = true
+        cluster.holdsPieces = false
+        for index in [0, 2] { _ = cluster.takeSaid(index) }
+        cluster.pass(.seconds(100))
+        for index in [0, 2] { #expect(cluster.takeSaid(index).count { $0.word == "release" } == 1) }
+    }
+
     @Test func comesInPiecesAndTheLogGoesOnBehindIt() throws {
         var cluster = try absence()
         let pieces = exchange(&cluster)

@@ -54,6 +54,15 @@ struct ThreadTests {
         #expect(Array(sums) == [2 * 10_000 * 10_001 / 2])
     }
 
+    @Test func aSenderKeepsNoReferenceToTheMessagesThatItHandsOver() throws {
+        let mailbox = try Mailbox<Adder>()
+        var (sent, received) = ([try Adder()], ContiguousArray<Adder>())
+        mailbox.post(taking: &sent)
+        mailbox.receive(into: &received)
+        let isOnlyReference = isKnownUniquelyReferenced(&received[0])
+        #expect(sent.isEmpty && isOnlyReference)
+    }
+
     @Test func aMailboxKeepsTheOrderAndSignalsOnce() throws {
         let mailbox = try Mailbox<Int>()
         var poll = try EventPoll()

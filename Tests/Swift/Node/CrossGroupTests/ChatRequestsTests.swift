@@ -249,58 +249,6 @@ struct ChatRequestsTests {
         #expect(Self.answer(&requests)?.isOutdated == (index == 4))
     }
 
-    @Test("marks for a group that has ended are divided among its successors")
-    func dividesMarks() throws {
-        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
-        let (parent, ended) = (Self.groups[0], ClusterResponse.failed(.groupEnded))
-        let marks = (1...40).map { Mark(chat: ChatID($0), user: UserID(1), read: .init(2)) }
-            .filter { Self.partitions.group(of: $0.chat) == parent }
-        requests.proposed(marks, to: parent, ended, Self.partitions, at: Self.start)
-        #expect(requests.nextDeadline == nil)
-        requests.proposed(marks, to: parent, ended, Self.split, at: Self.start)
-        requests.timeDidAdvance(to: try #require(requests.nextDeadline))
-        var groups: [ReplicaGroupID] = []
-        for case .propose(let part, let group) in requests.takeDirectives() {
-            #expect(part == marks.filter { Self.split.group(of: $0.chat) == group })
-            groups.append(group)
-        }
-        #expect(groups == Self.halves)
-    }
-
-    @Test("marks of one reader are merged and proposed together")
-    func marks() throws {
-        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
-        for seq in [3, 5, 4] as [UInt64] {
-            let mark = Mark(
-                chat: ChatID(1), user: UserID(1), read: SequenceNumber(seq))
-            requests.add(mark, to: Self.groups[0], at: Self.start)
-        }
-        let deadline = try #require(requests.nextDeadline)
-        #expect(deadline == Self.start)
-        requests.timeDidAdvance(to: deadline)
-        guard case .propose(let marks, _)? = requests.takeDirectives().first else {
-            Issue.record("no proposal")
-            return
-        }
-        #expect(marks.map(\.read) == [SequenceNumber(5)])
-        #expect(requests.nextDeadline == nil)
-    }
-
-    @Test(
-        "the more marks were proposed, the longer the next ones are collected",
-        arguments: [(UInt64(1), 10), (200, 50), (1_000, 100)])
-    func markIntervals(count: UInt64, milliseconds: Int) {
-        var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: Self.accounts)
-        func add(_ user: UInt64) {
-            let mark = Mark(chat: ChatID(1), user: UserID(user), read: SequenceNumber(1))
-            requests.add(mark, to: Self.groups[0], at: Self.start)
-        }
-        for user in 1...count { add(user) }
-        requests.timeDidAdvance(to: Self.start)
-        add(1)
-        #expect(requests.nextDeadline == Self.start + .milliseconds(milliseconds))
-    }
-
     @Test("a user's position stands under the first membership group, whichever has the account")
     func positionAfterSplit() {
         let first = GroupNumbers.membership

@@ -50,11 +50,13 @@ struct UnreadRequestsTests {
             mark(8, in: one), mark(9, in: .withoutReplies), mark(7, in: other),
             mark(5, in: .everything), mark(6, in: one),
         ] {
-            requests.add(added, to: group, at: start)
+            requests.add(CollectedMark(added), to: group, at: start)
         }
         requests.timeDidAdvance(to: try #require(requests.nextDeadline))
         var proposed: [Mark] = []
-        for case .propose(let marks, _) in requests.takeDirectives() { proposed += marks }
+        for case .propose(let marks, _) in requests.takeDirectives() {
+            proposed += marks.map(\.mark)
+        }
         var main = mark(9, in: .everything)
         main.threads = .all(through: SequenceNumber(5))
         #expect(proposed == [main, mark(8, in: one), mark(7, in: other)])

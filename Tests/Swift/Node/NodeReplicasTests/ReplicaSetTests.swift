@@ -64,7 +64,9 @@ struct ReplicaSetTests {
             replicas.propose(MessageCommand.mark([]).encoded(), for: requester, in: group)
             let clock = WallTime(milliseconds: 1_700_000_000_000)
             replicas.handle(
-                .turnEnded(clock: GroupClock(time: clock, majority: clock)), in: group, at: now)
+                .turnEnded(
+                    clock: GroupClock(time: clock, majority: clock), deferral: .milliseconds(25)),
+                in: group, at: now)
         }
     }
 

@@ -61,9 +61,9 @@ struct CostTests {
         #expect(Double(counts.turns) / 300 <= 25, "\(counts)")
     }
 
-    @Test("on an idle cluster, typing arrives and a receipt comes within 50 ms")
+    @Test("on an idle cluster, typing arrives and a receipt comes within 10 ms")
     mutating func idle() throws {
-        try talk(in: 0, step: .milliseconds(50))
+        try talk(in: 0, step: .milliseconds(10))
         try phones[0].read(&cluster)
         let receipts = phones[0].frames.filter { if case .receipt = $0 { true } else { false } }
         #expect(receipts.count == 2)

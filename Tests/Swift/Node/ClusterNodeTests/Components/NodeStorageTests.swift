@@ -28,6 +28,9 @@ struct NodeStorageTests {
                 segmentBytes: LogStorageSettings().segmentBytes, segmentsMaximum: 8)
         }
 
+        /// The size of each snapshot that has gone to a worker to be freed.
+        private(set) var releasedBytes: [Int] = []
+
         /// The lines of all directives. Completes every token that the disk gets, if `completes`.
         mutating func lines(completing completes: Bool = false) -> [String] {
             var lines: [String] = []
@@ -51,6 +54,7 @@ struct NodeStorageTests {
                     lines.append("postponed \(bytes) bytes of \(group)")
                 case .snapshotPossible(let group, _): lines.append("has space for \(group)")
                 case .arrivalDropped(let group, _, _): lines.append("dropped arrival of \(group)")
+                case .release(let body): releasedBytes.append(body.count)
                 }
             }
             return lines
@@ -133,6 +137,19 @@ struct NodeStorageTests {
             group: Self.group, position: SnapshotPosition(index: LogIndex(5), term: Term(1)),
             origin: origin, configuration: .empty,
             body: Bytes([UInt8](repeating: 1, count: 1_000)))
+    }
+
+    @Test("a worker frees a snapshot's body once it is saved, or has found no space")
+    func releasesBodies() throws {
+        var disk = try Disk()
+        disk.storage.completed(disk.startToken)
+        disk.storage.save(material(.own), of: ReplicaID(1))
+        _ = disk.lines(completing: true)
+        #expect(disk.releasedBytes == [])
+        #expect(disk.lines().count == 1 && disk.releasedBytes == [1_000])
+        disk.storage.measured(DiskSpace(freeBytes: 500, totalBytes: 1 << 30), at: Self.start)
+        disk.storage.save(material(.own), of: ReplicaID(1))
+        #expect(disk.lines().count == 1 && disk.releasedBytes == [1_000, 1_000])
     }
 
     @Test("a snapshot without space is made when there is some, and a received one is dropped")

@@ -107,14 +107,14 @@ struct PeerLinksTests {
     func deferral() {
         var pair = Pair()
         pair.connect()
-        func send(isDeferrable: Bool, after milliseconds: Int) {
+        func send(isDeferrable: Bool, after microseconds: Int) {
             let section = PeerSection(
                 kind: .reply, group: Self.group, body: "x", isDeferrable: isDeferrable)
             pair.links[0].send(section, to: NodeID(2), over: .bulk)
-            flush(after: milliseconds)
+            flush(after: microseconds)
         }
-        func flush(after milliseconds: Int) {
-            let time = Self.now.monotonic + .milliseconds(milliseconds)
+        func flush(after microseconds: Int) {
+            let time = Self.now.monotonic + .microseconds(microseconds)
             pair.links[0].flush(durableFrame: 0, at: Moment(monotonic: time, wall: Self.now.wall))
             pair.settle()
         }
@@ -124,10 +124,11 @@ struct PeerLinksTests {
         #expect(pair.received[1] == [1])
         send(isDeferrable: false, after: 10)
         send(isDeferrable: true, after: 11)
-        #expect(pair.links[0].nextDeadline == Self.now.monotonic + .milliseconds(35))
-        flush(after: 34)
+        // Two nodes defer for 1.5 ms.
+        #expect(pair.links[0].nextDeadline == Self.now.monotonic + .microseconds(1_510))
+        flush(after: 1_509)
         #expect(pair.received[1] == [1, 3])
-        flush(after: 35)
+        flush(after: 1_510)
         #expect(pair.received[1] == [1, 3, 1])
     }
 

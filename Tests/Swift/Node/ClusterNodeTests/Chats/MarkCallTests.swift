@@ -1,0 +1,80 @@
+import Base
+import ChatWire
+import ClusterNode
+import HTTPWire
+import Raft
+import Settings
+import Testing
+
+@Suite("Marks that arrive as calls")
+struct MarkCallTests {
+    private var cluster: Cluster
+    private var members: [Person] = []
+    private let chat: ChatID
+    private let leader: Int
+
+    init() throws { try self.init(format: .newest) }
+
+    private init(format: ClusterFormat) throws {
+        var plans = Cluster.plans(3, shards: 2, replicas: nil) { _ in }
+        for node in plans.indices { plans[node].formats = .first...format }
+        cluster = try Cluster(plans: plans)
+        for number in 0..<12 { members.append(try cluster.register("member\(number)")) }
+        chat = try cluster.createGroup(members[0], Array(members.dropFirst()), at: 0)
+        _ = try cluster.post(1, "hello", to: chat, by: members[0], at: 0)
+        cluster.pass(.seconds(1))
+        leader = try #require(cluster.leader(of: cluster.group(of: chat)))
+    }
+
+    private mutating func beginMarks(by people: [Person]) throws -> [Socket] {
+        let route = APIRoute("PUT", Bytes("/v1/chats/\(chat.digits)/marks"))
+        return try people.map { try cluster.begin(route, #"{"read":2}"#, by: $0, at: leader) }
+    }
+
+    private func statuses(on sockets: [Socket]) throws -> [Int?] {
+        try sockets.map { try cluster.answer(on: $0).map { Int($0.status) } }
+    }
+
+    private mutating func lastIndex() -> UInt64 {
+        var (index, group) = (LogIndex.zero, cluster.group(of: chat))
+        cluster.nodes[leader].instance?.forEachReplica {
+            if $0.identity.group == group { index = $0.lastIndex }
+        }
+        return index.rawValue
+    }
+
+    @Test mutating func `share log entries`() throws {
+        let before = lastIndex()
+        let sockets = try beginMarks(by: members)
+        cluster.pass(.milliseconds(100))
+        let entriesCount = lastIndex() - before
+        #expect(try statuses(on: sockets) == Array(repeating: 204, count: 12))
+        #expect((1...2).contains(entriesCount))
+        let row = try cluster.perform("GET /v1/chats", by: members[11])["chats"]?.array?.first
+        #expect(row?["read"] == 2)
+    }
+
+    @Test mutating func `have an entry each while a leader may be of release 0.8`() throws {
+        self = try Self(format: .sixth)
+        let before = lastIndex()
+        let sockets = try beginMarks(by: members)
+        cluster.pass(.milliseconds(100))
+        let entriesCount = lastIndex() - before
+        #expect(try statuses(on: sockets) == Array(repeating: 204, count: 12))
+        #expect(entriesCount == 12)
+    }
+
+    @Test mutating func `fail only for the stranger among members`() throws {
+        let stranger = try cluster.register("stranger")
+        let sockets = try beginMarks(by: [members[1], members[2], stranger, members[3]])
+        cluster.pass(.milliseconds(100))
+        #expect(try statuses(on: sockets) == [204, 204, 404, 204])
+    }
+
+    @Test mutating func `are not confirmed without a majority`() throws {
+        for node in 0..<3 where node != leader { cluster.kill(node) }
+        let sockets = try beginMarks(by: [members[1], members[2], members[3]])
+        cluster.pass(.seconds(12))
+        #expect(try statuses(on: sockets) == [503, 503, 503])
+    }
+}
