@@ -1,20 +1,24 @@
 """Measures many accounts in several membership groups. Run it on a quiet machine.
 
 split:  splits 200,000 accounts under load; prints the longest call and the longest send.
-memory: restarts a million accounts in one group on 3 nodes, then in 8 groups on 6; prints the
-        times of the starts, and the memory of each node.
+memory: restarts a million accounts in one group on 3 nodes five times, after kills and stops, and
+        compares each peak of memory with that of a start from complete snapshots. Then it restarts
+        them in 8 groups on 6 nodes. It prints the times of the starts, and each node's memory.
 costs:  prints the costs that `clusterctl plan` calculates with.
 
-In `split` and `memory`, each account is in five group chats of ten.
+In `split` and `memory`, each account is in five group chats of ten. ROOKERY_PROGRAMS may name a
+folder with other programs.
 """
 
 import argparse
 import concurrent.futures
 import contextlib
+import dataclasses
 import itertools
 import json
 import pathlib
 import random
+import re
 import subprocess
 import sys
 import threading
@@ -22,6 +26,7 @@ import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Nodes"))
 
+from common import memory_mib, processor_seconds
 from harness import nodes
 from harness.chatting import ChatCluster
 from harness.nodes import attempts
@@ -30,6 +35,12 @@ from harness.steady_load import Hook, Load
 MIB = 1 << 20
 MEMBERSHIPS = 5
 CALLERS = 4
+SAVED_SNAPSHOT = re.compile(r" n(\d+) g(\d+) saved snapshot at index (\d+)")
+RECOVERED = re.compile(
+    r" n(\d+) g(\d+) recovered at term \d+: (?:snapshot at index (\d+), )?log up to index (\d+)"
+)
+# A stop and an election add a few entries to a log, even behind the newest snapshot.
+COMPLETE_REPLAY_MAXIMUM = 50
 # The limits of cluster-configs/bench.json5.
 GATEWAY = {
     "connectionsMaximum": 19_000,
@@ -43,27 +54,29 @@ GATEWAY = {
 }
 
 
+def bench(cluster: nodes.Cluster, *words: object) -> dict[str, float]:
+    command = cluster.command("chatbench", "--json", *map(str, words))
+    return dict(json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout))
+
+
+def fill(cluster: nodes.Cluster, count: int, memberships: int = MEMBERSHIPS) -> dict[str, float]:
+    """Makes the data of the case `accounts1000000x5`. Returns the figures of chatbench."""
+    began = time.monotonic()
+    figures = bench(
+        cluster, "accounts", "--connections", 256, "--count", count, "--memberships", memberships
+    )
+    print(
+        f"filled in {time.monotonic() - began:.0f} s:"
+        f" {count:,} accounts, {count * memberships:,} memberships",
+        flush=True,
+    )
+    return figures
+
+
 class Cluster(ChatCluster):
     def __init__(self, **sections):
         usual = {"shards": 4, "gateway": GATEWAY, "history": {}, "chats": {"membersMaximum": 1000}}
         super().__init__(3, controller=nodes.NO_SPLITS_BY_SIZE, **usual | sections)
-
-    def bench(self, *words):
-        command = self.command("chatbench", "--json", *map(str, words))
-        return json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
-
-    def fill(self, count, memberships=MEMBERSHIPS):
-        """Makes the data of the case `accounts1000000x5`. Returns the figures of chatbench."""
-        began = time.monotonic()
-        figures = self.bench(
-            "accounts", "--connections", 256, "--count", count, "--memberships", memberships
-        )
-        print(
-            f"filled in {time.monotonic() - began:.0f} s:"
-            f" {count:,} accounts, {count * memberships:,} memberships",
-            flush=True,
-        )
-        return figures
 
     def shut_down(self):
         self.stop(*self.running, seconds=300)
@@ -148,7 +161,7 @@ def split(options):
     hook = Hook()
     with Cluster() as cluster, cluster.showing_its_log():
         cluster.start()
-        cluster.fill(options.accounts or 200_000)
+        fill(cluster, options.accounts or 200_000)
         # The hook comes after the filling, so that it need not read all those chats.
         cluster.shut_down()
         cluster.settings["hooks"] = hook.settings
@@ -189,29 +202,124 @@ def grow(cluster):
     print(f"spread over 6 nodes in {time.monotonic() - began:.0f} s", flush=True)
 
 
+@dataclasses.dataclass
+class Start:
+    """A start of all nodes. The lists have an item for each node, and the keys are groups."""
+
+    seconds: float
+    peak_mib: list[float]
+    snapshots: list[dict[int, int]]
+    replayed: list[dict[int, int]]
+    saved: list[list[tuple[int, int]]]
+
+    @property
+    def is_from_complete_snapshots(self) -> bool:
+        """A new snapshot would raise the peak. The small system group g0 does not matter."""
+        replays = (count for own in self.replayed for group, count in own.items() if group)
+        has_saved = any(group for own in self.saved for group, _ in own)
+        return max(replays) <= COMPLETE_REPLAY_MAXIMUM and not has_saved
+
+    def show(self, name: str) -> None:
+        print(f"{name}: {self.seconds:.1f} s")
+        for node, peak in enumerate(self.peak_mib):
+            groups = (
+                f"g{group} {index}+{self.replayed[node][group]}"
+                for group, index in sorted(self.snapshots[node].items())
+            )
+            saved = ", ".join(f"g{group} {index}" for group, index in self.saved[node])
+            print(f"  n{node + 1}: VmHWM {peak:.0f} MiB; snapshot+replayed: {', '.join(groups)}")
+            print(f"      new snapshots: {saved or 'none'}", flush=True)
+
+
+def await_rest(cluster: Cluster) -> None:
+    """A node is ready before its followers have replayed their logs, or saved their snapshots."""
+    processes, quiet_seconds = [process.pid for process in cluster.running.values()], 0
+    for _ in attempts("nodes at rest", 600):
+        used = processor_seconds(processes)
+        time.sleep(1)
+        is_writing = any(any(cluster.data(one).glob("snapshot-*.*")) for one in cluster.running)
+        is_quiet = processor_seconds(processes) - used < 0.2 and not is_writing
+        quiet_seconds = quiet_seconds + 1 if is_quiet else 0
+        if quiet_seconds == 2:
+            return
+
+
+def measure_start(cluster: Cluster, user: int) -> Start:
+    known = len(cluster.log())
+    seconds = cluster.start_again(user)
+    await_rest(cluster)
+    peaks = [memory_mib(process.pid, "VmHWM") for _, process in sorted(cluster.running.items())]
+    start = Start(seconds, peaks, [{} for _ in peaks], [{} for _ in peaks], [[] for _ in peaks])
+    log = cluster.log()[known:]
+    for node, group, index, last in RECOVERED.findall(log):
+        start.snapshots[int(node) - 1][int(group)] = int(index or 0)
+        start.replayed[int(node) - 1][int(group)] = int(last) - int(index or 0)
+    for node, group, index in SAVED_SNAPSHOT.findall(log):
+        start.saved[int(node) - 1].append((int(group), int(index)))
+    return start
+
+
+def start_from_complete_snapshots(cluster: Cluster, user: int) -> Start:
+    """A stop saves no snapshot for a short log, so a start with another setting saves them."""
+    for _ in range(4):
+        cluster.shut_down()
+        cluster.settings["replication"] = {"snapshotLogEntries": 1}
+        cluster.save()
+        measure_start(cluster, user)
+        cluster.shut_down()
+        del cluster.settings["replication"]
+        cluster.save()
+        start = measure_start(cluster, user)
+        if start.is_from_complete_snapshots:
+            return start
+        start.show("no reference, because of its replay or its new snapshots")
+    sys.exit("no start came from complete snapshots")
+
+
+def compare_peaks(starts: dict[str, Start], reference: Start) -> None:
+    reference.show("reference, from complete snapshots")
+    largest = 0.0
+    for name, start in starts.items():
+        ratios = [a / b for a, b in zip(start.peak_mib, reference.peak_mib, strict=True)]
+        print(f"peak / reference, {name}:", *(f"{ratio:.2f}" for ratio in ratios))
+        largest = max(largest, *ratios)
+    print(f"largest peak / reference: {largest:.2f} (wanted: 1.2)", flush=True)
+
+
 def memory(options):
     def report(name):
         sizes = cluster.resident_bytes()
         print(f"{name}: MiB of each node:", *(size // MIB for size in sizes), flush=True)
         return sizes
 
+    def restart(end: str) -> float:
+        {"kill": cluster.kill_all, "stop": cluster.shut_down}[end]()
+        name = f"start {len(starts) + 1} ({end})"
+        starts[name] = measure_start(cluster, count)
+        starts[name].show(name)
+        return starts[name].seconds
+
+    starts: dict[str, Start] = {}
     count = options.accounts or 1_000_000
     with Cluster() as cluster, cluster.showing_its_log():
         cluster.start()
-        figures = cluster.fill(count)
+        figures = fill(cluster, count)
         print(f"account_memory_bytes {figures['account_bytes']:.0f}")
         print(f"memory of a membership: {figures['membership_bytes']:.0f} bytes")
         entries = cluster.log_entries()
-        cluster.kill_all()
-        crash = cluster.start_again(count)
+        crash = restart("kill")
         grown = cluster.log_entries() - entries
-        cluster.shut_down()
-        stop = cluster.start_again(count)
+        stop = restart("stop")
         print(
             f"start after SIGKILL {crash:.1f} s, after a stop {stop:.1f} s: {crash / stop:.2f}"
             f" times (wanted: 1.5); the logs grew by {grown} entries (wanted: under 1000)"
         )
         one = report("1 group on 3 nodes")
+        for end in "kill", "stop", "kill":
+            restart(end)
+        compare_peaks(starts, start_from_complete_snapshots(cluster, count))
+        if options.no_growth:
+            return
         grow(cluster)
         cluster.shut_down()
         print(f"start of 6 nodes after a stop: {cluster.start_again(count):.1f} s")
@@ -235,7 +343,7 @@ def costs(options):
             list(threads.map(talk, pairs))
         with_chats = cluster.snapshot_bytes()
         count = options.accounts or 10_000
-        cluster.fill(count, memberships=0)
+        fill(cluster, count, memberships=0)
         with_accounts = cluster.snapshot_bytes()
         print(f"snapshot of an account: {(with_accounts[0] - with_chats[0]) / count:.0f} bytes")
         for place, kind in enumerate(["membership", "message"]):
@@ -243,7 +351,7 @@ def costs(options):
             print(f"snapshot of a direct chat in its {kind} group: {size:.0f} bytes", flush=True)
     with Cluster() as cluster, cluster.showing_its_log():
         cluster.start()
-        for name, value in cluster.bench("plan-costs", "--seconds", 5).items():
+        for name, value in bench(cluster, "plan-costs", "--seconds", 5).items():
             print(name, value)
 
 
@@ -255,6 +363,7 @@ def main():
     parser.add_argument("run", choices=runs)
     parser.add_argument("--accounts", type=int, help="another number of accounts")
     parser.add_argument("--clients", type=int, default=200, help="of split; five sends a second")
+    parser.add_argument("--no-growth", action="store_true", help="of memory; end on 3 nodes")
     options = parser.parse_args()
     if (options.accounts is not None and options.accounts < 10) or options.clients < 2:
         parser.error("the least sizes are 10 accounts and 2 clients")
