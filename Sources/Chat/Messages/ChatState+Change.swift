@@ -89,6 +89,7 @@ extension ChatState {
         into effects: inout [AppliedChange]
     ) -> MessageReply {
         let seq = head.next
+        if members.isEmpty { members.reserveCapacity(joining.count) }
         for member in joining {
             let index = memberLowerBound(of: member.user)
             // A user who is a member already keeps the earlier position of joining.

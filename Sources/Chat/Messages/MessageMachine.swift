@@ -327,8 +327,11 @@ public struct MessageMachine: ReplicatedMachine {
             return MessageOutcome(repair(change, to: image, into: &effects))
         case .mark(let marks):
             // The members' marks count in any case. A refusal says that some other mark did not.
-            let ignoredCount = marks.count { !carryOut($0, knowing: findings, into: &effects) }
-            if ignoredCount == 0, !marks.isEmpty { return MessageOutcome(.marked) }
+            var isRefused = marks.isEmpty
+            for mark in marks where !carryOut(mark, knowing: findings, into: &effects) {
+                isRefused = true
+            }
+            if !isRefused { return MessageOutcome(.marked) }
             return .refused(marks.allSatisfy { isHere($0.chat) } ? .notFound : .notHere)
         case .follow(let following):
             guard isHere(following.chat) else { return .refused(.notHere) }

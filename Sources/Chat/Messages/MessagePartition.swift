@@ -16,6 +16,7 @@ struct MessagePartition: Sendable {
         let id = chat.chat
         invariant(slots[id] == nil, "\(id) is added twice")
         slots[id] = chats.count
+        chats.reserveOneMore()
         chats.append(chat)
     }
 

@@ -4,7 +4,7 @@ internal import MessageWire
 /// The settings of the state machine that the commands of a chat depend on.
 struct MessageRules: Sendable {
     var limits = MachineLimits()
-    /// That of the rules in the log.
+    /// The log's rules name this format.
     var format: ClusterFormat = .first
     /// The users whose messages are erased.
     var erased = SortedMap<UserID, UInt64>()

@@ -95,7 +95,7 @@ public struct SnapshotMaterial: Hashable, Sendable {
     public var configuration: RaftConfiguration
     /// The log time and the rules at `position`, and the state machine's bytes.
     public let body: Bytes
-    /// CRC32C over `body`.
+    /// A worker has computed this CRC-32C of `body`.
     public let bodyChecksum: UInt32
     /// The oldest format that can express the body.
     public var format: ClusterFormat { SnapshotBody.format(of: body) }

@@ -11,7 +11,7 @@ public enum ReplicaEvent: Sendable {
     /// The piece that was wanted for the member may leave.
     case pieceAllowed(to: RaftMember)
     case timeAdvanced
-    /// Deferrable requests wait for up to `deferral`, so that others can join them.
+    /// Deferrable requests wait for up to `deferral`, so that others can join them. It is positive.
     case turnEnded(clock: GroupClock, deferral: Duration)
     case recordsPersisted(AwaitedRecords)
     case snapshotEncoded(Bytes, SnapshotPurpose)

@@ -87,10 +87,9 @@ extension ReplicaInstance {
         let adopted = machine.adopt(rows: rows)
         directives.append(.release(adopted.released))
         if let sealing = machine.sealing { directives.append(.seal(sealing)) }
-        if adopted.wantsSnapshot { snapshots.isWanted = true }
-        if snapshots.isWanted || snapshots.bytesSince > adopted.rowBytes,
-            canKeepSnapshot(at: written.position.index)
-        {
+        let isDue = snapshots.bytesSince > adopted.rowBytes
+        if adopted.wantsSnapshot || isDue && isReplaying { snapshots.isWanted = true }
+        if snapshots.isWanted || isDue, canKeepSnapshot(at: written.position.index) {
             let encoding = SnapshotEncoding(
                 configuration: written.configuration, time: written.time, rules: written.rules,
                 state: adopted.snapshot, bytesEstimate: 2 * snapshots.lastBytes)

@@ -148,6 +148,7 @@ extension ReplicaInstance {
         guard seal.number == 0 || arrival.position.index > raft.commitIndex else {
             return dropStalledArrival(into: &directives)
         }
+        snapshots.dropArrival(into: &directives)
         (snapshots.stalled, snapshots.arrival) = (nil, arrival)
         directives.append(
             .save(

@@ -40,8 +40,9 @@ extension ReplicaInstance {
     ///
     /// A snapshot shares the state's memory until it is encoded. If one began now, the rest of the
     /// replay would copy each account that it changes, and the node could need twice its memory.
-    /// Later entries do not count, or a follower that always lags would never cut its log.
-    private var isReplaying: Bool { applied < min(snapshots.replayEnd, raft.lastIndex) }
+    /// Later entries do not count, or a follower that always lags would never cut its log. An
+    /// uncommitted end of the old log does count, because a start cannot know where commits ended.
+    var isReplaying: Bool { applied < min(snapshots.replayEnd, raft.lastIndex) }
 
     /// Begins one if there is anything new to keep. A snapshot stands for its runs, so it waits for
     /// them.

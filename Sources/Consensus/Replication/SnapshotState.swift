@@ -9,7 +9,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     var entriesSince = 0
     /// How large the last one was.
     var lastBytes = 0
-    /// The last entry of the log with which the replica started.
+    /// The log with which the replica started ends at this index.
     var replayEnd = LogIndex.zero
     /// One is due whatever has been applied since the last.
     var isWanted = false

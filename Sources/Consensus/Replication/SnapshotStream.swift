@@ -11,7 +11,7 @@ struct SnapshotStream: Hashable, Sendable {
     let configuration: RaftConfiguration
     /// What a snapshot file keeps as its body: a `SnapshotBody`.
     let body: Bytes
-    /// CRC32C over `body`.
+    /// A snapshot file has this CRC-32C of `body` in its header.
     let bodyChecksum: UInt32
 
     /// Takes bytes that agree with `checksum` already. Without `bodyChecksum` it reads all of the

@@ -8,7 +8,7 @@ public protocol ResumedSteps: AdminSteps {
 }
 
 public enum AwaitedResult: Sendable {
-    /// Of the nodes that answered, ascending.
+    /// Each node that answered has a report here, in ascending order.
     case reports([StatusReport])
     /// The tree has accepted or refused a change of the tables.
     case written(ZooKeeperError?)

@@ -37,7 +37,7 @@ package struct PeerLinks: Sendable {
     /// 1,333 frames a second with up to 200 nodes. The upper limit is half of the default silence
     /// after which a subscriber looks for another leader.
     private static func linkDeferral(among nodes: [NodeID]) -> Duration {
-        .microseconds(750 * min(nodes.count, 200))
+        .microseconds(750 * min(max(nodes.count, 1), 200))
     }
 
     /// How long deferrable work waits at most for other work to join it: marks, appends, rounds of

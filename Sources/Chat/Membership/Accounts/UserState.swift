@@ -79,6 +79,7 @@ struct UserState: Sendable {
 
     mutating func addChat(_ chat: ChatID) {
         let index = chats.lowerBound(of: chat)
+        chats.reserveOneMore()
         chats.insert(chat, at: index)
         position &+= 1
     }

@@ -14,6 +14,7 @@ struct UserUpdates: Sendable {
         } else if all.count == MembershipBounds.updatesMaximum {
             forgottenThrough = all.removeFirst().index
         }
+        all.reserveOneMore()
         all.append((index, update))
     }
 

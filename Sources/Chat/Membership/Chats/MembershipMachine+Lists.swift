@@ -27,6 +27,7 @@ extension MembershipMachine {
             // The sender's earlier request may have been a group without a message. A direct chat
             // may ring in any case, since two users have only one.
             if peer != nil { request.isSilent = false }
+            users[index].settings.reserveOneMore()
             users[index].settings[chat, default: ChatSettings()].request = request
             // Devices fetch the row of a new chat. They may have done so before this note came.
             let update = UserUpdate.settings(chat, users[index].settings[chat] ?? ChatSettings())

@@ -28,7 +28,7 @@ public enum EntryDetail: Hashable, Sendable {
     /// Only replies have it. As with `lifetime`, the chat adds it, and no digest covers it.
     case streak(ReplyStreak)
     case lifetime(Lifetime)
-    /// Of the entry's author.
+    /// The devices of the entry's author have changed.
     case devices(DeviceChange)
     /// All members leave, because the chat was deleted.
     case chatDeleted

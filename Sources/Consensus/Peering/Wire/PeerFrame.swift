@@ -48,7 +48,7 @@ public struct PeerFrame: Hashable, Sendable {
     /// A frame with a longer payload is refused before anything is allocated for it.
     public static let payloadBytesMaximum = 16 << 20
 
-    /// Of a hello and of the frames of a call, so that every release can read them.
+    /// A hello and the frames of a call have this format, so that every release can read them.
     public static let commonFormat: ClusterFormat = .first
 
     static let magic: UInt32 = 0x5952_4B52

@@ -13,7 +13,7 @@ public struct PeerSection: Hashable, Sendable {
         case subscribe = 4
         /// Entries of the stream.
         case delivery = 5
-        /// Who is connected to the sender.
+        /// The sending node says which users are connected to it.
         case connectedUsers = 6
         /// A piece of a snapshot.
         case snapshot = 7

@@ -102,6 +102,13 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
         orderedValues.reserveCapacity(count)
     }
 
+    /// See `Array.reserveOneMore`.
+    @inlinable
+    public mutating func reserveOneMore() {
+        sortedKeys.reserveOneMore()
+        orderedValues.reserveOneMore()
+    }
+
     /// Returns the position of the first key that is not less than `key`.
     @inlinable
     public func lowerBound(of key: Key) -> Int {

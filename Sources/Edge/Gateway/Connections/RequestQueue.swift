@@ -1,11 +1,20 @@
+import Base
 import ChatWire
 import Settings
 
 /// What a request counts for in the limits of its connection.
 struct RequestWeight: Hashable, Sendable {
+    enum Kind: Sendable {
+        case command
+        /// The answer can be a whole page.
+        case query
+        /// The call sets marks, and can wait long for a shared log entry. So such calls do not wait
+        /// for each other. A later query waits for them, and so sees the new positions.
+        case marks
+    }
+
     let bytes: Int
-    /// Whether the answer can be a whole page.
-    let isQuery: Bool
+    let kind: Kind
 }
 
 /// The requests of one WebSocket: the number of those in progress, and those that wait.
@@ -23,6 +32,7 @@ struct RequestQueue: Sendable {
     private(set) var outstanding = 0
     private var outstandingBytes = 0
     private var outstandingQueries = 0
+    private var outstandingMarks = 0
     /// A message that takes several steps. Later requests wait for its answer.
     var barrier: FrameID?
 
@@ -60,7 +70,7 @@ struct RequestQueue: Sendable {
             return false
         }
         waitingBytes += bytes
-        let weight = RequestWeight(bytes: bytes, isQuery: frame.isQuery)
+        let weight = RequestWeight(bytes: bytes, kind: frame.requestKind)
         waiting.append(Waiting(frame: frame, weight: weight))
         return true
     }
@@ -76,7 +86,7 @@ struct RequestQueue: Sendable {
         guard outstanding == 0 || outstandingBytes + next.weight.bytes <= Self.bytesMaximum else {
             return nil
         }
-        guard !next.weight.isQuery || mayQuery(settings, backlog: backlog) else { return nil }
+        guard mayStart(next.weight.kind, settings, backlog: backlog) else { return nil }
         front += 1
         if front == waiting.count {
             waiting.removeAll(keepingCapacity: true)
@@ -89,31 +99,50 @@ struct RequestQueue: Sendable {
         if next.frame.isAnswered {
             outstanding += 1
             outstandingBytes += next.weight.bytes
-            outstandingQueries += next.weight.isQuery ? 1 : 0
+            outstandingQueries += next.weight.kind == .query ? 1 : 0
+            outstandingMarks += next.weight.kind == .marks ? 1 : 0
         }
         return next
     }
 
     /// Queries wait while the client does not read the answers to earlier ones.
-    private func mayQuery(_ settings: GatewaySettings, backlog: Int) -> Bool {
-        if outstandingQueries == 0 { return backlog <= settings.sessionQueueBytesMaximum }
-        return backlog + (outstandingQueries + 1) * Self.answerBytes
-            <= settings.connectionQueueBytesMaximum
+    private func mayStart(
+        _ kind: RequestWeight.Kind, _ settings: GatewaySettings, backlog: Int
+    ) -> Bool {
+        if kind == .command { return true }
+        let count = outstandingQueries + (kind == .query && outstandingMarks > 0 ? 1 : 0)
+        if count == 0 { return backlog <= settings.sessionQueueBytesMaximum }
+        return backlog + (count + 1) * Self.answerBytes <= settings.connectionQueueBytesMaximum
     }
 
     mutating func answered(_ id: FrameID, _ weight: RequestWeight) {
         if barrier == id { barrier = nil }
         outstanding -= 1
         outstandingBytes -= weight.bytes
-        outstandingQueries -= weight.isQuery ? 1 : 0
+        outstandingQueries -= weight.kind == .query ? 1 : 0
+        outstandingMarks -= weight.kind == .marks ? 1 : 0
+    }
+}
+
+extension CallFrame {
+    /// Whether it is `PUT /v1/chats/{id}/marks`. The call is not routed yet when it is queued.
+    fileprivate var setsMarks: Bool {
+        let (start, end) = ("/v1/chats/".utf8, "/marks".utf8)
+        return method.equals("PUT")
+            && target.withUnsafeBytes { bytes in
+                bytes.starts(with: start)
+                    && bytes.dropFirst(start.count).drop { $0 != UInt8(ascii: "/") }
+                        .elementsEqual(end)
+            }
     }
 }
 
 extension ClientFrame {
-    fileprivate var isQuery: Bool {
+    fileprivate var requestKind: RequestWeight.Kind {
         switch self {
-        case .get, .sync, .call: true
-        case .hello, .send, .mark, .ping, .watch, .typing, .signal, .unknown: false
+        case .call(let call) where call.setsMarks: .marks
+        case .get, .sync, .call: .query
+        case .hello, .send, .mark, .ping, .watch, .typing, .signal, .unknown: .command
         }
     }
 

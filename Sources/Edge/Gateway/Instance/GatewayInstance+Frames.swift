@@ -99,7 +99,7 @@ extension GatewayInstance {
         _ frame: ClientFrame, bytes: Int, from connection: ConnectionID
     ) -> Bool {
         let (maximum, now) = (settings.outstandingMaximum, now.monotonic)
-        let weight = RequestWeight(bytes: bytes, isQuery: false)
+        let weight = RequestWeight(bytes: bytes, kind: .command)
         switch frame {
         case .send(let send):
             let fits = sockets.update(connection) {

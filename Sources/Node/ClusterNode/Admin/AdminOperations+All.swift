@@ -23,7 +23,7 @@ extension AdminOperations {
 
     package static var paths: [AdminPath] { all.map { $0.path } }
 
-    /// Who may make a request without a body.
+    /// Returns who may make this request, which has no body.
     package static func access(method: String, target: String) throws(AdminAnswer)
         -> AdminPath.Access
     {

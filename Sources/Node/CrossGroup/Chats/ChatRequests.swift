@@ -102,18 +102,25 @@ public struct ChatRequests: Sendable {
     /// Answers the calls of a command. If its group has ended, the marks go to the successors.
     ///
     /// A refusal does not say which mark has caused it. So the marks of calls are then proposed
-    /// again, each alone, and only the call of a non-member fails.
+    /// again in two halves, until a non-member's mark is alone and only its calls fail.
     public mutating func proposed(
         _ sent: [CollectedMark], to group: ReplicaGroupID, _ answer: ClusterResponse,
         _ partitions: PartitionMap, at now: Instant
     ) {
+        if case .message(.refused) = answer, sent.count > 1 {
+            let awaited = sent.filter { !$0.calls.isEmpty }
+            let middle = awaited.count / 2
+            for half in [awaited[..<middle], awaited[middle...]] where !half.isEmpty {
+                directives.append(.propose(Array(half), group))
+            }
+            return
+        }
         for collected in sent {
-            switch answer {
-            case .failed(.groupEnded) where partitions.group(of: collected.mark.chat) != group:
+            if case .failed(.groupEnded) = answer,
+                partitions.group(of: collected.mark.chat) != group
+            {
                 marks.add(collected, to: partitions.group(of: collected.mark.chat), at: now)
-            case .message(.refused) where sent.count > 1:
-                if !collected.calls.isEmpty { directives.append(.propose([collected], group)) }
-            default:
+            } else {
                 for call in collected.calls { directives.append(.answer(call, answer)) }
             }
         }

@@ -18,8 +18,8 @@ public struct CollectedMark: Hashable, Sendable {
 ///
 /// A sender waits for the receipt, so a single mark should leave at once. But a thousand members
 /// who read one message should not cause a thousand log entries. So a mark waits for the cluster's
-/// deferral at most, unless its group is busy: its last command had several marks. The marks of busy
-/// groups leave together at the end of an interval, which is 20 ms by default.
+/// deferral at most, unless its replica group is busy: it has got a command with several marks in
+/// this interval. The marks of busy groups leave when the interval ends, by default after 20 ms.
 struct MarkCollector: Sendable {
     private struct Reader: Hashable, Comparable {
         var chat: ChatID
@@ -41,13 +41,13 @@ struct MarkCollector: Sendable {
     private let intervalMaximum: Duration
     private var marks: SortedMap<ReplicaGroupID, SortedMap<Reader, CollectedMark>> = SortedMap()
     private(set) var nextDeadline: Instant?
-    /// No marks are proposed before this time.
-    private var pauseEnd = Instant(nanoseconds: .min)
     /// No marks of `busyGroups` are proposed before this time.
     private var intervalEnd = Instant(nanoseconds: .min)
-    /// Only used for look-ups.
+    /// No marks of the other groups are proposed before this time.
+    private var pauseEnd = Instant(nanoseconds: .min)
+    /// This set is only used for look-ups, so its order does not matter.
     private var busyGroups: Set<ReplicaGroupID> = []
-    /// The marks of this interval, including those that were merged.
+    /// This counts the marks of the interval, including those that were merged.
     private var addedCount = 0
 
     init(intervalMaximum: Duration) { self.intervalMaximum = intervalMaximum }

@@ -85,7 +85,7 @@ final class NodeShell {
     var descriptors: DescriptorBudget
     var directives: [NodeDirective] = []
     var directiveBuffers = DoubleBuffer<NodeDirective>()
-    /// States for a worker to free. They wait until no directive refers to them any more: a quick
+    /// A worker frees these states. They wait until no directive refers to them any more: a quick
     /// worker would otherwise leave the last reference, and so the work, to this thread.
     var releases: [ComputeWorker.Task] = []
     var dirty: [ShellConnection] = []

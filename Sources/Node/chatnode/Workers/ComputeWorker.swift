@@ -2,7 +2,7 @@ import Base
 import ClusterNode
 import SystemIO
 
-/// A thread for slow work: hashing passwords, or encoding and restoring snapshots.
+/// A thread for slow work: hashing passwords, or encoding, restoring and freeing snapshots.
 final class ComputeWorker: ThreadBody {
     struct Task: Sendable {
         var work: WorkID
@@ -25,15 +25,15 @@ final class ComputeWorker: ThreadBody {
         var batch = ContiguousArray<Task>()
         while true {
             tasks.receive(into: &batch)
-            for task in batch {
+            // A task's state is freed when the task ends, before the next one needs memory.
+            batch.reverse()
+            while let task = batch.popLast() {
                 do throws(SystemCallFailure) {
                     results.post(.workCompleted(task.work, try carryOut(task.request)))
                 } catch {
                     results.post(.hashingFailed(task.work, error))
                 }
             }
-            // Frees the states that were released.
-            batch.removeAll(keepingCapacity: true)
         }
     }
 

@@ -179,8 +179,11 @@ struct ReceiptTests {
         #expect(try earlyCount + group.receipts(on: connections[0]).count == 99)
     }
 
-    @Test func `receipts wait 3 ms, and a node asks 100 times a second at most`() throws {
+    @Test func `a node asks about its first receipt at once, and then once in each deferral`()
+        throws
+    {
         var group = ReceiptRig()
+        group.rig.gateway.setReceiptDeferral(.milliseconds(10))
         let chats = (1...100).map { ChatID($0) }
         for chat in chats { group.create(chat, of: [author, users[1]]) }
         _ = try group.connect(author, .each)
@@ -191,7 +194,7 @@ struct ReceiptTests {
             if !group.rig.asked.isEmpty { questions.append(millisecond + 1) }
             group.answer()
         }
-        #expect(questions == Array(stride(from: 3, to: 100, by: 10)))
+        #expect(questions == Array([1] + stride(from: 10, through: 100, by: 10)))
     }
 
     @Test func `four batches can be under way, and end in any order`() throws {

@@ -175,6 +175,21 @@ import Testing
         #expect(rig.asked.count == 1)
     }
 
+    @Test func `calls that set marks hold up neither each other nor a message, but a query`() throws
+    {
+        var rig = Rig()
+        let client = try rig.session(user)
+        for chat in 1...3 {
+            let call = #""method":"PUT","path":"/v1/chats/\#(chat)/marks","body":{"read":9}"#
+            rig.text(#"{"op":"call","id":\#(chat),\#(call)}"#, on: client)
+        }
+        rig.text(send(4), on: client)
+        rig.text(#"{"op":"get","id":5,"chat":"4"}"#, on: client)
+        #expect(rig.asked.count == 4)
+        for _ in 1...3 { rig.answer(.message(.marked)) }
+        #expect(rig.asked.count == 2)
+    }
+
     // MARK: - Lists
 
     private func head(_ chat: UInt64, at seq: UInt64) -> ChatHead {

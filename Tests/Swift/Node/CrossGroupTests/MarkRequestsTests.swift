@@ -8,7 +8,8 @@ import Testing
 @Suite("The marks that a node collects")
 struct MarkRequestsTests {
     private let start = Instant(nanoseconds: 0)
-    private let (group, otherGroup) = (ReplicaGroupID(100), ReplicaGroupID(101))
+    private let group = ReplicaGroupID(100)
+    private let otherGroup = ReplicaGroupID(101)
     private let partitions = PartitionMap.balanced(shardsCount: 2)
     /// Busy groups wait for 10 ms, and others for 2.
     private var requests = ChatRequests(markInterval: .milliseconds(100), accountsGroup: nil)
@@ -85,16 +86,21 @@ struct MarkRequestsTests {
         #expect(commands.isEmpty && requests.nextDeadline == nil)
     }
 
-    @Test mutating func `of calls are proposed alone after a refusal of their shared command`() {
-        let refusal = ClusterResponse.message(.refused(.notFound))
-        let (member, stranger) = (mark(of: 1, calls: [7]), mark(of: 3, calls: [9]))
-        requests.proposed(
-            [member, mark(of: 2), stranger], to: group, refusal, partitions, at: start)
-        let shared = takeDirectives()
-        #expect(shared.commands == [group: [[member], [stranger]]] && shared.answers.isEmpty)
-        requests.proposed([stranger], to: group, refusal, partitions, at: start)
-        let alone = takeDirectives()
-        #expect(alone.commands.isEmpty && alone.answers == [9: refusal])
+    @Test mutating func `of calls are halved until only a stranger's is refused`() {
+        let (stranger, refusal) = (UserID(700), ClusterResponse.message(.refused(.notFound)))
+        var waiting = [(1...1_024).map { mark(of: $0, calls: [$0]) } + [mark(of: 2_000)]]
+        var (commandsCount, answers) = (0, [UInt64: ClusterResponse]())
+        while let sent = waiting.popLast() {
+            let result = sent.contains { $0.mark.user == stranger } ? refusal : .message(.marked)
+            requests.proposed(sent, to: group, result, partitions, at: start)
+            let taken = takeDirectives()
+            waiting += taken.commands[group] ?? []
+            answers.merge(taken.answers) { first, _ in first }
+            commandsCount += 1
+        }
+        #expect(answers.count == 1_024)
+        #expect(answers.filter { $0.value != .message(.marked) } == [700: refusal])
+        #expect(commandsCount == 21)
     }
 
     @Test mutating func `for a group that has ended are divided among its successors`() {

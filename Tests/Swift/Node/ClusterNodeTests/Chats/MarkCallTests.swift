@@ -66,9 +66,13 @@ struct MarkCallTests {
 
     @Test mutating func `fail only for the stranger among members`() throws {
         let stranger = try cluster.register("stranger")
-        let sockets = try beginMarks(by: [members[1], members[2], stranger, members[3]])
+        let before = lastIndex()
+        let sockets = try beginMarks(by: members + [stranger])
         cluster.pass(.milliseconds(100))
-        #expect(try statuses(on: sockets) == [204, 204, 404, 204])
+        let entriesCount = lastIndex() - before
+        #expect(try statuses(on: sockets) == Array(repeating: 204, count: 12) + [404])
+        // The refused command was halved, and not repeated for each mark.
+        #expect((3...10).contains(entriesCount))
     }
 
     @Test mutating func `are not confirmed without a majority`() throws {
