@@ -13,7 +13,12 @@ const clients = [];
 
 // As in Node.js 20. So all traffic passes `network`, which a test can replace.
 delete globalThis.WebSocket;
-const realFetch = fetch;
+const keepAliveFetch = fetch;
+// A node limits the requests of each connection, and Node.js shares its connections among all
+// clients. Each request therefore gets its own, or a fast machine would exceed that limit. The
+// limits for a session's frames and signals still apply.
+const realFetch = (url, request) =>
+  keepAliveFetch(url, { ...request, headers: { ...request.headers, Connection: "close" } });
 let network = realFetch;
 globalThis.fetch = (url, request) => network(url, request);
 
@@ -28,6 +33,8 @@ const numbered = (count) => Array.from({ length: count }, (_, index) => String(i
 const texts = (messages) => messages.map(({ text }) => text);
 const unreachable = () => Promise.reject(new TypeError("fetch failed"));
 const refusal = (status, code, retry = "no") => Response.json({ code, retry }, { status });
+const rateLimit = (after_ms) =>
+  Response.json({ code: "rate_limited", retry: "same", after_ms }, { status: 429 });
 const next = (client, event, isWanted = () => true) =>
   new Promise((resolve) => client.on(event, (value) => isWanted(value) && resolve(value)));
 
@@ -102,6 +109,34 @@ check("a removed device does not return with a new assertion", async () => {
 check("a key logs in as its bot", async () => {
   assert.equal((await (await open({ key })).call("GET", "/v1/users/me")).name, "echo");
   await assert.rejects(open({ key: "wrong" }), { code: "unauthenticated" });
+});
+
+check("registration and log-ins wait for a brief rate limit", async () => {
+  const name = randomUUID();
+  for (const [path, options] of [
+    ["/v1/users", { name, password, register: true }],
+    ["/v1/sessions", { name, password }],
+    ["/v1/users/me", { key }],
+  ]) {
+    const waits = [13, 50];
+    network = (url, request) =>
+      url.endsWith(path) && waits.length > 0 ? rateLimit(waits.pop()) : realFetch(url, request);
+    assert.ok((await open(options)).user);
+    assert.deepEqual(waits, [], path);
+  }
+});
+
+check("a log-in throws a long wait at once, and brief ones after 8 seconds", async () => {
+  let now = performance.now();
+  mock.method(performance, "now", () => now);
+  for (const [after_ms, attempts] of [[1000, 1], [undefined, 1], [1, 3]]) {
+    network = mock.fn(() => {
+      now += 3000;
+      return rateLimit(after_ms);
+    });
+    await assert.rejects(open({ name: "anna", password }), { code: "rate_limited" });
+    assert.equal(network.mock.callCount(), attempts);
+  }
 });
 
 check("wrong options throw", async () => {
@@ -648,7 +683,7 @@ check("a streamed answer outlasts a node without the call, and many refusals", a
         return refusal(404, "unknown_op");
       }
       if (!url.endsWith("/messages") || ++posts > 5) return realFetch(url, request);
-      return Response.json({ code: "rate_limited", retry: "same", after_ms: 80 }, { status: 429 });
+      return rateLimit(80);
     };
   });
   await bot.backEnd.post(chat, { text: model(refused) });
@@ -863,4 +898,13 @@ check("a node that ignores expiry or sealing does not pass unnoticed", async () 
   await assert.rejects(anna.chats.setExpiry(chat, 60), { code: "unknown_op", field: "expire_s" });
   const creation = anna.chats.createGroup({ members: [ben.user], sealed: true });
   await assert.rejects(creation, { code: "unknown_op", field: "sealed" });
+});
+
+// This test comes last, because it leaves connections behind that have reached their limit.
+check("a back end opens more clients than its shared connections allow at once", async () => {
+  // The clients stay without a session, so all requests are log-ins.
+  network = (url, request) => (url.endsWith("/me") ? keepAliveFetch(url, request) : unreachable());
+  // Node.js alternates between two connections, and each allows 60 requests at once.
+  for (let count = 0; count < 150; count++) await open({ key });
+  assert.deepEqual([clients.length, new Set(clients.map(({ user }) => user)).size], [150, 1]);
 });

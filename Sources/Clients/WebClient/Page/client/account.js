@@ -1,7 +1,7 @@
 import { fetchAssertion } from "./assertions.js";
 import { Endpoints } from "./endpoints.js";
 import { RookeryError } from "./errors.js";
-import { fetchJSON } from "./http.js";
+import { fetchJSON, outlastingRateLimit } from "./http.js";
 
 const KNOWN_NODES_MAXIMUM = 8;
 /** A refresh token is valid for 30 days. */
@@ -46,7 +46,7 @@ export class Account {
       this.#assertionSource = assertion;
     } else if (register) {
       const body = { name, password, display_name: register.display_name, email: register.email };
-      await this.endpoints.fetch("POST", "/v1/users", { body });
+      await outlastingRateLimit(() => this.endpoints.fetch("POST", "/v1/users", { body }));
     }
     const earlier = await this.#store.get("account");
     const device = name && earlier?.name === name ? earlier.device : undefined;
@@ -132,7 +132,8 @@ export class Account {
 
   /** @param {string} token A server key, which stays out of the store. */
   async #useKey(token) {
-    const { user } = await this.endpoints.fetch("GET", "/v1/users/me", { token });
+    const fetchOwn = () => this.endpoints.fetch("GET", "/v1/users/me", { token });
+    const { user } = await outlastingRateLimit(fetchOwn);
     this.#state = { user, token };
     this.hasKey = true;
   }
@@ -140,8 +141,10 @@ export class Account {
   /** @param {object} credentials */
   #createSession(credentials) {
     const body = { ...credentials, cookie: this.#usesCookie };
-    if (this.#usesCookie) return fetchJSON("POST", `${this.url}/v1/sessions`, { body });
-    return this.endpoints.fetch("POST", "/v1/sessions", { body });
+    return outlastingRateLimit(() => {
+      if (this.#usesCookie) return fetchJSON("POST", `${this.url}/v1/sessions`, { body });
+      return this.endpoints.fetch("POST", "/v1/sessions", { body });
+    });
   }
 
   async #renewTokens() {

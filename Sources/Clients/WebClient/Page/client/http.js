@@ -1,4 +1,9 @@
 import { RookeryError } from "./errors.js";
+import { pause } from "./timing.js";
+
+/** The delay after wrong passwords begins at a second, and the user should learn of that one. */
+const BRIEF_REFUSAL_MILLISECONDS_MAXIMUM = 250;
+const REFUSALS_MILLISECONDS_MAXIMUM = 8000;
 
 /** Encodes JSON. Replaces unpaired surrogates, which the server refuses. */
 export function encodeJSON(value) {
@@ -30,4 +35,23 @@ export async function fetchJSON(method, url, options = {}) {
   if (ignored) return { ignored: ignored.split(", ") };
   if (response.ok) return answer;
   throw answer?.code ? new RookeryError(answer) : RookeryError.offline(`HTTP ${response.status}`);
+}
+
+/**
+ * Repeats a request that a rate limit refuses for a moment. The clients of one process share its
+ * HTTP connections and their limits, so a log-in can be refused for the requests of other clients.
+ *
+ * @type {<Answer>(request: () => Promise<Answer>) => Promise<Answer>}
+ */
+export async function outlastingRateLimit(request) {
+  const end = performance.now() + REFUSALS_MILLISECONDS_MAXIMUM;
+  for (;;) {
+    try {
+      return await request();
+    } catch (/** @type {any} */ error) {
+      const isBrief = error.after_ms <= BRIEF_REFUSAL_MILLISECONDS_MAXIMUM;
+      if (error.code !== "rate_limited" || !isBrief || performance.now() > end) throw error;
+      await pause(error.after_ms);
+    }
+  }
 }
