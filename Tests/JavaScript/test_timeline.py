@@ -21,6 +21,9 @@ class Timeline(unittest.TestCase):
     def test_signals_stay_fresh_and_a_burst_stays_whole(self):
         self.run_script("signals.mjs")
 
+    def test_deliveries_in_groups_go_as_frames_and_are_repeated(self):
+        self.run_script("marks.mjs")
+
     def run_script(self, name):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(LIBRARY, folder / "client")

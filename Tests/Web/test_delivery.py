@@ -86,6 +86,27 @@ class Delivery(Check):
         self.expect_history(tab, numbered(2))
         self.assertIs(self.cluster.connected_node(), new)
 
+    def test_a_lost_frame_that_marks_a_delivery_is_repeated_in_the_next_session(self):
+        group = self.mara.group("Crew", self.anna)
+        device, lost = self.new_device(), []
+        frames = FrameFilter(device)
+        frames.outgoing = lambda frame: lost.append(frame) if frame["op"] == "mark" else frame
+        tab = self.log_in(self.anna, device=device)
+        expect(tab.row(group)).to_be_visible()
+
+        def delivered(chat):
+            tab.next_frame()
+            return self.mara.call("GET", f"/v1/chats/{chat}/receipts")["receipts"][0]["delivered"]
+
+        seqs = {chat: self.mara.send(chat, "Hello") for chat in (group, self.chat)}
+        # The direct chat's mark is a call, and the library sends it after the group's frame.
+        wait_for(lambda: delivered(self.chat), seqs[self.chat])
+        self.assertEqual(lost[-1:], [{"op": "mark", "chat": group, "delivered": seqs[group]}])
+        self.assertLess(delivered(group), seqs[group])
+        frames.outgoing = lambda frame: frame
+        self.cluster.cut()
+        wait_for(lambda: delivered(group), seqs[group])
+
     def test_100_messages_typed_offline_outlast_a_night_and_a_reload(self):
         device = self.new_device()
         device.clock.install()

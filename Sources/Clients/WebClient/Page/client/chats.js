@@ -313,7 +313,8 @@ export class Chats {
     const isKnownChange = isChange(frame) || frame.kind === "pin";
     if (isKnownChange && !isUnreadableEdit(frame)) events.emit("change", frame);
     if (frame.kind !== "message") return;
-    if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq);
+    const kind = this.get(frame.chat)?.kind;
+    if (frame.from !== user) this.#marks.markDelivered(frame.chat, frame.seq, kind);
     events.emit("message", frame);
   }
 
@@ -374,7 +375,7 @@ export class Chats {
     const main = pending(`${chat}/0`);
     const row = main ? rowAfterRead(main, marked, threads.unreadIn(chat)).row : marked;
     const isNew = row.head !== this.get(row.chat)?.head;
-    if (isNew && unreadOf(row) > 0) this.#marks.markDelivered(row.chat, row.head);
+    if (isNew && unreadOf(row) > 0) this.#marks.markDelivered(row.chat, row.head, row.kind);
     this.#recountTimes.delete(row.chat);
     this.#keep(row);
     this.#stale.delete(row.chat);

@@ -72,6 +72,10 @@ export class Connection {
     return this.#current?.session.isCongested;
   }
 
+  get hasSocket() {
+    return this.#current?.transport === socketTransport;
+  }
+
   get #isStopped() {
     return this.#lifetime.signal.aborted;
   }

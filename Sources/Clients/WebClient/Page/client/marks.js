@@ -2,27 +2,43 @@ import { coalesced } from "./timing.js";
 
 /** Leaves most of the connection's rate to messages. */
 const MARKS_PER_SECOND = 6;
+/** A broken connection loses only its last frames, and each repeat adds to a reconnect's cost. */
+const REPEATED_MARKS_MAXIMUM = 12;
 
 /**
  * The user's positions that the cluster has not confirmed yet.
  *
  * A read position belongs to a place: "17" is all of chat 17, "17/0" its main column, and "17/3041"
  * one of its threads.
+ *
+ * All members of a group chat mark each message as delivered, and nobody waits for the answers. So
+ * these marks go as frames, which cost the cluster less than calls. Nothing confirms a frame, so
+ * each new session repeats the newest ones.
  */
 export class Marks {
   /** Place to `seq`. */
   read = new Map();
   /** The highest marks of this client, also those that the cluster has confirmed. */
   #highest = new Map();
+  /** Chat to `{seq, kind}`, where `kind` is that of the chat if its row is known. */
   #delivered = new Map();
+  /** The same for the marks that went as frames. The newest comes last. */
+  #framed = new Map();
+  /** The chats of `#framed` that this session has not marked yet. */
+  #repeats = new Set();
   #context;
   #flushSoon;
 
   constructor(context) {
     this.#context = context;
     this.#flushSoon = coalesced(context.events, 1000, () => this.#flush());
-    context.events.onSession(this.#flushSoon);
-    context.events.on("reset", () => [this.read, this.#highest].forEach((map) => map.clear()));
+    context.events.onSession(() => {
+      this.#repeats = new Set(this.#framed.keys());
+      this.#flushSoon();
+    });
+    context.events.on("reset", () => {
+      for (const marks of [this.read, this.#highest, this.#framed, this.#repeats]) marks.clear();
+    });
   }
 
   /** Returns whether this is further than the place was marked before. */
@@ -34,30 +50,54 @@ export class Marks {
     return true;
   }
 
-  markDelivered(chat, seq) {
+  markDelivered(chat, seq, kind) {
     if (!this.#context.link.isHolder) return;
-    this.#delivered.set(chat, seq);
+    this.#delivered.set(chat, { seq, kind });
     this.#flushSoon();
   }
 
   async #flush() {
     if (!this.#context.link.isOnline) return;
-    const places = [...new Set([...this.read.keys(), ...this.#delivered.keys()])];
+    const places = [...new Set([...this.read.keys(), ...this.#delivered.keys(), ...this.#repeats])];
     if (places.length > MARKS_PER_SECOND) this.#flushSoon();
     await Promise.all(places.slice(0, MARKS_PER_SECOND).map((place) => this.#send(place)));
   }
 
   async #send(place) {
+    const read = this.read.get(place);
+    const delivered = this.#delivered.get(place) ?? this.#framed.get(place);
+    // A newer frame may have displaced this repeat.
+    if (!read && !delivered) return;
+    if (!read && delivered.kind === "group" && this.#context.link.hasSocket) {
+      this.#sendFrame(place, delivered);
+    } else {
+      await this.#call(place, { read, delivered: delivered?.seq });
+      this.#framed.delete(place);
+    }
+    this.#repeats.delete(place);
+    if (this.read.get(place) === read) this.read.delete(place);
+    if (this.#delivered.get(place) === delivered) this.#delivered.delete(place);
+  }
+
+  #sendFrame(chat, delivered) {
+    this.#context.link.notify({ op: "mark", chat, delivered: delivered.seq });
+    this.#framed.delete(chat);
+    this.#framed.set(chat, delivered);
+    if (this.#framed.size <= REPEATED_MARKS_MAXIMUM) return;
+    const [oldest] = this.#framed.keys();
+    this.#framed.delete(oldest);
+    this.#repeats.delete(oldest);
+  }
+
+  async #call(place, positions) {
     const [chat, thread] = place.split("/");
     const column = thread === "0" ? { threads: false } : thread && { thread: Number(thread) };
-    const marks = { read: this.read.get(place), delivered: this.#delivered.get(place), ...column };
+    const marks = { ...positions, ...column };
     try {
       await this.#context.server.call("PUT", `/v1/chats/${chat}/marks`, marks);
     } catch (error) {
       // A user has no positions in a chat that she has left, or in a thread that she cannot read.
       if (error.code !== "not_found" && error.field !== "thread") throw error;
     }
-    if (this.read.get(place) === marks.read) this.read.delete(place);
-    if (this.#delivered.get(place) === marks.delivered) this.#delivered.delete(place);
   }
 }

@@ -41,6 +41,11 @@ export class SharedConnection {
     return Boolean(this.#connection?.isCongested);
   }
 
+  /** Whether this tab holds a session over a WebSocket. */
+  get hasSocket() {
+    return Boolean(this.#connection?.hasSocket);
+  }
+
   get isStopped() {
     return this.#lifetime.signal.aborted;
   }
