@@ -2,7 +2,6 @@
 
 import argparse
 import contextlib
-import dataclasses
 import sys
 
 from common import exit_on_signals, report
@@ -45,7 +44,7 @@ def measure(shape: writes.Shape | chats.Shape, options: argparse.Namespace) -> d
     with contextlib.ExitStack() as cleanup:
         if isinstance(shape, writes.Shape):
             return writes.measure(STORES[options.peer](cleanup), shape, *window)
-        shape = dataclasses.replace(shape, sockets=options.connections or shape.sockets)
+        shape = chats.Shape(options.connections or shape.sockets, options.rate or shape.rate)
         return chats.measure(CHAT_SERVICES[options.peer](cleanup), shape, *window)
 
 
@@ -53,7 +52,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     for name in "seconds", "warm-up":
         parser.add_argument(f"--{name}", type=int, required=True)
-    parser.add_argument("--connections", type=int)
+    for name in "connections", "rate":
+        parser.add_argument(f"--{name}", type=int)
     parser.add_argument("peer", choices=PACKAGES)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()

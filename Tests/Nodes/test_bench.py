@@ -20,8 +20,26 @@ class Messenger(unittest.TestCase):
             self.assertEqual([figures[name] for name in ["ops_s", "lost", "doubled"]], [20, 0, 0])
             # An acknowledgement and two entries, and then typing and receipts.
             self.assertGreater(figures["message_frames"], 4)
+            self.assertGreater(figures["message_calls"], 1)
             for name in ["message_cpu_us", "first_thread_pct", "p50_us", "receipt_p50_us"]:
                 self.assertGreater(figures[name], 0)
+
+
+class Marks(unittest.TestCase):
+    def test_five_readers_make_as_many_calls_as_their_way_of_marking_needs(self) -> None:
+        gateway = {"messagesPerSecond": 0, "goawayPerSecondMaximum": 0}
+        with Cluster(3, gateway=gateway) as cluster:
+            cluster.start()
+            load = "messenger group100_read --connections 6 --members 6 --seconds 1 --warm-up 0"
+            calls = {}
+            for way in "frames", "library", "calls":
+                result = cluster.run("chatbench", "--json", *load.split(), "--marks", way)
+                self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+                figures = json.loads(result.stdout)
+                self.assertGreaterEqual(figures["message_entries"], 3)
+                self.assertLess(figures["message_net_cpu_us"], figures["message_cpu_us"])
+                calls[way] = figures["message_calls"]
+            self.assertEqual(calls, {"frames": 0, "library": 5, "calls": 10})
 
 
 class Phones(unittest.TestCase):

@@ -99,9 +99,9 @@ extension HelpTopic {
 
         Each user has one socket and one chat. Random users write at random times, however fast the
         servers answer, and every other member must get each message once. With typing, a sender
-        types for a second first. With receipts, a receiver marks a message as delivered at once,
-        and as read 0.5 to 1.5 s later. Users stay at any node, so the cluster's configuration needs
-        gateway.goawayPerSecondMaximum: 0. The cases are:
+        types for a second first, and then says that it has stopped. With receipts, a receiver marks
+        a message as delivered at once, and as read 0.5 to 1.5 s later. Users stay at any node, so
+        the cluster's configuration needs gateway.goawayPerSecondMaximum: 0. The cases are:
 
         \(MessengerSettings.cases.map(line).joined(separator: "\n"))
 
@@ -114,6 +114,9 @@ extension HelpTopic {
                                hook at http://127.0.0.1:N for the event notify
           --receipts WHICH     off: no marks; each: sessions get each member's receipt; summary:
                                they ask for summaries, as in the cases with receipts
+          --marks HOW          frames: each mark is a frame; calls: each is a call on the socket;
+                               library, the default: as the JavaScript library does, which takes
+                               the frame only for "delivered" in groups
           --tls                sockets use TLS. The configuration needs a section tls that
                                requires it neither on the client port nor on the admin port
           --seconds S          length of the measured load (10)
@@ -127,6 +130,7 @@ extension HelpTopic {
             "\(load.connections) sockets", load.members > 2 ? "groups of \(load.members)" : nil,
             load.rate > 0 ? "\(rate)/s" : nil, load.hasTyping ? "typing" : nil,
             load.receipts == .off ? nil : "receipts", load.usesTLS ? "TLS" : nil,
+            load.marks == .library ? nil : "marks by \(load.marks.rawValue)",
             load.hasPhones ? "19 more chats each, syncs" : nil,
         ]
         return "  " + load.name + String(repeating: " ", count: 21 - load.name.count)

@@ -113,6 +113,9 @@ extension LoadRun {
             acknowledged(
                 UInt64(clamping: id) &- SendTemplate.idBase, seq: receipt.seq.rawValue,
                 on: connection, at: now)
+        case .error(.number(..<0), let report) where report.code.retry == .same:
+            // A negative id belongs to a call, which its maker repeats on the same connection.
+            tally.retries[report.code.rawValue, default: 0] += 1
         case .error(.number(let id), let report):
             let number = UInt64(clamping: id) &- SendTemplate.idBase
             let isKnown = ledger.record(number) != nil

@@ -199,7 +199,8 @@ struct PopulationBuilder: ~Copyable {
 
     // MARK: Leaders
 
-    private mutating func groups() throws(BenchFailure) -> [GroupStatus] {
+    /// The status of each replica on each node.
+    mutating func replicas() throws(BenchFailure) -> [GroupStatus] {
         var calls: [PooledCall] = []
         for node in nodes {
             calls.append(
@@ -211,7 +212,11 @@ struct PopulationBuilder: ~Copyable {
                 try GroupStatus.decodeList(bytes)
             }
         }
-        return groups.filter { $0.kind == .messages && $0.role == .leader }
+        return groups
+    }
+
+    private mutating func groups() throws(BenchFailure) -> [GroupStatus] {
+        try replicas().filter { $0.kind == .messages && $0.role == .leader }
     }
 
     private mutating func leadersOfMessageGroups() throws(BenchFailure) -> [NodeID] {

@@ -26,6 +26,8 @@ OPEN_STREAM = (
 AUTHENTICATE = b"<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>%s</auth>"
 BIND = b"<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>"
 MESSAGE = b"<message to='u%d@localhost' type='chat'>%s</message>"
+# A text also ends its sender's typing, for which Rookery's clients need a frame of their own.
+TEXT = b"<body>%s</body><active xmlns='http://jabber.org/protocol/chatstates'/>"
 ELEMENTS = {
     TYPING: b"<composing xmlns='http://jabber.org/protocol/chatstates'/>",
     DELIVERED: b"<received xmlns='urn:xmpp:receipts' id='m'/>",
@@ -52,7 +54,7 @@ class XmppUser(User):
         self.write(OPEN_STREAM)
 
     def tell_partner(self, content: bytes) -> None:
-        element = ELEMENTS.get(content) or b"<body>%s</body>" % content
+        element = ELEMENTS.get(content) or TEXT % content
         self.write(MESSAGE % (self.partner, element))
 
     def ping(self) -> None:

@@ -32,13 +32,13 @@ public struct ComparisonReport: Sendable {
     private static let ratedFigures = ["ops_s", "p50_us", "srv_cpu_s_100k"]
 
     /// Remarks, the comparison, our own figures, and what is wanted of them. Beside another
-    /// checkout only the ratios count.
+    /// checkout only the ratios count, and the messenger's figures of both sides come first.
     public var markdown: String {
         var lines = table.remarks.map { "- \($0)" }
         if let disk = diskText { lines.append("- fdatasync of 4 KiB here: \(disk)") }
         if !lines.isEmpty { lines.append("") }
         lines +=
-            PairReport(table)?.markdown
+            PairReport(table).map { messengerLines + $0.markdown }
             ?? comparisonLines + [""] + ownLines + [""] + messengerLines
             + TargetReport(table).markdown
         return lines.joined(separator: "\n") + "\n"
@@ -120,10 +120,12 @@ public struct ComparisonReport: Sendable {
         let percent = { (value: Double) in "\(Figure.hundredths(value)) %" }
         let columns: [(title: String, figure: String, text: (Double) -> String)] = [
             ("CPU for a message", "message_cpu_us", Self.time),
+            ("without idle CPU", "message_net_cpu_us", Self.time),
             ("for a delivery, us", "delivery_cpu_us", Figure.hundredths),
             ("first thread", "first_thread_pct", percent), ("p50", "p50_us", Self.time),
             ("p99", "p99_us", Self.time), ("first receipt", "receipt_p50_us", Self.time),
             ("frames for a message", "message_frames", Figure.hundredths),
+            ("log entries", "message_entries", Figure.hundredths),
             ("CPU for a connect", "connect_cpu_us", Self.time),
             ("KiB for a socket", "socket_kb", Figure.hundredths),
             ("CPU, of a core", "srv_cpu_pct", percent),

@@ -12,6 +12,8 @@ struct DeliveryTally {
     /// From the moment at which a message was due to its sender's first receipt for it.
     var receipts = Histogram()
     var framesCount = 0
+    /// The calls with marks that the nodes have confirmed.
+    var callsCount = 0
 
     /// - Parameter numbers: those of the messages in the `MessageLedger`.
     init(numbers: Range<Int>, members: Int) {

@@ -1,3 +1,4 @@
+import AdminWire
 import Base
 import Configuration
 import SystemIO
@@ -8,7 +9,9 @@ struct MessengerRun: ~Copyable {
     private static let spareDescriptorsCount = 200
     /// Chats that get their first message in a second.
     private static let openingRate = 1_500.0
+    private static let idleSampleTime: Duration = .seconds(3)
 
+    private let cluster: BenchCluster
     private let settings: MessengerSettings
     private let servers: ServerProcesses
     private var users: MessengerUsers
@@ -82,8 +85,8 @@ struct MessengerRun: ~Copyable {
             figures["connect_first_thread_pct"] = used.firstThreadPercent
         }
         return MessengerRun(
-            settings: settings, servers: servers, users: MessengerUsers(settings, load),
-            figures: figures, baseline: baseline)
+            cluster: cluster, settings: settings, servers: servers,
+            users: MessengerUsers(settings, load), figures: figures, baseline: baseline)
     }
 
     private static func trust(
@@ -113,8 +116,11 @@ struct MessengerRun: ~Copyable {
     private mutating func measureMessages() throws(BenchFailure) {
         try warmUp()
         let senders = randomSenders(forSeconds: settings.seconds)
+        let entriesBefore = try committedEntriesCount()
         let (before, ownBefore) = (servers.threadTimes(), ProcessorClock.ofThisProcess())
+        let start = SystemClock.instant()
         let tally = try users.talk(senders)
+        let duration = SystemClock.instant() - start
         let (messages, deliveries) = (Double(tally.messagesCount), Double(tally.expectedCount))
         if let used = servers.threadTimes(since: before) {
             figures["message_cpu_us"] = used.microseconds / messages
@@ -127,19 +133,46 @@ struct MessengerRun: ~Copyable {
         figures["messages_s"] = settings.rate
         figures["ops_s"] = settings.rate * Double(tally.deliveries.count) / messages
         figures["message_frames"] = Double(tally.framesCount) / messages
+        figures["message_calls"] = Double(tally.callsCount) / messages
         figures["lost"] = Double(tally.missingCount)
         figures["doubled"] = Double(tally.doubledCount)
         let times =
             BenchReport.percentiles(of: tally.deliveries, named: "")
             + BenchReport.percentiles(of: tally.receipts, named: "receipt_")
         for (name, value) in times { figures[name] = value }
+        figures["message_entries"] = Double(try committedEntriesCount() - entriesBefore) / messages
+        if settings.members > 2, settings.receipts != .off {
+            try measureIdleShare(ofMessagesEvery: duration / tally.messagesCount)
+        }
+    }
+
+    /// The sum over all replica groups of chats and accounts. A group counts once.
+    private func committedEntriesCount() throws(BenchFailure) -> Int {
+        var builder = try PopulationBuilder(cluster, LoadSettings(), seed: 0)
+        let replicas = try builder.replicas().filter { $0.kind != .coordination }
+        let commits = replicas.map { ($0.group, Int($0.commit.rawValue)) }
+        return Dictionary(commits, uniquingKeysWith: max).values.reduce(0, +)
+    }
+
+    /// The members of a group chat take seconds to read one message, so much of its processor
+    /// time is what the cluster would have used without it.
+    private mutating func measureIdleShare(
+        ofMessagesEvery interval: Duration
+    ) throws(BenchFailure) {
+        let (start, before) = (SystemClock.instant(), servers.threadTimes())
+        try users.pass(until: start + Self.idleSampleTime)
+        guard let used = servers.threadTimes(since: before), let all = figures["message_cpu_us"]
+        else { return }
+        let idle = used.microseconds * (interval / (SystemClock.instant() - start))
+        figures["message_idle_cpu_us"] = idle
+        figures["message_net_cpu_us"] = max(0, all - idle)
     }
 
     /// A member's first message or read accepts the chat, which costs a second commit. So each
     /// chat first gets one message that all members read, and then the load itself runs.
     private mutating func warmUp() throws(BenchFailure) {
         users.settings = settings.with(\.rate, Self.openingRate).with(\.hasTyping, false)
-        users.settings.receipts = .summary
+        (users.settings.receipts, users.settings.marks) = (.summary, .frames)
         try warmUp(Array(stride(from: 0, to: settings.connections, by: settings.members)))
         users.settings = settings
         try warmUp(randomSenders(forSeconds: settings.warmUpSeconds))

@@ -7,6 +7,15 @@ public struct MessengerSettings: Hashable, Sendable {
         case summary
     }
 
+    /// How receivers send their marks.
+    public enum Marks: String, Hashable, Sendable {
+        /// As the JavaScript library does: `delivered` in a group chat by frame, all else by call.
+        case library
+        case frames
+        /// Each is a `call` on the socket, which the node answers after the commit.
+        case calls
+    }
+
     /// One bit records each delivery, and one record each message.
     private static let deliveriesMaximum = 2_000_000_000
     static let messagesMaximum = 20_000_000
@@ -20,6 +29,7 @@ public struct MessengerSettings: Hashable, Sendable {
     public var rate = 0.0
     public var hasTyping = false
     public var receipts = Receipts.off
+    public var marks = Marks.library
     public var usesTLS = false
     public var seconds = 10
     public var warmUpSeconds = 2
@@ -35,6 +45,7 @@ public struct MessengerSettings: Hashable, Sendable {
     static let direct = sockets("direct", 6_000, rate: 300).typing().marking()
     static let directBusy = sockets("direct_busy", 18_000, rate: 3_000).typing().marking()
     static let group = sockets("group1000", 1_000, members: 1_000, rate: 10)
+    private static let groupRead = group.with(\.rate, 0.1).marking()
 
     public static let cases = [
         idle, sockets("idle_tls", 3_000).encrypted(), directPlain, direct,
@@ -42,7 +53,9 @@ public struct MessengerSettings: Hashable, Sendable {
         sockets("direct_full", 18_000, rate: 6_000).typing().marking(),
         sockets("group100_read", 1_000, members: 100, rate: 1).marking(), group,
         sockets("group1000_busy", 1_000, members: 1_000, rate: 300),
-        sockets("group1000_read", 1_000, members: 1_000, rate: 0.1).marking(),
+        groupRead.with(\.name, "group1000_read"),
+        groupRead.with(\.name, "group1000_frames").with(\.marks, .frames),
+        groupRead.with(\.name, "group1000_calls").with(\.marks, .calls),
         sockets("group10000", 10_000, members: 10_000, rate: 2),
         sockets("group10000_read", 10_000, members: 10_000, rate: 0.4).marking(),
         sockets("phone", 1_000, rate: 600).typing().marking().with(\.hasPhones, true),
@@ -63,6 +76,8 @@ public struct MessengerSettings: Hashable, Sendable {
         changed[keyPath: setting] = value
         return changed
     }
+
+    var marksDeliveredByFrame: Bool { marks == .frames || marks == .library && members > 2 }
 
     func messagesCount(inSeconds seconds: Int) -> Int {
         Int((rate * Double(seconds)).rounded(.up))
@@ -100,6 +115,12 @@ public struct MessengerSettings: Hashable, Sendable {
                 throw .usage("--receipts is off, each or summary, not \"\(text)\"")
             }
             receipts = given
+        case "--marks":
+            let text = try Invocation.value(of: word, &rest)
+            guard let given = Marks(rawValue: text) else {
+                throw .usage("--marks is library, frames or calls, not \"\(text)\"")
+            }
+            marks = given
         default: throw .usage("unknown option \"\(word)\"\n\n\(HelpTopic.messenger.text)")
         }
     }

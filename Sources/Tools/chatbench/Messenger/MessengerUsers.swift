@@ -10,7 +10,14 @@ struct MessengerUsers: ~Copyable {
         case type(user: Int, message: Int)
         case send(user: Int, message: Int)
         case read(user: Int)
+        case repeatMark(user: Int, Position)
         case ping(user: Int)
+    }
+
+    /// What a mark moves. The raw value is the id of its call, so a refusal names the position.
+    private enum Position: Int64 {
+        case delivered = -1
+        case read = -2
     }
 
     private struct User {
@@ -21,6 +28,8 @@ struct MessengerUsers: ~Copyable {
     }
 
     private static let typingTime: Duration = .seconds(1)
+    /// The JavaScript library waits this long after a refusal that names no time.
+    private static let repeatPauseMilliseconds = 250
     private static let pingInterval: Duration = .seconds(30)
     /// The poll waits whole milliseconds. So much of this program's delay is not the servers'.
     private static let pollResolution: Duration = .milliseconds(1)
@@ -33,7 +42,7 @@ struct MessengerUsers: ~Copyable {
     private var users: [User]
     private var timetable = DeadlineQueue<Step>()
     var tally: DeliveryTally
-    /// The `typing` frames that users have received.
+    /// The `typing` frames with `on: true` that users have received.
     private(set) var typingCount = 0
     private var plannedCount = 0
     private var lastFrameAt = SystemClock.instant()
@@ -120,18 +129,34 @@ struct MessengerUsers: ~Copyable {
         switch step {
         case .type(let user, _): write(.typing(chat: chat(of: user), isOn: true), by: user)
         case .send(let user, _):
+            if settings.hasTyping { write(.typing(chat: chat(of: user), isOn: false), by: user) }
             load.sendNext(on: load.connections[user], at: due)
             load.flush(load.connections[user])
             // A member who is still reading marks this message only with the next `read`.
             let neighbor = user.isMultiple(of: settings.members) ? user + 1 : user - 1
             guard !timetable.contains(.read(user: neighbor)) else { return }
             users[user].awaitedMessage = UInt64(load.ledger.count)
-        case .read(let user):
-            let head = SequenceNumber(users[user].head)
-            write(.mark(MarkFrame(chat: chat(of: user), read: head)), by: user)
+        case .read(let user): mark(.read, by: user)
+        case .repeatMark(let user, let position): mark(position, by: user)
         case .ping(let user):
             if load.connections[user].isOpen { load.ping(load.connections[user]) }
             plan(step, at: due + Self.pingInterval)
+        }
+    }
+
+    private mutating func mark(_ position: Position, by user: Int) {
+        let (chat, head) = (chat(of: user), users[user].head)
+        switch position {
+        case .delivered where settings.marksDeliveredByFrame:
+            write(.mark(MarkFrame(chat: chat, delivered: SequenceNumber(head))), by: user)
+        case .read where settings.marks == .frames:
+            write(.mark(MarkFrame(chat: chat, read: SequenceNumber(head))), by: user)
+        case .delivered, .read:
+            let call = CallFrame(
+                id: .number(position.rawValue), method: "PUT",
+                target: Bytes("/v1/chats/\(chat.digits)/marks"),
+                body: [position == .read ? "read" : "delivered": .integer(Int64(head))])
+            write(.call(call), by: user)
         }
     }
 
@@ -157,8 +182,13 @@ struct MessengerUsers: ~Copyable {
         case .pushed(let id, let seq): try receive(id, seq: seq, in: arrival)
         case .acknowledgement: break
         case .frame(.pong): return
-        case .frame(.typing): typingCount += 1
+        case .frame(.typing(_, _, isOn: true)): typingCount += 1
+        case .frame(.error(.number(let id), let report)):
+            guard let position = Position(rawValue: id) else { break }
+            let pause = report.afterMilliseconds ?? Self.repeatPauseMilliseconds
+            plan(.repeatMark(user: user, position), at: arrival.time + .milliseconds(pause))
         case .frame(.receipt(let receipt)): receive(receipt, in: arrival)
+        case .frame(.ok(_, .called)): tally.callsCount += 1
         case .frame(.gap): fetch(after: users[user].head, by: user)
         case .frame(.entry(_, let entry)):
             try receive(entry.clientID, seq: entry.seq.rawValue, in: arrival)
@@ -191,7 +221,7 @@ struct MessengerUsers: ~Copyable {
             Int(number), at: user % settings.members, after: arrival.time - record.sentAt,
             isFetched: isFetched)
         guard settings.receipts != .off, !timetable.contains(.read(user: user)) else { return }
-        write(.mark(MarkFrame(chat: chat(of: user), delivered: SequenceNumber(seq))), by: user)
+        mark(.delivered, by: user)
         plan(.read(user: user), at: arrival.time + .seconds(0.5 + fraction()))
     }
 

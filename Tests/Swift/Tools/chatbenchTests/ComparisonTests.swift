@@ -77,7 +77,8 @@ struct ComparisonTests {
         let line = "peer=rookery case=direct message_cpu_us=441 p50_us=1200 message_frames=7"
         #expect(
             ComparisonReport(Self.table(line)).markdown.contains(
-                "| direct | rookery | 441 us | - | - | 1.20 ms | - | - | 7.00 | - | - | - |"))
+                "| direct | rookery | 441 us | - | - | - | 1.20 ms | - | - | 7.00 | - | - | - | - |"
+            ))
     }
 
     @Test("takes the mean of the two in the middle of an even number")

@@ -143,6 +143,7 @@ struct InvocationTests {
             ("messenger", "needs a case"), ("messenger chess", "no case is called \"chess\""),
             ("messenger direct --rate nan", "not \"nan\""),
             ("messenger direct --receipts some", "off, each or summary"),
+            ("messenger direct --marks some", "library, frames or calls"),
             ("messenger group1000 --connections 1500", "do not fill chats of 1000"),
             ("messenger group10000 --rate 100000", "more than 200000 messages"),
             ("compare", "compare needs files"), ("compare --fast a", "unknown option \"--fast\""),
