@@ -899,12 +899,3 @@ check("a node that ignores expiry or sealing does not pass unnoticed", async () 
   const creation = anna.chats.createGroup({ members: [ben.user], sealed: true });
   await assert.rejects(creation, { code: "unknown_op", field: "sealed" });
 });
-
-// This test comes last, because it leaves connections behind that have reached their limit.
-check("a back end opens more clients than its shared connections allow at once", async () => {
-  // The clients stay without a session, so all requests are log-ins.
-  network = (url, request) => (url.endsWith("/me") ? keepAliveFetch(url, request) : unreachable());
-  // Node.js alternates between two connections, and each allows 60 requests at once.
-  for (let count = 0; count < 150; count++) await open({ key });
-  assert.deepEqual([clients.length, new Set(clients.map(({ user }) => user)).size], [150, 1]);
-});

@@ -93,6 +93,15 @@ test("twelve frames are repeated, six in a second and behind new marks", async (
   assert.deepEqual(await sentIn(), [frame("29", 8), frame("30", 9), ...newest.slice(1, -1)]);
 });
 
+test("a chat that the user has left gets no more frames", async () => {
+  const { marks, events, sentIn, reconnect } = reader();
+  for (const chat of ["1", "2"]) marks.markDelivered(chat, 7, "group");
+  assert.equal((await sentIn()).length, 2);
+  events.emit("removed", "1");
+  reconnect();
+  assert.deepEqual(await sentIn(), [frame("2", 7)]);
+});
+
 test("a mark waits for a session, and a reset ends its repeats", async () => {
   const { marks, link, events, sentIn, reconnect } = reader();
   link.isOnline = false;

@@ -207,8 +207,8 @@ class Traffic:
         self.loop.call_later(TYPING_SECONDS, self.end_typing, chat, sender)
 
     def end_typing(self, chat: Chat, sender: Session) -> None:
-        self.send(chat, sender, self.text(12))
         sender.send(op="typing", chat=chat.id, on=False)
+        self.send(chat, sender, self.text(12))
 
     def send_to_group(self, number: int) -> None:
         chat = self.groups[number % len(self.groups)]

@@ -44,7 +44,8 @@ def measure(shape: writes.Shape | chats.Shape, options: argparse.Namespace) -> d
     with contextlib.ExitStack() as cleanup:
         if isinstance(shape, writes.Shape):
             return writes.measure(STORES[options.peer](cleanup), shape, *window)
-        shape = chats.Shape(options.connections or shape.sockets, options.rate or shape.rate)
+        rate = options.rate if options.rate and shape.rate else shape.rate
+        shape = chats.Shape(options.connections or shape.sockets, rate)
         return chats.measure(CHAT_SERVICES[options.peer](cleanup), shape, *window)
 
 

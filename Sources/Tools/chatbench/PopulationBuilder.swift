@@ -199,7 +199,7 @@ struct PopulationBuilder: ~Copyable {
 
     // MARK: Leaders
 
-    /// The status of each replica on each node.
+    /// Returns the status of each replica on each node.
     mutating func replicas() throws(BenchFailure) -> [GroupStatus] {
         var calls: [PooledCall] = []
         for node in nodes {

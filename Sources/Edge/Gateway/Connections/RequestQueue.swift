@@ -105,14 +105,15 @@ struct RequestQueue: Sendable {
         return next
     }
 
-    /// Queries wait while the client does not read the answers to earlier ones.
+    /// Queries and marks wait while the client does not read the answers to earlier queries.
     private func mayStart(
         _ kind: RequestWeight.Kind, _ settings: GatewaySettings, backlog: Int
     ) -> Bool {
         if kind == .command { return true }
-        let count = outstandingQueries + (kind == .query && outstandingMarks > 0 ? 1 : 0)
-        if count == 0 { return backlog <= settings.sessionQueueBytesMaximum }
-        return backlog + (count + 1) * Self.answerBytes <= settings.connectionQueueBytesMaximum
+        if kind == .query, outstandingMarks > 0 { return false }
+        if outstandingQueries == 0 { return backlog <= settings.sessionQueueBytesMaximum }
+        return backlog + (outstandingQueries + 1) * Self.answerBytes
+            <= settings.connectionQueueBytesMaximum
     }
 
     mutating func answered(_ id: FrameID, _ weight: RequestWeight) {

@@ -146,7 +146,7 @@ struct MessengerRun: ~Copyable {
         }
     }
 
-    /// The sum over all replica groups of chats and accounts. A group counts once.
+    /// Returns the sum over all replica groups of chats and accounts. A group counts once.
     private func committedEntriesCount() throws(BenchFailure) -> Int {
         var builder = try PopulationBuilder(cluster, LoadSettings(), seed: 0)
         let replicas = try builder.replicas().filter { $0.kind != .coordination }

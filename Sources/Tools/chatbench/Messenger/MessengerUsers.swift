@@ -28,7 +28,7 @@ struct MessengerUsers: ~Copyable {
     }
 
     private static let typingTime: Duration = .seconds(1)
-    /// The JavaScript library waits this long after a refusal that names no time.
+    /// The JavaScript library waits this long after its first refusal, unless that names a time.
     private static let repeatPauseMilliseconds = 250
     private static let pingInterval: Duration = .seconds(30)
     /// The poll waits whole milliseconds. So much of this program's delay is not the servers'.

@@ -186,8 +186,13 @@ import Testing
         rig.text(send(4), on: client)
         rig.text(#"{"op":"get","id":5,"chat":"4"}"#, on: client)
         #expect(rig.asked.count == 4)
-        for _ in 1...3 { rig.answer(.message(.marked)) }
+        for _ in 1...2 { rig.answer(.message(.marked)) }
         #expect(rig.asked.count == 2)
+        rig.answer(.message(.marked))
+        guard case .query? = rig.asked.last?.question else {
+            Issue.record("the query has not started: \(rig.asked)")
+            return
+        }
     }
 
     // MARK: - Lists

@@ -375,7 +375,8 @@ export class Chats {
     const main = pending(`${chat}/0`);
     const row = main ? rowAfterRead(main, marked, threads.unreadIn(chat)).row : marked;
     const isNew = row.head !== this.get(row.chat)?.head;
-    if (isNew && unreadOf(row) > 0) this.#marks.markDelivered(row.chat, row.head, row.kind);
+    // A sync can bring more chats than a new session repeats, so their marks are calls.
+    if (isNew && unreadOf(row) > 0) this.#marks.markDelivered(row.chat, row.head);
     this.#recountTimes.delete(row.chat);
     this.#keep(row);
     this.#stale.delete(row.chat);

@@ -2,7 +2,7 @@ import { coalesced } from "./timing.js";
 
 /** Leaves most of the connection's rate to messages. */
 const MARKS_PER_SECOND = 6;
-/** A broken connection loses only its last frames, and each repeat adds to a reconnect's cost. */
+/** A broken connection loses its last frames, but each repeat adds to a reconnect's cost. */
 const REPEATED_MARKS_MAXIMUM = 12;
 
 /**
@@ -20,11 +20,11 @@ export class Marks {
   read = new Map();
   /** The highest marks of this client, also those that the cluster has confirmed. */
   #highest = new Map();
-  /** Chat to `{seq, kind}`, where `kind` is that of the chat if its row is known. */
+  /** Each chat has a `{seq, kind}` here until its mark is sent. Only the kind `group` matters. */
   #delivered = new Map();
-  /** The same for the marks that went as frames. The newest comes last. */
+  /** These marks went as frames. The newest comes last. */
   #framed = new Map();
-  /** The chats of `#framed` that this session has not marked yet. */
+  /** This session has not yet repeated the marks of these chats. */
   #repeats = new Set();
   #context;
   #flushSoon;
@@ -38,6 +38,9 @@ export class Marks {
     });
     context.events.on("reset", () => {
       for (const marks of [this.read, this.#highest, this.#framed, this.#repeats]) marks.clear();
+    });
+    context.events.on("removed", (chat) => {
+      for (const marks of [this.#delivered, this.#framed, this.#repeats]) marks.delete(chat);
     });
   }
 
