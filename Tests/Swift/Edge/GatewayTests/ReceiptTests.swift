@@ -1,6 +1,7 @@
 import Base
 import ChatTypes
 import ChatWire
+import Gateway
 import MembershipWire
 import Settings
 import TestSupport
