@@ -274,6 +274,7 @@ public enum SettingTable {
         SettingKey(
             "delivery", "markIntervalMilliseconds", .milliseconds(\.node.markInterval), 1...60_000,
             "Longest time for which a busy node collects the read and received positions of its"
-                + " users; others take a tenth at most. Higher: fewer log entries, later receipts."),
+                + " users; others take a tenth at most."
+                + " Higher: fewer log entries, later receipts."),
     ]
 }

@@ -29,8 +29,8 @@ public final class Mailbox<Message: Sendable>: Sendable {
         if mustSignal { wakeUp.ring() }
     }
 
-    /// Posts the messages and empties the array, both under the lock. The receiver therefore has the
-    /// last references to their contents, and it is the receiver's thread that frees them.
+    /// Posts the messages and empties the array, both under the lock. The receiver therefore has
+    /// the last references to their contents, and it is the receiver's thread that frees them.
     @inlinable
     public func post(taking messages: inout [Message]) {
         let mustSignal = state.withLock { state in

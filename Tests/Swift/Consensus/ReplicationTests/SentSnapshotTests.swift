@@ -247,7 +247,7 @@ struct SentSnapshotTests {
             position: first.position, offset: 0, totalBytes: first.totalBytes,
             checksum: first.checksum, bytes: body)
         cluster.hand(.piece(piece), from: 0, to: 2)
-        #expect(cluster.takeSaid(2).map(\.word) == ["snapshotFailure", "refused(n1)"])
+        #expect(cluster.takeSaid(2).map(\.word) == ["snapshotFailure", "release", "refused(n1)"])
         cluster.hand(.piece(first), from: 0, to: 2)
         #expect(results(&cluster) == [result(first, 64)])
     }
@@ -323,7 +323,9 @@ struct SentSnapshotTests {
             cluster.hand(.piece(piece), from: 0, to: 2)
             cluster.settleOnce()
             #expect(
-                cluster.takeSaid(2).map(\.word) == ["restore", "snapshotFailure", "refused(n1)"],
+                cluster.takeSaid(2).map(\.word) == [
+                    "restore", "snapshotFailure", "release", "refused(n1)",
+                ],
                 "\(count) bytes")
         }
         #expect(cluster.texts(2).isEmpty)

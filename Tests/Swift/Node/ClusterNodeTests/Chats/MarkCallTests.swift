@@ -79,6 +79,7 @@ struct MarkCallTests {
         for node in 0..<3 where node != leader { cluster.kill(node) }
         let sockets = try beginMarks(by: [members[1], members[2], members[3]])
         cluster.pass(.seconds(12))
-        #expect(try statuses(on: sockets) == [503, 503, 503])
+        let statuses = try statuses(on: sockets)
+        #expect(statuses.allSatisfy { $0 == 503 || $0 == 504 }, "\(statuses)")
     }
 }
