@@ -187,7 +187,8 @@ struct Revokers: Caller {
             let text: String = "\(client.script.request) gets no answer since \(began):"
             throw Violation("WorkCompletes", text + world.unfinished)
         }
-        if call.began.advanced(by: Self.shortTimeout) <= world.now {
+        // A removed node refuses at once and for ever, so it must not remain the only quick one.
+        if call.connection == nil || call.began.advanced(by: Self.shortTimeout) <= world.now {
             client.slowNodes.append(call.node)
         }
         client.sendsAt = world.now.advanced(by: Self.retryDelay)
