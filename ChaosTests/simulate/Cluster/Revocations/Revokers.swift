@@ -26,7 +26,7 @@ struct Revokers: Caller {
         var sendsAt: WorldTime
         /// When the first request of this stage was sent.
         var stageBegan: WorldTime?
-        /// Nodes that have kept a request of this stage waiting. Repeats avoid them.
+        /// These nodes were down or slow for a request of this stage. Repeats avoid them.
         var slowNodes: [Int] = []
     }
 

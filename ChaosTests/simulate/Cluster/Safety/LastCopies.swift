@@ -170,7 +170,8 @@ struct LastCopies: Caller {
         pass(seconds: 1)
         let probe = Request(AdminRoutes.readiness(ReadinessQuery(wholeReplicas: true)))
         cluster.tally.count("LostFileCostsItself")
-        try wait(seconds: 10) { caller in
+        // The nodes first try to repair each file from each other, which takes many round trips.
+        try wait(seconds: cluster.plan.hasRegions ? 20 : 10) { caller in
             caller.attempt(nodes.map { (probe, $0) }).allSatisfy { $0?.status == 200 }
                 ? nil : Violation("LostFileCostsItself", "a voter does not pass the probe")
         }

@@ -100,9 +100,10 @@ extension SimulatedCluster {
             else { continue }
             return "\(standing.groups(needing: lost)) need \(needed.domain)"
         }
-        // The controller waits for minutes before it replaces a node, or an operator's choice.
+        // The controller waits for minutes before it replaces a node or an operator's choice, and
+        // before it repeats a move that it has taken back.
         guard standing.running.count == standing.places.count, let replicas = tables.replicas,
-            tables.assignments.values.allSatisfy({ $0.orderedEpoch == nil })
+            tables.assignments.values.allSatisfy({ $0.orderedEpoch == nil && $0.avoided.isEmpty })
         else { return nil }
         for group in Set(standing.mustNotFail.flatMap(\.groups)).sorted() {
             let count = group == GroupNumbers.coordination ? 3 : replicas
