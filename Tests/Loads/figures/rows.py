@@ -39,7 +39,7 @@ ROWS = {
     "direct": bench("direct", 3, 5, "ejabberd", "nats", trial="--connections 200"),
     "direct_busy": bench("direct_busy", 3, 5, "nats", trial="--connections 2000"),
     "idle": bench("idle", 1, 10, "ejabberd", "nats", trial="--connections 600"),
-    "groups": bench('"group1000 group1000_read"', 1, 5),
+    "groups": bench('"group1000 group1000_read group1000_frames group1000_calls"', 3, 5),
     "pages": bench('"page50 list50"', 3, 2, "postgres", trial="--messages 100000"),
     "search": bench("search_rare", 3, 2, "postgres", trial="--messages 100000"),
     "kill": kills("kill"),
