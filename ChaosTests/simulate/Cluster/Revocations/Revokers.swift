@@ -187,7 +187,8 @@ struct Revokers: Caller {
             let text: String = "\(client.script.request) gets no answer since \(began):"
             throw Violation("WorkCompletes", text + world.unfinished)
         }
-        // A removed node refuses at once and for ever, so it must not remain the only quick one.
+        // A node that is down refuses at once, and a removed one does so for ever. Repeats must not
+        // prefer it to slow nodes.
         if call.connection == nil || call.began.advanced(by: Self.shortTimeout) <= world.now {
             client.slowNodes.append(call.node)
         }

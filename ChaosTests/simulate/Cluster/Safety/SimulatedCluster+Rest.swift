@@ -100,19 +100,22 @@ extension SimulatedCluster {
             else { continue }
             return "\(standing.groups(needing: lost)) need \(needed.domain)"
         }
-        // The controller waits for minutes before it replaces a node or an operator's choice, and
-        // before it repeats a move that it has taken back.
+        // The controller waits for minutes before it replaces a node, or an operator's choice.
         guard standing.running.count == standing.places.count, let replicas = tables.replicas,
-            tables.assignments.values.allSatisfy({ $0.orderedEpoch == nil && $0.avoided.isEmpty })
+            tables.assignments.values.allSatisfy({ $0.orderedEpoch == nil })
         else { return nil }
-        for group in Set(standing.mustNotFail.flatMap(\.groups)).sorted() {
+        // It also waits for minutes before it repeats a move that it has taken back.
+        let endangered = Set(standing.mustNotFail.flatMap(\.groups)).sorted()
+        let waiting = endangered.filter { tables.assignments[$0]?.avoided.isEmpty == false }
+        for group in endangered where !waiting.contains(group) {
             let count = group == GroupNumbers.coordination ? 3 : replicas
             guard standing.allowsSafePlacement(of: min(count, standing.places.count)) else {
                 continue
             }
             return "the roster allows voters of \(group) that need no single domain"
         }
-        return standing.redundancy.isComplete || hasBrokenLink ? nil : "the status is 1"
+        let isExcused = hasBrokenLink || !waiting.isEmpty
+        return standing.redundancy.isComplete || isExcused ? nil : "the status is 1"
     }
 }
 

@@ -54,6 +54,7 @@ struct CostTests {
             try talk(in: Int(random.next() % UInt64(chats.count)), step: .microseconds(833))
         }
         let counts = cluster.counts
+        // Without sharing, three commits on three nodes would take nine syncs.
         #expect(Double(counts.syncs) / 300 <= 8, "\(counts)")
         // A typing takes two reads, and each batch of receipts one. They share their rounds.
         #expect(Double(counts.peerWrites) / 300 <= 30, "\(counts)")
