@@ -69,6 +69,8 @@ class Place(Check):
         for number in range(35):
             self.mara.send(self.chat, f"Seen {number}")
         tab.expect_newest("Seen 34")
+        # The title is drawn with a delay, so it can lack a count before the page has read anything.
+        wait_for(lambda: self.anna.row(self.chat)["unread"], 0)
         expect(tab.page).to_have_title("Mara Oyelaran - Rookery")
         tab.stop_activity()
         device.clock.fast_forward("02:01")
