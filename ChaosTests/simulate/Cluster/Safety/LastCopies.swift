@@ -171,7 +171,7 @@ struct LastCopies: Caller {
         let probe = Request(AdminRoutes.readiness(ReadinessQuery(wholeReplicas: true)))
         cluster.tally.count("LostFileCostsItself")
         // The nodes first try to repair each file from each other, which takes many round trips.
-        // Between regions that can outlast the grace, so they only have to pass eventually there.
+        // With regions, this can take longer than `replicaGrace`, so the limit is 20 s there.
         try wait(seconds: cluster.plan.hasRegions ? 20 : 10) { caller in
             caller.attempt(nodes.map { (probe, $0) }).allSatisfy { $0?.status == 200 }
                 ? nil : Violation("LostFileCostsItself", "a voter does not pass the probe")
