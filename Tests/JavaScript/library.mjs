@@ -130,12 +130,14 @@ check("a log-in throws a long wait at once, and brief ones after 8 seconds", asy
   let now = performance.now();
   mock.method(performance, "now", () => now);
   for (const [after_ms, attempts] of [[1000, 1], [undefined, 1], [1, 3]]) {
-    network = mock.fn(() => {
+    const refuse = mock.fn(() => {
       now += 3000;
       return rateLimit(after_ms);
     });
+    // The clients of the previous test can still be ending their sessions.
+    network = (url, request) => (url.endsWith("/v1/sessions") ? refuse() : realFetch(url, request));
     await assert.rejects(open({ name: "anna", password }), { code: "rate_limited" });
-    assert.equal(network.mock.callCount(), attempts);
+    assert.equal(refuse.mock.callCount(), attempts);
   }
 });
 
