@@ -47,7 +47,7 @@ REFUSALS = [
     ("secret is missing", {"secret": ""}),
     ("replicaCount", {"replicaCount": 5}),
     ("/nodes", {"nodes": "many"}),
-    ("/nodes", {"nodes": 257}),
+    ("/nodes", {"nodes": 513}),
     ("below initialNodes", {"nodes": 2}),
     ("/initialNodes", {"initialNodes": 2}),
     ("cluster must be", {"cluster": "My Chat"}),

@@ -126,10 +126,10 @@ class InstallTests(unittest.TestCase):
     def test_a_wrong_cluster_leaves_no_files(self):
         for reason, *words in [
             ("a-z", "Tea", "a"), ("host", "tea", "a,,b"), ("host", "tea", 'a", zone: "b'),
-            ("256 nodes", "tea", "a," * 256), ("shards", "tea", "a", "--shards", "0"),
+            ("512 nodes", "tea", "a," * 512), ("shards", "tea", "a", "--shards", "0"),
             ("1 to 64", "tea", "a", "--nodes-per-machine", "0"),
             ("once", "tea", "a,a", "--nodes-per-machine", "2"),
-            ("256 nodes", "tea", "a,b,c,d,e", "--nodes-per-machine", "64"),
+            ("512 nodes", "tea", "a,b,c,d,e,f,g,h,i", "--nodes-per-machine", "64"),
         ]:
             self.assertIn(reason, self.call("clusterctl", "cluster", "create", *words, status=2))
         self.assertEqual(os.listdir(self.folder), ["home"])

@@ -39,15 +39,20 @@ extension PeeringInstance {
     /// network loses large packets, all its links now stick and end. Otherwise the node could go on
     /// leading over links that have carried only heartbeats so far.
     ///
-    /// In a large cluster a round is megabytes, and a lost zone ends a hundred links one after the
-    /// other. So rounds lie some seconds apart there, and leave out the bulk channel.
+    /// When a node of a large cluster dies, all others would ping each other. So they ping only the
+    /// consensus channels of their `partners`, without which a node can neither lead nor stay
+    /// registered. Their rounds also lie some seconds apart, because a lost zone ends a hundred
+    /// links one after the other.
     mutating func pingAll(at moment: Moment, into directives: inout [PeeringDirective]) {
         pingAt = nil
         if isPlanted(.otherLinksNotPinged) { return }
         let isLarge = links.count / PeerChannel.allCases.count >= settings.smallClusterNodesMaximum
         nextPingsAt = isLarge ? moment.monotonic + Self.pingPause : nil
-        for index in links.indices where !isLarge || links[index].channel == .consensus {
-            guard case .open(_, let process) = links[index].state else { continue }
+        for index in links.indices {
+            let (peer, channel) = (links[index].peer, links[index].channel)
+            guard !isLarge || channel == .consensus && partners.contains(peer),
+                case .open(_, let process) = links[index].state
+            else { continue }
             send(.ping, PeerPing().encoded(), to: process, onLink: index, moment, &directives)
         }
     }

@@ -34,6 +34,10 @@ public struct PeeringInstance: Sendable {
     var meters = SortedMap<NodeID, RoundTripMeter>()
     /// As of the last `updateDelays`.
     public internal(set) var ownDelays = NodeDelays()
+    /// What the peers are told of `ownDelays`.
+    var reportedDelays = NodeDelays()
+    /// In a large cluster, the voters of this node's groups and of the coordination group.
+    public var partners = Set<NodeID>()
     var random: SeededRandom
     /// Ids of connections made here are even; the shell's are odd.
     private var lastConnection: UInt64 = 0

@@ -1,12 +1,16 @@
+public import Base
+
 /// Limits and intervals of the streams that carry a group's effects to subscribed nodes.
 public struct DeliverySettings: Sendable {
     /// Effects of a group kept in memory for subscribers that reconnect. Older ones become gaps.
     public var recentEffectsMaximum = 16_384
     /// The longest interval at which a subscriber learns the log's position.
-    public var progressInterval: Duration = .milliseconds(100)
+    public var progressInterval: Duration = .seconds(1)
     /// A subscriber without messages from the leader for this long asks again, and looks for
     /// another leader.
-    public var silenceMaximum: Duration = .milliseconds(300)
+    public var silenceMaximum: Duration = .seconds(3)
+    /// Whether the file gives one of these two intervals. They then hold in every format.
+    public var hasIntervalsFromFile = false
     /// Effects in one batch.
     public var batchEffectsMaximum = 512
     /// Unsent bytes to a subscriber's node at which its stream pauses. Effects that leave memory in
@@ -14,4 +18,18 @@ public struct DeliverySettings: Sendable {
     public var backlogBytesMaximum = 1 << 20
 
     public init() {}
+
+    /// A subscriber that waits for the first batch of a stream asks again after this time at the
+    /// latest. It is also the shortest default of `silenceMaximum`.
+    public static let answerTimeout: Duration = .milliseconds(300)
+
+    /// While some leaders may not announce themselves, only silence shows that a leader has changed.
+    /// So the default intervals are shorter then.
+    public func effective(in format: ClusterFormat) -> DeliverySettings {
+        guard !format.has(.quietStreams), !hasIntervalsFromFile else { return self }
+        var settings = self
+        settings.progressInterval = Self.answerTimeout / 3
+        settings.silenceMaximum = Self.answerTimeout
+        return settings
+    }
 }

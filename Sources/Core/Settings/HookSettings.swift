@@ -35,6 +35,8 @@ public struct HookSettings: Hashable, Sendable {
     public var events: [String]
     /// Whether events also name their chat and users by the app's ids.
     public var hasExternalIDs = false
+    /// Whether notifications have the user's total of unread messages.
+    public var hasBadges = true
     /// Nil unless this hook has the event `check`.
     public var check: CheckSettings?
 

@@ -60,6 +60,8 @@ public struct PushSettings: Hashable, Sendable {
     ]
     /// Whether notifications carry the text of their message.
     public var showsTexts = true
+    /// The services whose notifications have no total of unread messages.
+    public var providersWithoutBadges: [PushProvider] = []
 
     public init() {}
 

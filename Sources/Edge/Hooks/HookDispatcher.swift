@@ -253,7 +253,9 @@ public struct HookDispatcher: Sendable {
         for (index, target) in destinations.map(\.notifications).enumerated() {
             var readers: [any HookReader] = []
             if target.wantsFriendRequests { readers.append(FriendRequestReader(for: target)) }
-            if target.wantsTotals { readers.append(BadgeReader(for: target, in: group)) }
+            if target.wantsSilentEvents, target.hasBadges {
+                readers.append(BadgeReader(for: target, in: group))
+            }
             for reader in readers { start(reader, in: group, for: index, needsLeadership: false) }
         }
     }
@@ -282,7 +284,7 @@ public struct HookDispatcher: Sendable {
         if let hook, hook.events.contains(where: HookSettings.entryKinds.contains) {
             readers.append(EntryReader(for: hook, in: group))
         }
-        if target.rings || target.wantsTotals {
+        if target.rings || target.wantsSilentEvents {
             readers.append(NotificationReader(for: target, in: group))
         }
         return readers

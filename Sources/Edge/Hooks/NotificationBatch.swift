@@ -61,7 +61,7 @@ struct NotificationBatch: Sendable {
     private let group: ReplicaGroupID
     private let target: NotificationTarget
     private var phase = Phase.devices
-    /// Whether its events were made without totals.
+    /// Whether the groups did not give the totals that it asked for.
     private(set) var lacksTotals = false
     private var beganAt: WallTime?
     private var notices: [Notice] = []
@@ -158,6 +158,7 @@ struct NotificationBatch: Sendable {
     }
 
     private mutating func askForTotals() -> Step {
+        guard target.hasBadges else { return .done(events(with: nil)) }
         let query = MessageQuery.shownTotals(notices.map(\.counted))
         let partitions = notices.map { $0.partitions }
         phase = .totals

@@ -56,9 +56,9 @@ struct NotificationReader: HookReader {
                 } else if let read = mark.read, left.replies == 0, !left.hasMore {
                     chats.noteRead(through: read, by: mark.user, in: mark.chat, at: now)
                 }
-                if target.wantsTotals { reads.note(mark, left: left, at: now) }
+                if target.wantsSilentEvents { reads.note(mark, left: left, at: now) }
             case .threadChanged(let update):
-                guard target.wantsTotals, update.isAfterReading else { continue }
+                guard target.wantsSilentEvents, update.isAfterReading else { continue }
                 for member in update.members {
                     let mark = Mark(chat: update.chat, user: member.user, read: member.read)
                     reads.note(mark, left: member.left, isThread: true, at: now)
@@ -74,7 +74,7 @@ struct NotificationReader: HookReader {
     }
 
     mutating func note(_ badges: [BadgeShare]) {
-        guard target.wantsTotals else { return }
+        guard target.wantsSilentEvents, target.hasBadges else { return }
         for badge in badges { reads.note(badge) }
     }
 
@@ -145,7 +145,9 @@ struct NotificationReader: HookReader {
             if fate != .done { reads.updates.retry(event, for: receiver, at: now) }
             return
         }
-        if fate == .done, target.wantsTotals { reads.noteNotified(receiver.user, in: event.chat) }
+        if fate == .done, target.wantsSilentEvents {
+            reads.noteNotified(receiver.user, in: event.chat)
+        }
         chats.settle(event, for: receiver, as: fate, at: now)
     }
 
@@ -159,7 +161,7 @@ struct NotificationReader: HookReader {
         guard var batch = batches.removeValue(forKey: number)?.batch else { return }
         let step = batch.next(answer)
         // Before the message is read from its chat, so that no later mark is missed.
-        for member in batch.chosen where target.wantsTotals && !member.isSilent {
+        for member in batch.chosen where target.wantsSilentEvents && !member.isSilent {
             reads.noteRinging(for: member.user, in: member.chat)
         }
         follow(step, of: batch, at: now, into: &output)

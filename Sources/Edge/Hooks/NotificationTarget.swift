@@ -16,8 +16,10 @@ struct NotificationTarget: Sendable {
     /// Whether it also gets those of additions to group chats.
     let wantsJoins: Bool
     let wantsFriendRequests: Bool
-    /// Whether it gets silent events, which correct badges.
-    let wantsTotals: Bool
+    /// Whether it gets silent events, which correct badges and remove notifications.
+    let wantsSilentEvents: Bool
+    /// Whether its events have the user's total, for which all groups of the user are asked.
+    let hasBadges: Bool
     /// Nil for a hook. That gets all tokens to which the node does not send itself.
     private let provider: PushProvider?
     private let push: PushSettings
@@ -27,13 +29,15 @@ struct NotificationTarget: Sendable {
         rings = hook.events.contains(HookSettings.notify)
         wantsJoins = hook.events.contains(HookSettings.added)
         wantsFriendRequests = hook.events.contains(HookSettings.friendRequest)
-        wantsTotals = hook.events.contains(HookSettings.unread)
+        wantsSilentEvents = hook.events.contains(HookSettings.unread)
+        hasBadges = hook.hasBadges
     }
 
     init(_ provider: PushProvider, under push: PushSettings) {
         (name, self.provider, self.push) = (provider.destinationName, provider, push)
-        (rings, wantsTotals) = (true, provider != .webPush)
+        (rings, wantsSilentEvents) = (true, provider != .webPush)
         (wantsJoins, wantsFriendRequests) = (true, true)
+        hasBadges = !push.providersWithoutBadges.contains(provider)
     }
 
     func serves(_ device: PushDevice) -> Bool {

@@ -69,6 +69,7 @@ extension NodeInstance {
             revocations.streamInterrupted(of: group)
             revocationsTimeDidAdvance(at: moment)
             gateway.call { $0.deliveryInterrupted(group, since: index, at: moment, into: &$1) }
+        case .subscribed(let group): revocations.subscribed(to: group, at: moment.monotonic)
         case .advanced(let group, let index):
             revocations.advanced(group, through: index, at: moment.monotonic)
             gateway.call { $0.streamed(group, through: index, at: moment, into: &$1) }

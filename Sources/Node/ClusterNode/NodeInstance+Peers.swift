@@ -32,6 +32,7 @@ extension NodeInstance {
         case .close(let connection): directives.append(.closePeer(connection))
         case .opened(let node, .bulk):
             router.peerConnected(node)
+            for group in ledGroups { announceLeadership(of: group, to: [node]) }
             gateway.call { $0.peerLinked(node, at: moment, into: &$1) }
             // A piece of a snapshot that was due while there was no connection is lost.
             driveAll(.bulkLinkLost(node), at: moment)
@@ -77,6 +78,10 @@ extension NodeInstance {
 
     /// Passes the measured delays to the components whose time-outs must allow for them.
     mutating func followDelays(at now: Instant, isCorrection: Bool = false) {
+        if peers.nodes.count > plan.settings.peering.smallClusterNodesMaximum {
+            let groups = replicas.groups + [GroupNumbers.coordination]
+            peers.setPartners(Set(groups.flatMap { router.voters(of: $0) }))
+        }
         peers.updateDelays(sync: storage.syncs.value.read(at: now), isCorrection: isCorrection)
         let (table, settings) = (peers.delays.table, plan.settings.replica.raft)
         for group in replicas.groups {
@@ -164,7 +169,8 @@ extension NodeInstance {
             sendToPeers(LeaderSearch.answer(node, about: facts(of: group), peers: peers))
         case .leads:
             let steps = LeaderSearch.follow(
-                try section.number(), of: facts(of: group), peers: peers, delivery: delivery)
+                try section.number(), namedBy: node, of: facts(of: group), peers: peers,
+                delivery: delivery)
             carryOutGroups(steps, at: moment)
         case .claim:
             let isGranted = reconciler.read { [facts = facts(of: group)] in

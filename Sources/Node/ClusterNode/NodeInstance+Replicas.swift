@@ -183,6 +183,7 @@ extension NodeInstance {
         case .becameLeader:
             replicas.setPriority(.max, in: group)
             router.leaderChanged(of: group, to: plan.node, at: moment.monotonic)
+            announceLeadership(of: group, to: peers.nodes)
             outboxes.leadershipBegan(of: group)
             reconciler.call { $0.leaders.leadershipBegan(of: group, at: moment.monotonic) }
             if isPlanted(.leadershipNeverRests) { transferToAnyVoter(group, at: moment) }

@@ -34,8 +34,8 @@ package struct PeerLinks: Sendable {
     }
 
     /// A link defers for 0.75 ms times the number of nodes, so deferrable sections cause at most
-    /// 1,333 frames a second with up to 200 nodes. The upper limit is half of the default silence
-    /// after which a subscriber looks for another leader.
+    /// 1,333 frames a second with up to 200 nodes. The upper limit is half of the time for which a
+    /// subscriber waits for a leader's answer.
     private static func linkDeferral(among nodes: [NodeID]) -> Duration {
         .microseconds(750 * min(max(nodes.count, 1), 200))
     }
@@ -90,6 +90,8 @@ package struct PeerLinks: Sendable {
         outgoing.deferralMaximum = Self.linkDeferral(among: nodes)
         instance.setPeers(nodes, at: now, into: &directives.waiting)
     }
+
+    mutating func setPartners(_ nodes: Set<NodeID>) { instance.partners = nodes }
 
     // MARK: Calls
 

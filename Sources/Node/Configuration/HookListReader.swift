@@ -25,6 +25,7 @@ enum HookListReader {
                 reader.report(element.line, "two hooks have the name \"\(name)\"")
             }
             let check = events == [HookSettings.check] ? check(&reader) : nil
+            let hasBadges = check != nil || reader.flagIfAny("badges") ?? true
             if check != nil, hooks.contains(where: { $0.check != nil }) {
                 reader.report(element.line, "only one of \"hooks\" may have the event \"check\"")
             }
@@ -32,7 +33,8 @@ enum HookListReader {
             root.adopt(reader)
             if let name, let address {
                 var hook = HookSettings(name: name, address: address, events: events)
-                (hook.hasExternalIDs, hook.check) = (hasExternalIDs, check)
+                (hook.hasExternalIDs, hook.hasBadges) = (hasExternalIDs, hasBadges)
+                hook.check = check
                 hooks.append(hook)
             }
         }

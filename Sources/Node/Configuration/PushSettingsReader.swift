@@ -21,20 +21,22 @@ enum PushSettingsReader {
         guard var section = root.object("push") else { return settings }
         if let showsTexts = section.flagIfAny("texts") { settings.showsTexts = showsTexts }
         if let hosts = hosts(&section) { settings.hostsAllowed = hosts }
-        settings.webPush = read(.webPush, in: &section, with: webPush)
-        settings.fcm = read(.fcm, in: &section, with: fcm)
-        settings.apns = read(.apns, in: &section, with: apns)
+        settings.webPush = read(.webPush, in: &section, with: webPush, into: &settings)
+        settings.fcm = read(.fcm, in: &section, with: fcm, into: &settings)
+        settings.apns = read(.apns, in: &section, with: apns, into: &settings)
         section.finish()
         root.adopt(section)
         return settings
     }
 
+    /// - Parameter settings: gets the keys that all services have.
     private static func read<Service>(
         _ provider: PushProvider, in section: inout ObjectReader,
-        with read: (inout ObjectReader) -> Service
+        with read: (inout ObjectReader) -> Service, into settings: inout PushSettings
     ) -> Service? {
         guard var reader = section.object(provider.rawValue) else { return nil }
         let service = read(&reader)
+        if reader.flagIfAny("badges") == false { settings.providersWithoutBadges.append(provider) }
         reader.finish()
         section.adopt(reader)
         return service

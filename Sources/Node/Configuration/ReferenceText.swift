@@ -27,6 +27,7 @@ public enum ReferenceText {
             "  // The push services to which the nodes send notifications. A service is on only if",
             "  // its section is here. Hooks get the tokens of all others. For tests, each section",
             "  // takes a \"url\" that replaces the scheme, host and port of the service.",
+            "  // With \"badges: false\" in a section, its notifications have no total.",
             "  push: {",
             "    // Whether notifications carry the text of their message. Default: true.",
             "    texts: true,",
@@ -205,6 +206,7 @@ public enum ReferenceText {
           // "account". Requests are signed with the secret "hook-NAME", which "clusterctl secrets
           // create" makes, and while you replace it also with "hook-NAME.next".
           // With "externalIDs: true", events also name their chat and users by your app's ids.
+          // With "badges: false", notifications have no "unread_total", and cost less.
           // One hook may check each message before it is published. It needs libcurl:
           //   { name: "gate", url: "https://app.example/check", events: ["check"],
           //     timeoutMilliseconds: 1500,  // 1 to 5000; default: 1500

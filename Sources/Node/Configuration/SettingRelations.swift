@@ -29,10 +29,20 @@ enum SettingRelations {
         if section == "backup" {
             settings.node.expectsBackups = given.contains("ageSecondsMaximum")
         }
-        guard section == "delivery", !given.contains("silenceMillisecondsMaximum") else { return }
-        let delivery = settings.node.delivery
-        settings.node.delivery.silenceMaximum = max(
-            delivery.silenceMaximum, delivery.progressInterval * 3)
+        if section == "delivery" { adapt(&settings.node.delivery, given: given) }
+    }
+
+    private static func adapt(_ delivery: inout DeliverySettings, given: Set<String>) {
+        let hasProgress = given.contains("progressIntervalMilliseconds")
+        let hasSilence = given.contains("silenceMillisecondsMaximum")
+        delivery.hasIntervalsFromFile = hasProgress || hasSilence
+        if !hasSilence {
+            delivery.silenceMaximum = max(
+                DeliverySettings.answerTimeout, delivery.progressInterval * 3)
+        } else if !hasProgress {
+            let third = Duration.milliseconds(delivery.silenceMaximum.nanoseconds / 3_000_000)
+            delivery.progressInterval = min(delivery.progressInterval, third)
+        }
     }
 
     private static func coordinationProblem(_ settings: CoordinationServiceSettings) -> String? {

@@ -26,6 +26,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     private var recent = ChunkedArray<AppliedEffect<Machine.Effect>>()
     private var recentHead = 0
     private var start: LogIndex
+    /// Effects since the last `reportToAll`.
+    private var unreportedCount = 0
     private var subscribers: SortedMap<NodeID, Subscriber> = SortedMap()
     /// Set in a large cluster while all subscribers have the same cursor, so that a turn need not
     /// visit each of them. Their own `cursor` is out of date until `unshareCursor`.
@@ -54,7 +56,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         while !effects.isEmpty {
             let applied = effects.removeFirst()
             // A snapshot may have replaced the entry before its effect was recorded.
-            if applied.index > start, Machine.isStreamed(applied.effect) { recent.append(applied) }
+            guard applied.index > start, Machine.isStreamed(applied.effect) else { continue }
+            recent.append(applied)
+            unreportedCount += 1
         }
         let excess = recent.count - recentHead - settings.recentEffectsMaximum
         guard excess > 0 else { return }
@@ -118,14 +122,17 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         _ turn: StreamTurn, applied: LogIndex, from machine: borrowing Machine
     ) -> [(node: NodeID, batch: StreamedBatch<Machine.Event>)] {
         var batches: [(node: NodeID, batch: StreamedBatch<Machine.Event>)] = []
+        if machine.forgottenThrough > start || unreportedCount > settings.recentEffectsMaximum / 4 {
+            reportToAll(at: turn.now)
+        }
         start = max(start, machine.forgottenThrough)
         let nodes =
             turn.connected.isLarge ? skipUnconcerned(turn, applied, machine) : subscribers.keys
         for node in nodes {
             guard var subscriber = subscribers[node] else { continue }
             if turn.crowded.contains(node) {
-                subscriber.nextProgress = nextProgress(after: turn.now)
-            } else if let cut = nextCut(for: &subscriber, applied: applied, at: turn.now) {
+                subscriber.nextProgress = turn.nextProgress
+            } else if let cut = nextCut(for: &subscriber, applied: applied, in: turn) {
                 let batch = batch(cut, for: node, &subscriber, turn, applied, machine)
                 if let batch {
                     batches.reserveCapacity(nodes.count)
@@ -136,6 +143,15 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         }
         if turn.connected.isLarge { shareCursor(applied, visited: nodes) }
         return batches
+    }
+
+    /// A node without readers learns its cursor only from reports of progress. If the replicas drop
+    /// the effects after that cursor, the next leader has to report a gap. So a report also follows
+    /// each seal, and each quarter of the recent effects.
+    private mutating func reportToAll(at now: Instant) {
+        unreportedCount = 0
+        unshareCursor()
+        subscribers.updateEach { $1.nextProgress = min($1.nextProgress, now) }
     }
 
     /// Shares the cursor if all subscribers have reached it, and stops sharing otherwise.
@@ -212,10 +228,10 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     }
 
     private func nextCut(
-        for subscriber: inout Subscriber, applied: LogIndex, at now: Instant
+        for subscriber: inout Subscriber, applied: LogIndex, in turn: StreamTurn
     ) -> Cut? {
-        var isDue = subscriber.nextProgress <= now
-        if isDue { subscriber.nextProgress = nextProgress(after: now) }
+        var isDue = subscriber.nextProgress <= turn.now
+        if isDue { subscriber.nextProgress = turn.nextProgress }
         if subscriber.cursor < start {
             // This node no longer has the entries that the subscriber lacks. Its clients fetch
             // them.
@@ -259,7 +275,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         subscriber.sentThrough = subscriber.cursor
         // The next turn sends what did not fit.
         subscriber.nextProgress =
-            subscriber.cursor < applied ? turn.now : nextProgress(after: turn.now)
+            subscriber.cursor < applied ? turn.now : turn.nextProgress
         return batch
     }
 
@@ -281,12 +297,6 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             }
         }
         events.end(through: applied)
-    }
-
-    /// At multiples of the interval, like heartbeats, so that an idle node wakes once for all.
-    private func nextProgress(after now: Instant) -> Instant {
-        let interval = settings.progressInterval.nanoseconds
-        return Instant(nanoseconds: (now.nanoseconds / interval + 1) * interval)
     }
 
     private func firstPosition(after cursor: LogIndex) -> Int {

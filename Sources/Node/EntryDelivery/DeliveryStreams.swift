@@ -27,6 +27,8 @@ public struct DeliveryStreams: Sendable {
         case eraBegan(ReplicaGroupID)
         /// The stream begins anew after a recovery that clients here have lived through.
         case recovered(ReplicaGroupID)
+        /// The leader of a membership group has answered a request for its stream.
+        case subscribed(ReplicaGroupID)
         /// Everything up to this index was delivered.
         case advanced(ReplicaGroupID, through: LogIndex)
         /// The stream of a parent has ended. Those of its successors go on from its last index.
@@ -45,7 +47,9 @@ public struct DeliveryStreams: Sendable {
     private static let comparisonPauseNanoseconds: Int64 = 40_000
 
     private let own: NodeID
-    private let settings: DeliverySettings
+    private let configured: DeliverySettings
+    /// Those that hold in the cluster's format.
+    private var settings: DeliverySettings
     /// The publishers of message groups.
     private var publishers: SortedMap<ReplicaGroupID, DeliveryPublisher<MessageMachine>> =
         SortedMap()
@@ -66,9 +70,10 @@ public struct DeliveryStreams: Sendable {
         settings: DeliverySettings, at now: Instant
     ) {
         self.own = own
-        self.settings = settings
+        configured = settings
+        self.settings = settings.effective(in: .oldestServed)
         compareLeadersAt = now
-        var subscription = DeliverySubscription(silenceMaximum: settings.silenceMaximum, at: now)
+        var subscription = DeliverySubscription(at: now)
         for group in groups { subscriptions[group] = subscription }
         subscription.partitions = .allPartitions
         if let accountsGroup { subscriptions[accountsGroup] = subscription }
@@ -81,6 +86,10 @@ public struct DeliveryStreams: Sendable {
 
     public var nextDeadline: Instant? {
         Instant.earliest(publisherDeadlines.earliest, subscriptionDeadlines.earliest)
+    }
+
+    public mutating func follow(_ format: ClusterFormat) {
+        settings = configured.effective(in: format)
     }
 
     // MARK: Replicas of this node
@@ -152,7 +161,9 @@ public struct DeliveryStreams: Sendable {
         publisherDeadlines.takeDue(at: now, into: &stirred)
         guard !stirred.isEmpty else { return }
         let crowded = nodesWithBacklog(settings.backlogBytesMaximum)
-        let turn = StreamTurn(own: own, connected: connected, crowded: crowded, now: now)
+        let turn = StreamTurn(
+            own: own, connected: connected, crowded: crowded, now: now,
+            progressInterval: settings.progressInterval)
         if stirred.count > 1 { stirred.sort() }
         var keptCount = 0
         var previous: ReplicaGroupID?
@@ -235,9 +246,7 @@ public struct DeliveryStreams: Sendable {
             subscriptions[group] = nil
         }
         for share in map.shares {
-            var subscription =
-                subscriptions[share.group]
-                ?? DeliverySubscription(silenceMaximum: settings.silenceMaximum, at: now)
+            var subscription = subscriptions[share.group] ?? DeliverySubscription(at: now)
             subscription.partitions = share.partitions
             subscriptions[share.group] = subscription
         }
@@ -338,7 +347,9 @@ public struct DeliveryStreams: Sendable {
         _ batch: DeliveryBatch<MembershipEvent>, of group: ReplicaGroupID, from node: NodeID,
         at now: Instant
     ) {
+        let isFirst = isSilent(group)
         guard accept(batch, of: group, from: node, at: now) else { return }
+        if isFirst { directives.append(.subscribed(group)) }
         for event in batch.events { directives.append(.deliverAccount(event, of: group)) }
         directives.append(.advanced(group, through: batch.through))
     }
@@ -346,7 +357,10 @@ public struct DeliveryStreams: Sendable {
     private mutating func accept<Event>(
         _ batch: DeliveryBatch<Event>, of group: ReplicaGroupID, from node: NodeID, at now: Instant
     ) -> Bool {
-        switch updateSubscription(group, { $0.receive(batch, from: node, at: now) }) {
+        let verdict = updateSubscription(group) { [silence = settings.silenceMaximum] in
+            $0.receive(batch, from: node, silenceMaximum: silence, at: now)
+        }
+        switch verdict {
         case nil, .stray: return false
         case .restarts(let index): directives.append(.interrupted(group, after: index))
         case .recovered: directives.append(.recovered(group))
@@ -393,8 +407,12 @@ public struct DeliveryStreams: Sendable {
     }
 
     /// Whether this node waits for the group's leader, which may have ended unnoticed.
-    public func isSilent(_ group: ReplicaGroupID) -> Bool {
-        if case .asked? = subscriptions[group]?.state { true } else { false }
+    public func isSilent(_ group: ReplicaGroupID) -> Bool { subscriptions[group]?.isAsking == true }
+
+    /// Lets the next `renew` subscribe at this leader, without waiting for a comparison.
+    public mutating func leaderChanged(of group: ReplicaGroupID, to leader: NodeID, at now: Instant)
+    {
+        updateSubscription(group) { if $0.source != leader { $0.stop(retryAt: now) } }
     }
 
     /// Subscribes wherever this node is not subscribed, as soon as a leader is known.
@@ -424,7 +442,9 @@ public struct DeliveryStreams: Sendable {
                 updateSubscription(group) { $0.stop(retryAt: now + Self.connectionRetryDelay) }
                 continue
             }
-            let asked = updateSubscription(group) { $0.ask(leader, at: now) }
+            let asked = updateSubscription(group) { [silence = settings.silenceMaximum] in
+                $0.ask(leader, silenceMaximum: silence, at: now)
+            }
             guard let request = asked else { continue }
             if leader == own {
                 receive(request, to: group, from: own, replicas: replicas, at: now)

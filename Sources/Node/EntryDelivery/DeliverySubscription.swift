@@ -1,4 +1,5 @@
 import Base
+import Settings
 
 /// This node's subscription to one group, wherever that group's leader is.
 ///
@@ -35,11 +36,12 @@ struct DeliverySubscription: Sendable {
     private var era = Era.first
     /// The next batch is the first after a recovery that clients here have lived through.
     private var followsRecovery = false
-    private let silenceMaximum: Duration
 
-    init(silenceMaximum: Duration, at now: Instant) {
-        self.silenceMaximum = silenceMaximum
-        state = .idle(retryAt: now)
+    init(at now: Instant) { state = .idle(retryAt: now) }
+
+    /// Whether it has asked a leader, and waits for the answer.
+    var isAsking: Bool {
+        if case .asked = state { true } else { false }
     }
 
     var source: NodeID? {
@@ -57,9 +59,11 @@ struct DeliverySubscription: Sendable {
     }
 
     /// Asks for a new stream, or again for the same one if the leader was silent.
-    mutating func ask(_ leader: NodeID, at now: Instant) -> DeliverySubscribe {
+    mutating func ask(
+        _ leader: NodeID, silenceMaximum: Duration, at now: Instant
+    ) -> DeliverySubscribe {
         if source != leader { stream &+= 1 }
-        state = .asked(leader, deadline: now + silenceMaximum)
+        state = .asked(leader, deadline: now + min(silenceMaximum, DeliverySettings.answerTimeout))
         return DeliverySubscribe(stream: stream, cursor: cursor)
     }
 
@@ -78,7 +82,7 @@ struct DeliverySubscription: Sendable {
     }
 
     mutating func receive<Event>(
-        _ batch: DeliveryBatch<Event>, from node: NodeID, at now: Instant
+        _ batch: DeliveryBatch<Event>, from node: NodeID, silenceMaximum: Duration, at now: Instant
     ) -> Verdict {
         guard source == node, batch.stream == stream else { return .stray }
         guard batch.from == cursor || batch.from == nil else {

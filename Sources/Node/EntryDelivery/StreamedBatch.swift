@@ -8,6 +8,13 @@ struct StreamTurn: Sendable {
     /// Nodes whose sockets already have too much to send.
     let crowded: [NodeID]
     let now: Instant
+    let progressInterval: Duration
+
+    /// At multiples of the interval, like heartbeats, so that an idle node wakes once for all.
+    var nextProgress: Instant {
+        let interval = progressInterval.nanoseconds
+        return Instant(nanoseconds: (now.nanoseconds / interval + 1) * interval)
+    }
 }
 
 /// A `DeliveryBatch` on its way to a subscriber.

@@ -58,6 +58,9 @@ struct KeptLists: Sendable {
         }
     }
 
+    /// Shorter lists are not kept. In a large cluster most users have one chat in a group, and
+    /// their lists would be evicted before their second use.
+    static let chatsMinimum = 4
     /// Beyond it, lists go that were not served lately. The last one stays, whatever its size.
     static let bytesMaximum = 4 << 20
     /// Rows are kept for so many of a list's newest chats, unless they are large.

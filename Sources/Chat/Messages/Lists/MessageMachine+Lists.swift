@@ -27,7 +27,7 @@ extension MessageMachine {
                 reading.add(kept: row.head)
                 continue
             }
-            reading.keeper = (chats, self.chats.expiry)
+            if kept != nil { reading.keeper = (chats, self.chats.expiry) }
             withChat(chat, of: user) { state, member in
                 reading.add(
                     state.row(for: member), of: state, for: member, in: self.chats,
@@ -54,12 +54,14 @@ extension MessageMachine {
         }
     }
 
-    /// Brings the user's kept list up to date, or begins one.
+    /// Brings the user's kept list up to date, or begins one if the user has enough chats here.
     mutating func refreshList(of shown: ShownChats) {
         let (user, basis) = (
             shown.counted.user, KeptLists.Basis(blocked: shown.blocked, chats.expiry)
         )
-        let changed = chats.lists.outdatedChats(of: user, on: basis) ?? userChats[user]
+        let outdated = chats.lists.outdatedChats(of: user, on: basis)
+        let changed = outdated ?? userChats[user]
+        guard outdated != nil || changed.count >= KeptLists.chatsMinimum else { return }
         chats.lists.refresh(user, with: lines(of: shown, in: changed), on: basis, at: applied.index)
     }
 

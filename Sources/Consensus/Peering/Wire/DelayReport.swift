@@ -30,6 +30,9 @@ struct DelayReport: Sendable {
             writer.write(Self.microseconds(delays.roundTrips[node] ?? .zero))
         }
         writer.writeList(delays.unmeasured) { $0.write($1.rawValue) }
+        if delays.unlistedMaximum > .zero {
+            writer.write(Self.microseconds(delays.unlistedMaximum))
+        }
         return writer.take()
     }
 
@@ -49,6 +52,7 @@ struct DelayReport: Sendable {
         for _ in 0..<(try count(in: &reader)) {
             report.delays.unmeasured.append(NodeID(try reader.read()))
         }
+        if !reader.isAtEnd { report.delays.unlistedMaximum = try duration(in: &reader) }
         return report
     }
 

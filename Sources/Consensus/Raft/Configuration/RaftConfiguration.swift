@@ -16,8 +16,7 @@ public struct RaftConfiguration: Hashable, Sendable {
 
     /// The limit for one group. Further learners are refused.
     ///
-    /// Each node of a cluster is at least a learner of the coordination group. The encoding counts
-    /// learners in one byte.
+    /// Each node of a cluster is at least a learner of the coordination group.
     public static let learnersMaximum = Limits.nodesMaximum - 1
     /// The limit in a format without `Feature.learnersOnAllNodes`.
     public static let legacyLearnersMaximum = 7
@@ -115,33 +114,34 @@ public struct RaftConfiguration: Hashable, Sendable {
     }
 }
 
-// One version byte, then the three lists: a count byte, then node and replica id of each element.
+// One version byte, then the three lists: a count, then node and replica id of each element. A count
+// has one byte in version 1, and two in version 2.
 extension RaftConfiguration: ByteCodable {
-    private static let version: UInt8 = 1
-
     public func encode(into writer: inout ByteWriter) {
-        writer.write(Self.version)
+        // Only a format with `Feature.twoByteLearnerCount` admits so many.
+        let isWide = learners.count > UInt8.max
+        writer.write(UInt8(isWide ? 2 : 1))
         for list in [voters, outgoing, learners] {
-            writer.write(UInt8(list.count))
+            if isWide { writer.write(UInt16(list.count)) } else { writer.write(UInt8(list.count)) }
             for member in list { writer.write(member) }
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         let version = try reader.read(UInt8.self)
-        guard version == Self.version else {
+        guard version == 1 || version == 2 else {
             throw reader.unknown("configuration version", tag: version)
         }
-        let voters = try Self.members(from: &reader)
-        let outgoing = try Self.members(from: &reader)
-        let learners = try Self.members(from: &reader)
+        let voters = try Self.members(from: &reader, isWide: version == 2)
+        let outgoing = try Self.members(from: &reader, isWide: version == 2)
+        let learners = try Self.members(from: &reader, isWide: version == 2)
         try self.init(checking: voters, outgoing, learners, at: reader.offset)
     }
 
     private static func members(
-        from reader: inout ByteReader
+        from reader: inout ByteReader, isWide: Bool
     ) throws(DecodeFailure) -> [RaftMember] {
-        let count = Int(try reader.read(UInt8.self))
+        let count = isWide ? Int(try reader.read(UInt16.self)) : Int(try reader.read(UInt8.self))
         var members: [RaftMember] = []
         for _ in 0..<count { members.append(try reader.read()) }
         return members

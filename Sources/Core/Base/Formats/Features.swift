@@ -123,7 +123,7 @@ extension Feature {
     /// Members whom a thread's first message names follow the thread. Before, that mention made
     /// nobody follow.
     @inlinable public static var followersByMention: Self { Self(since: .fifth) }
-    /// A cluster can have `Limits.nodesMaximum` nodes. Before, it could have 100.
+    /// A cluster can have 256 nodes. Before, it could have 100.
     @inlinable public static var largeClusters: Self { Self(since: .fifth) }
     /// A node offers the files of a group that it has left to the group's leader, which may lack
     /// them. Before, the node removed them at once.
@@ -158,6 +158,9 @@ extension Feature {
     @inlinable public static var formerVoters: Self { Self(since: .seventh) }
     /// A backup's hold on every node covers attachments. Before, a node's hold might not.
     @inlinable public static var heldAttachments: Self { Self(since: .seventh) }
+    /// Every leader announces itself, so idle streams report their progress only once a second.
+    /// Before, a node noticed a new leader by 300 ms of silence.
+    @inlinable public static var quietStreams: Self { Self(since: .seventh) }
     /// A message group keeps the stamp of each seal, and a purged run names that of its purge.
     /// Before, it kept only the last one.
     @inlinable public static var recordedStamps: Self { Self(since: .seventh) }
@@ -167,4 +170,6 @@ extension Feature {
     /// The leader of a successor stores a recovery that it has inherited from its parent. Before,
     /// the controller copied it to all successors, also to one that had lost no majority.
     @inlinable public static var successorsStoreRecoveries: Self { Self(since: .seventh) }
+    /// A group can have more than 255 learners, and so a cluster more than 256 nodes.
+    @inlinable public static var twoByteLearnerCount: Self { Self(since: .seventh) }
 }

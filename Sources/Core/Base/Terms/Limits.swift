@@ -12,7 +12,7 @@ public enum Limits {
     /// Bytes of a WebSocket message or an HTTP body.
     public static let clientMessageBytesMaximum = 2 << 20
     /// Nodes of a cluster. Each is a voter or a learner of the coordination group.
-    public static let nodesMaximum = 256
+    public static let nodesMaximum = 512
     /// A cluster with more nodes is large: its nodes batch and index the work that they would
     /// otherwise repeat for each peer. In a small cluster that would cost more than it saves.
     public static let smallClusterNodesMaximum = 16
@@ -32,6 +32,7 @@ public enum Limits {
     public static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
 
     public static func nodesMaximum(in format: ClusterFormat) -> Int {
-        format.has(.largeClusters) ? nodesMaximum : 100
+        if format.has(.twoByteLearnerCount) { return nodesMaximum }
+        return format.has(.largeClusters) ? 256 : 100
     }
 }

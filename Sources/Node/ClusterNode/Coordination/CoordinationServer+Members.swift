@@ -124,7 +124,7 @@ extension CoordinationServer {
 
     static func learnersMaximum(in format: ClusterFormat) -> Int {
         format.has(.learnersOnAllNodes)
-            ? RaftConfiguration.learnersMaximum : RaftConfiguration.legacyLearnersMaximum
+            ? Limits.nodesMaximum(in: format) - 1 : RaftConfiguration.legacyLearnersMaximum
     }
 }
 

@@ -3,7 +3,7 @@ import Peering
 import Raft
 import Replication
 
-/// A message about a group for another node. It leaves over the consensus channel.
+/// A message about a group for another node. All but announcements take the consensus channel.
 struct GroupMessage: Sendable {
     let section: PeerSection
     let node: NodeID

@@ -8,10 +8,19 @@ import Settings
 
 /// How a node finds the leader of a group that it does not hear from.
 ///
-/// Leaders tell their voters and learners who leads. Other nodes have to ask: those without a
-/// replica, and those that are not members any more or not yet. A former member may know only nodes
-/// that have left the group like itself.
+/// Raft tells a group's voters and learners who leads. Other nodes get an announcement, and ask if
+/// they have missed it: those without a replica, and those that are not members any more or not
+/// yet. A former member may know only nodes that have left the group like itself.
 enum LeaderSearch {
+    /// A leader names itself to those of `nodes` that Raft does not tell.
+    static func announce(_ group: GroupFacts, to nodes: [NodeID]) -> [GroupMessage] {
+        guard group.isLeader, !group.isCoordinationGroup,
+            let members = group.raft?.configuration.members.map(\.node)
+        else { return [] }
+        return nodes.filter { !members.contains($0) }
+            .map { .leader(group.node.id, of: group.id, to: $0) }
+    }
+
     /// Asks for the leader, or reports this node's replica to the one that others have named.
     static func check(_ group: GroupFacts) -> [GroupMessage] {
         guard let raft = group.raft else {
@@ -49,11 +58,14 @@ enum LeaderSearch {
         return [.leader(leader, of: group.id, to: node)]
     }
 
-    /// Another node named the leader. If that is wrong, the named node will say so.
+    /// `sender` named the leader. If that is wrong, the named node will say so, or will not answer
+    /// the subscription. A node that names itself is believed at once, because the stream of the
+    /// previous leader counts as silent only after seconds.
     ///
     /// - Parameter delivery: a stream that has fallen silent shows that the known leader is gone.
     static func follow(
-        _ leader: NodeID, of group: GroupFacts, peers: PeerLinks, delivery: DeliveryStreams
+        _ leader: NodeID, namedBy sender: NodeID, of group: GroupFacts, peers: PeerLinks,
+        delivery: DeliveryStreams
     ) -> [GroupDirective] {
         guard leader != group.node.id, peers.isOpen(leader, .bulk), group.leader == nil else {
             return []
@@ -61,7 +73,8 @@ enum LeaderSearch {
         var directives: [GroupDirective] = []
         let isMember = group.raft?.isOutside == false
         let known = group.routedLeader
-        if !isMember, known == nil || known != leader && delivery.isSilent(group.id) {
+        let replacesKnown = known != leader && (sender == leader || delivery.isSilent(group.id))
+        if !isMember, known == nil || replacesKnown {
             directives.append(.route(group.id, to: leader))
         }
         if let raft = group.raft { directives.append(.send(.report(raft, to: leader))) }

@@ -88,7 +88,9 @@ extension NodeInstance {
                 let clock = peers.clock(for: router.voters(of: share.group), at: moment)
                 let event = ReplicaEvent.endWanted(share, successors: successors, clock: clock)
                 drive(share.group, event, at: moment)
-            case .route(let group, let leader): router.leaderChanged(of: group, to: leader, at: now)
+            case .route(let group, let leader):
+                router.leaderChanged(of: group, to: leader, at: now)
+                delivery.leaderChanged(of: group, to: leader, at: now)
             case .addLearner(let group, let member): addLearner(member, to: group, at: moment)
             case .setVoters(let group, let nodes): _ = change(group, .setVoters(nodes), at: moment)
             case .change(let group, let wanted): _ = change(group, wanted, at: moment)
@@ -130,6 +132,13 @@ extension NodeInstance {
 
     mutating func sendToPeers(_ messages: [GroupMessage]) {
         for message in messages { peers.send(message.section, to: message.node, over: .consensus) }
+    }
+
+    /// Uses the bulk channel, because a node ignores a leader to which that is not open yet.
+    mutating func announceLeadership(of group: ReplicaGroupID, to nodes: [NodeID]) {
+        for message in LeaderSearch.announce(facts(of: group), to: nodes) {
+            peers.send(message.section, to: message.node, over: .bulk)
+        }
     }
 
     mutating func answerOperators(_ replies: [ChangeReply]) {

@@ -27,7 +27,7 @@ extension GrowthOrder {
     /// other begins anew.
     static func plan(_ addition: NodeAddition, _ facts: GrowthFacts) throws(Refusal) -> Plan {
         let tables = facts.tables
-        guard tables.nodes.count < Limits.nodesMaximum else {
+        guard tables.nodes.count < Limits.nodesMaximum(in: tables.format) else {
             throw Refusal("limit_reached", "\(NodeRefusal.full)")
         }
         // An initial voter that has not started yet has no record, but its id is taken.

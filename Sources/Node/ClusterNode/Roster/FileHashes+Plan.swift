@@ -8,6 +8,7 @@ extension FileHashes {
         let secrets = plan.secrets
         let hooks = plan.settings.hooks.map { (hook: HookSettings) -> [Bytes] in
             var options = hook.events.sorted() + (hook.hasExternalIDs ? ["externalIDs"] : [])
+            if !hook.hasBadges { options.append("noBadges") }
             if let check = hook.check {
                 options += ["\(check.timeout.nanoseconds)", check.onFailure.rawValue]
             }

@@ -146,7 +146,12 @@ public struct RevocationGuard: Sendable {
         _ revocation: Revocation, in group: ReplicaGroupID, at now: Instant
     ) {
         directives.append(.revoke([revocation]))
-        update(group) { list, _ in list.revocationArrived(at: now) }
+        update(group) { list, _ in list.acknowledgeNextBatch(at: now) }
+    }
+
+    /// A stream of the group begins. Its leader may be new, and then has no acknowledgements yet.
+    public mutating func subscribed(to group: ReplicaGroupID, at now: Instant) {
+        update(group) { list, _ in list.acknowledgeNextBatch(at: now) }
     }
 
     /// The group's stream has come to `index`.

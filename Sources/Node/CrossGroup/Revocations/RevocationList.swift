@@ -98,7 +98,9 @@ struct RevocationList: Sendable {
 
     mutating func tokensVoided() { mustRead = true }
 
-    mutating func revocationArrived(at now: Instant) { (acknowledgeAt, isPeriodic) = (now, false) }
+    mutating func acknowledgeNextBatch(at now: Instant) {
+        (acknowledgeAt, isPeriodic) = (now, false)
+    }
 
     /// A node that has not read the list acknowledges what the stream brings: it accepts no token
     /// of the group before a read that covers all that the stream has left out.

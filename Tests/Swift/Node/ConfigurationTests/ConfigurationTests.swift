@@ -284,7 +284,7 @@ private func problems(_ text: String) -> [String] {
             text: "{ cluster: \"Tea/..\", stateDirectory: \"s\",\n nodes: [] }",
             problems: [
                 "config.json5:1: \"cluster\" must be 1 to 64 of a-z, 0-9 and \"-\", not \"Tea/..\"",
-                "config.json5:2: \"nodes\" must have 1 to 256 elements",
+                "config.json5:2: \"nodes\" must have 1 to 512 elements",
             ]),
         InvalidText(
             testDescription: "two nodes with the same port",

@@ -23,7 +23,7 @@ struct SeedsTests {
     @Test(
         "are refused with the reason",
         arguments: [
-            (#"seeds: [], nodes: [\#(node) }]"#, "must have 1 to 256"),
+            (#"seeds: [], nodes: [\#(node) }]"#, "must have 1 to 512"),
             (#"seeds: ["a"], nodes: [\#(node) }]"#, "must be a list like"),
             (#"seeds: ["::1:7"], nodes: [\#(node) }]"#, "must be a list like"),
             (#"seeds: ["a:1"], shards: 4, nodes: [\#(node) }]"#, #"has no "shards""#),

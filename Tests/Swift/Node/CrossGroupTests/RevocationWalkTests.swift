@@ -236,6 +236,7 @@ private struct Walk {
                 tell(\.node, [group]) { node, _ in node.streamInterrupted(of: group) }
             case .eraBegan(let group):
                 tell(\.node, [group]) { node, _ in node.groupRecovered(group) }
+            case .subscribed(let group): tell(\.node, [group]) { $0.subscribed(to: group, at: $1) }
             case .advanced(let group, let index):
                 tell(\.node, [group, index]) { $0.advanced(group, through: index, at: $1) }
             case .succeeded(let group, let shares):

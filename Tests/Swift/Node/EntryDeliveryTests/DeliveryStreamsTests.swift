@@ -61,6 +61,7 @@ struct DeliveryStreamsTests {
                 case .interrupted(_, let index): "interrupted after \(index)"
                 case .eraBegan: "era began"
                 case .recovered: "recovered"
+                case .subscribed: "subscribed"
                 case .advanced(_, let index): "through \(index)"
                 case .findLeader: "find leader"
                 case .succeeded(let parent, _): "\(parent) succeeded"
