@@ -38,7 +38,8 @@ public struct GroupStatus: AdminShape {
     public var digest: UInt64?
     /// The id of this replica; nil from nodes of an earlier version.
     public var replica: ReplicaID?
-    /// The voters and learners, ascending by node; empty until the group is bootstrapped.
+    /// The voters and learners, ascending by node; empty until the group is bootstrapped. In a
+    /// large cluster, a learner of the coordination group leaves out the other learners.
     public var members: [GroupMember] = []
     /// The configuration is joint: old and new voters must both agree.
     public var isJoint = false

@@ -30,6 +30,13 @@ extension GroupStatus {
             }
             let preferred = tables.assignments[group.id]?.preferredLeader ?? group.preferredLeader
             status.describe(raft, preferred: preferred, at: now)
+            // All nodes are members of the coordination group. A large cluster's reports would
+            // grow with the square of its nodes if each listed all of them.
+            if group.kind == .coordination, status.role == .learner, raft.role != .leader,
+                tables.nodes.count > plan.settings.peering.smallClusterNodesMaximum
+            {
+                status.members.removeAll { $0.standing == .learner && $0.node != plan.node }
+            }
             return status
         }
     }
