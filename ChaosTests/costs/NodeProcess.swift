@@ -83,7 +83,7 @@ final class NodeProcess {
         case .hash(let password): .hashed(password)
         case .verify(let password, let hash): .verified(password == hash)
         case .encode(let snapshot): .encoded(snapshot.encode())
-        case .restore(let restoration), .makeSuccessor(let restoration):
+        case .restore(let restoration), .makeSuccessor(let restoration), .diagnose(let restoration):
             .restored(restoration.restore())
         case .release: .released
         case .history(let work): .history(worker.run(work, on: disk))

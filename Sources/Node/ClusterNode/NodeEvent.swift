@@ -92,6 +92,8 @@ public enum WorkRequest: Sendable {
     case restore(any MachineRestoration)
     /// Like `restore`, but clients wait for it.
     case makeSuccessor(any MachineRestoration)
+    /// Decode the reports of all nodes, and find the problems. The result is `restored`.
+    case diagnose(any MachineRestoration)
     /// Let go of something large.
     case release(any Sendable)
     /// For a `HistoryWorker`.

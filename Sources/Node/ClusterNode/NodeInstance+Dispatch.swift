@@ -8,6 +8,7 @@ import Gateway
 import HistoryStorage
 import Hooks
 import MembershipWire
+import Monitoring
 import NodeReplicas
 import Replication
 import Settings
@@ -58,6 +59,8 @@ extension NodeInstance {
                 carryOutRebuilder(at: moment, into: &directives)
             } else if reconciler.read({ $0.trials.hasWork }) {
                 carryOutSplitTrial(into: &directives)
+            } else if monitor.read({ $0.gatherings.hasEnded }) {
+                decodeGathering(into: &directives)
             } else if admin.read({ $0.hasWork }) {
                 serveAdmins(at: moment, into: &directives)
             } else if !observations.isEmpty {
@@ -153,6 +156,8 @@ extension NodeInstance {
             reconciler.call { [groups = replicas.groups] in
                 $0.trials.end(with: gain, keeping: groups)
             }
+        case (.gathering, .restored(let outcome as GatheringWork.Outcome)):
+            gatheringDecoded(outcome, at: moment)
         case (.rebuild(let rebuild), .restored(let outcome as RebuiltImage.Outcome)):
             rebuilder.call { $0.handle(.made(rebuild, outcome), at: moment.monotonic) }
         case (.history(let job), .bucket(let result, _)):
@@ -178,7 +183,7 @@ extension NodeInstance {
         case (.release, .released): break
         case (.snapshot, _), (.restoration, _), (.release, _), (.reading, _), (.lookup, _),
             (.history, _), (.hook, _), (.pushTest, _), (.download, _), (.coldBytes, _),
-            (.successor, _), (.splitTrial, _),
+            (.successor, _), (.splitTrial, _), (.gathering, _),
             (.rebuild, _), (.mailTest, _), (.admin, _):
             unreachable("a worker answered \(purpose) with \(result)")
         }

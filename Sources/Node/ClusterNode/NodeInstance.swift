@@ -335,6 +335,7 @@ public struct NodeInstance: Sendable {
         consider("admin", admin.read { $0.nextDeadline })
         consider("tree reads", treeReads.nextDeadline)
         consider("gatherings", monitor.read { $0.gatherings.nextDeadline })
+        consider("scrapes", monitor.read { $0.scrapes.nextDeadline })
         consider("stop", nextStopDeadline)
     }
 }

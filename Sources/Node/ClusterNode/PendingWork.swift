@@ -16,6 +16,7 @@ struct PendingWork: Sendable {
         /// The parent and its replica.
         case successor(of: ReplicaGroupID, ReplicaID)
         case splitTrial
+        case gathering
         case rebuild(UInt64)
         case release
         /// A request to the bucket, or the reading of a part for it.

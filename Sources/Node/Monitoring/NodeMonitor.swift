@@ -38,6 +38,7 @@ public struct NodeMonitor: Sendable {
     private var elections = SortedMap<ReplicaGroupID, UInt64>()
     public var commits = CommitTimer()
     public var gatherings = Gatherings()
+    public var scrapes = Scrapes()
 
     public init() {}
 
@@ -160,10 +161,10 @@ public struct NodeMonitor: Sendable {
     }
 
     public func metrics(
-        _ readings: NodeReadings, groups: [GroupStatus], overview: Overview
+        _ readings: NodeReadings, groups: [GroupStatus], cluster: [MetricSample]
     ) -> AdminAnswer {
         MetricsPage(
-            readings: readings, groups: groups, overview: overview, commits: commits.durations,
+            readings: readings, groups: groups, cluster: cluster, commits: commits.durations,
             elections: elections
         ).answer
     }

@@ -11,7 +11,7 @@ enum SimulatedWorker {
         case .hash(let password): .hashed(hash(password))
         case .verify(let password, let expected): .verified(expected == hash(password))
         case .encode(let snapshot): .encoded(encode(snapshot))
-        case .restore(let restoration), .makeSuccessor(let restoration):
+        case .restore(let restoration), .makeSuccessor(let restoration), .diagnose(let restoration):
             .restored(restoration.restore())
         case .release: .released
         case .mail: unreachable("no simulated cluster has a mail server")

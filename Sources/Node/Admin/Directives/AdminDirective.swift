@@ -37,8 +37,9 @@ public enum AdminDirective: Sendable {
     /// The monitor notes the symptoms that it reports.
     case report
     case issueToken(UserID, DeviceID, TokenEpoch)
-    /// Nil for `/metrics`.
-    case gather(MonitorRequest?)
+    case gather(MonitorRequest)
+    /// Responds with the page of metrics.
+    case scrape
     case readTree(TreeSubject)
     case changeGroup(ReplicaGroupID, GroupChange)
     case changeSetting(SettingsStatus.Setting)

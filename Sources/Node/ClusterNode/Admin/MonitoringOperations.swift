@@ -8,7 +8,7 @@ extension AdminOperations {
         .passing(AdminRoutes.health) { _, _ in
             [.respond(AdminAnswer(status: 200, body: "{\"status\":\"alive\"}"))]
         },
-        .passing(AdminRoutes.metrics) { _, _ in [.gather(nil)] },
+        .passing(AdminRoutes.metrics) { _, _ in [.scrape] },
         .passing(AdminRoutes.problems) { _, _ in [.gather(.problems)] },
         .passing(AdminRoutes.overview) { _, _ in [.gather(.overview)] },
         .passing(AdminRoutes.history) { span, _ in [.gather(.history(spanSeconds: span.seconds))] },

@@ -108,7 +108,7 @@ extension NodeInstance {
             case .auditResult(let result): note(steps.change, result)
             case .survey(let next):
                 admin.call { $0.suspend(next, of: connection) }
-                gather(.problems, for: connection, at: moment)
+                gather(for: .operation(connection), at: moment)
             case .write(let operations, let next):
                 admin.call { $0.suspend(next, of: connection) }
                 writeTables(operations, for: .order(for: connection), at: moment)
@@ -130,7 +130,8 @@ extension NodeInstance {
                 let token = IssuedToken(
                     for: user, on: device, in: epoch, by: plan, at: moment.wall, random: &random)
                 respond(AdminAnswer(status: 201, body: token.encoded()), toOperator: connection)
-            case .gather(let request): gather(request, for: connection, at: moment)
+            case .gather(let request): gather(for: .request(request, connection), at: moment)
+            case .scrape: scrape(for: connection, at: moment)
             case .readTree(let subject): readTree(subject, for: connection, at: moment)
             case .changeGroup(let group, let change):
                 changeGroup(group, change, for: connection, at: moment)

@@ -23,7 +23,7 @@ struct GrowthFacts: Sendable {
     /// The highest revision of the settings that a group here has followed.
     let latestRevision: UInt64
     /// Ascending by node. Nil if the nodes were not asked.
-    let reports: [StatusReport]?
+    var reports: [StatusReport]?
     private let tree: CoordinationMachine?
     private let routedLeaders: SortedMap<ReplicaGroupID, NodeID>
 

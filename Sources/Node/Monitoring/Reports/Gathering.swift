@@ -1,31 +1,52 @@
-import Admin
 import AdminWire
 import Base
+import Peering
+import Replication
 import Settings
 
-/// An operator's request that waits for the partial answers of all nodes.
+/// A request that waits for the partial answers of all nodes.
+///
+/// It keeps them as bytes, because a large cluster's take about an election timeout to decode.
 public struct Gathering: Sendable {
+    public enum Purpose: Sendable {
+        case request(MonitorRequest, ConnectionID)
+        /// The connection's operation continues with the reports.
+        case operation(ConnectionID)
+        /// For `Scrapes`. This node has applied the coordination group's log up to the index.
+        case metrics(applied: LogIndex)
+    }
+
+    /// The partial answers, decoded and merged.
+    public struct Findings: Sendable {
+        public internal(set) var survey: ClusterSurvey
+        public internal(set) var history: FigureHistory?
+        public internal(set) var events = EventList(events: [])
+        /// The nodes whose answers do not decode. They count as unreported.
+        public internal(set) var malformed: [(node: NodeID, failure: AdminFailure)] = []
+    }
+
     /// Requests to this group are for the node itself. Nodes of an earlier version answer that they
     /// do not lead it, whereas a new kind of section would end their connection.
     public static let group = ReplicaGroupID(.max)
     private static let timeout: Duration = .seconds(1)
+    /// Nodes of an earlier version ignore the parameter.
+    private static let metricsQuestionPrefix: String =
+        AdminRoutes.status().request.target + "?applied="
 
-    public let connection: ConnectionID
-    /// Nil for `/metrics`.
-    public let request: MonitorRequest?
+    public let purpose: Purpose
     @usableFromInline let deadline: Instant
-    public internal(set) var survey: ClusterSurvey
+    /// Without reports.
+    var survey: ClusterSurvey
     /// Nodes that were asked and have not answered yet.
     var awaited: [NodeID] = []
-    var history: FigureHistory?
-    var events = EventList(events: [])
+    /// In the order of their arrival.
+    var partials: [(node: NodeID, bytes: Bytes)] = []
 
     /// - Parameter moment: with the wall time that the nodes agree on.
     public init(
-        _ request: MonitorRequest?, for connection: ConnectionID, planned: [PlannedGroup],
-        longestRoundTrip: Duration, at moment: Moment
+        for purpose: Purpose, planned: [PlannedGroup], longestRoundTrip: Duration, at moment: Moment
     ) {
-        (self.connection, self.request) = (connection, request)
+        self.purpose = purpose
         // A node behind a slow link is not silent, but operators should not wait long for it.
         var allowance: Duration = min(longestRoundTrip, .seconds(3))
         if isPlanted(.gatheringTimeoutFixed) { allowance = .zero }
@@ -33,46 +54,77 @@ public struct Gathering: Sendable {
         survey = ClusterSurvey(time: moment.wall, planned: planned)
     }
 
+    /// Nil for the metrics.
+    var connection: ConnectionID? {
+        switch purpose {
+        case .request(_, let connection), .operation(let connection): connection
+        case .metrics: nil
+        }
+    }
+
     /// What each node is asked.
-    var question: AdminRequest {
-        switch request {
-        case .history(let span): AdminRoutes.history(HistorySpan(seconds: span)).request
-        case .events(let filter): AdminRoutes.events(filter).request
-        case .problems, .overview, nil: AdminRoutes.status().request
+    var target: String {
+        switch purpose {
+        case .request(.history(let span), _):
+            AdminRoutes.history(HistorySpan(seconds: span)).request.target
+        case .request(.events(let filter), _): AdminRoutes.events(filter).request.target
+        case .request(.problems, _), .request(.overview, _), .operation:
+            AdminRoutes.status().request.target
+        case .metrics(let applied): Self.metricsQuestionPrefix + applied.digits
         }
     }
 
-    mutating func add(_ partial: Bytes) throws(AdminFailure) {
-        switch request {
-        case .history:
-            let other = try FigureHistory.decode(partial)
-            if history == nil { history = other } else { history?.add(other) }
-        case .events(let filter): events.add(try EventList.decode(partial), limit: filter.limit)
-        case .problems, .overview, nil: survey.reports.append(try StatusReport.decode(partial))
-        }
+    /// Whether a peer that has applied the coordination group's log up to `applied` must list the
+    /// planned groups in its report. They are most of its bytes, and only the newest list counts.
+    public static func needsPlannedGroups(_ question: RoutedRequest, from applied: LogIndex) -> Bool
+    {
+        let target: String = question.payload.text ?? ""
+        guard target.hasPrefix(metricsQuestionPrefix),
+            let known = UInt64(target.dropFirst(metricsQuestionPrefix.count))
+        else { return true }
+        return applied.rawValue > known
     }
 
-    /// Nodes that are still awaited count as silent.
-    mutating func close() {
-        survey.silent = (survey.silent + awaited).sorted()
-        survey.unreported.sort()
-        survey.reports.sort { $0.node.node < $1.node.node }
-        let missing = (survey.silent + survey.unreported).sorted()
-        events.missing = missing
-        history?.missing = missing
-    }
-
-    /// Nil for `/metrics`, which needs the readings of this node as well.
-    public func answer(with overview: Overview) -> AdminAnswer? {
-        guard let request else { return nil }
-        let body: Bytes? =
-            switch request {
-            case .problems: Problem.encodeList(overview.problems)
-            case .overview: overview.encoded()
-            case .history: history?.encoded()
-            case .events: events.encoded()
+    /// Slow. Nodes that are still awaited count as silent.
+    public func decoded() -> Findings {
+        var findings = Findings(survey: survey)
+        for (node, bytes) in partials {
+            do throws(AdminFailure) {
+                try add(bytes, to: &findings)
+            } catch {
+                findings.survey.unreported.append(node)
+                findings.malformed.append((node, error))
             }
-        return body.map { AdminAnswer(status: 200, body: $0) }
-            ?? .refusal(503, "not_ready", "this node is still starting")
+        }
+        findings.survey.silent = (survey.silent + awaited).sorted()
+        findings.survey.unreported.sort()
+        findings.survey.reports.sort { $0.node.node < $1.node.node }
+        let missing = (findings.survey.silent + findings.survey.unreported).sorted()
+        findings.events.missing = missing
+        findings.history?.missing = missing
+        return findings
     }
+
+    private func add(_ partial: Bytes, to findings: inout Findings) throws(AdminFailure) {
+        switch purpose {
+        case .request(.history, _):
+            let other = try FigureHistory.decode(partial)
+            findings.history?.add(other)
+            if findings.history == nil { findings.history = other }
+        case .request(.events(let filter), _):
+            findings.events.add(try EventList.decode(partial), limit: filter.limit)
+        case .request(.problems, _), .request(.overview, _), .operation, .metrics:
+            findings.survey.reports.append(try StatusReport.decode(partial))
+        }
+    }
+}
+
+extension RoutedRequest {
+    /// A question for a node itself.
+    init(_ request: RequestID, asking target: Bytes) {
+        self.init(
+            request: request, group: Gathering.group, stream: 0, kind: .query, payload: target)
+    }
+
+    var section: PeerSection { PeerSection(kind: .request, group: group, body: encoded()) }
 }

@@ -12,34 +12,38 @@ public struct Gatherings: Sendable {
         case send(PeerSection, to: NodeID)
         /// Pass this node's own partial answer to `receive`.
         case addOwnAnswer(RoutedRequest)
-        /// All nodes have answered, or the time is over.
-        case answer(Gathering)
         /// Too many requests wait.
         case refuse(ConnectionID)
-        /// A partial answer does not decode.
-        case malformed(from: NodeID, AdminFailure)
     }
 
-    private static let countMaximum = 64
+    static let countMaximum = 64
     public static let limit = ReachedLimit(
         of: .node, countMaximum, "requests that wait for other nodes")
 
     /// They end in this order, even if a later one has a shorter time-out.
     @usableFromInline private(set) var waiting = SortedMap<RequestID, Gathering>()
+    /// All nodes have answered these, or their time is over.
+    @usableFromInline private(set) var ended: [Gathering] = []
+    /// How many have begun and are not answered yet, including those that a worker has.
+    private var count = 0
     private var lastRequest: UInt64 = 0
+
+    public init() {}
 
     /// - Parameter silent: the other nodes that are not worth asking.
     public mutating func begin(
         _ new: Gathering, on own: NodeID, nodes: [NodeID], silent: [NodeID], at now: Instant
     ) -> [Directive] {
-        guard waiting.count < Self.countMaximum else { return [.refuse(new.connection)] }
+        // `Scrapes` begins one gathering at a time, so that one needs no limit.
+        if count >= Self.countMaximum, let connection = new.connection {
+            return [.refuse(connection)]
+        }
+        count += 1
         var gathering = new
         // Peers may still answer an earlier process of this node, so the numbers follow the clock.
         lastRequest = max(lastRequest + 1, UInt64(clamping: now.nanoseconds))
-        let question = RoutedRequest(
-            request: RequestID(lastRequest), group: Gathering.group, stream: 0,
-            kind: .query, payload: Bytes(gathering.question.target))
-        let section = PeerSection(kind: .request, group: Gathering.group, body: question.encoded())
+        let question = RoutedRequest(RequestID(lastRequest), asking: Bytes(gathering.target))
+        let section: PeerSection = question.section
         var directives: [Directive] = []
         gathering.awaited = [own]
         for node in nodes where node != own {
@@ -54,39 +58,37 @@ public struct Gatherings: Sendable {
         return directives + [.addOwnAnswer(question)]
     }
 
-    public mutating func receive(
-        _ result: RequestResult, for request: RequestID, from node: NodeID
-    ) -> [Directive] {
-        guard var gathering = waiting[request], gathering.awaited.contains(node) else { return [] }
-        var directives: [Directive] = []
+    public mutating func receive(_ result: RequestResult, for request: RequestID, from node: NodeID)
+    {
+        guard waiting[request]?.awaited.contains(node) == true,
+            var gathering = waiting.removeValue(forKey: request)
+        else { return }
         gathering.awaited.removeAll { $0 == node }
-        do throws(AdminFailure) {
-            if case .done(let partial) = result {
-                try gathering.add(partial)
-            } else {
-                gathering.survey.unreported.append(node)
-            }
-        } catch {
+        if case .done(let partial) = result {
+            gathering.partials.append((node, partial))
+        } else {
             gathering.survey.unreported.append(node)
-            directives.append(.malformed(from: node, error))
         }
-        waiting[request] = gathering
-        return gathering.awaited.isEmpty ? directives + end(request) : directives
+        if gathering.awaited.isEmpty {
+            ended.append(gathering)
+        } else {
+            waiting[request] = gathering
+        }
     }
 
     @inlinable public var nextDeadline: Instant? { waiting.first?.value.deadline }
 
-    public mutating func timeDidAdvance(to now: Instant) -> [Directive] {
-        var directives: [Directive] = []
+    public mutating func timeDidAdvance(to now: Instant) {
         while let first = waiting.first, first.value.deadline <= now {
-            directives += end(first.key)
+            waiting[first.key] = nil
+            ended.append(first.value)
         }
-        return directives
     }
 
-    private mutating func end(_ request: RequestID) -> [Directive] {
-        guard var gathering = waiting.removeValue(forKey: request) else { return [] }
-        gathering.close()
-        return [.answer(gathering)]
-    }
+    @inlinable public var hasEnded: Bool { !ended.isEmpty }
+
+    /// The oldest gathering that a worker should decode. Call `decodingEnded` when it has.
+    public mutating func takeEnded() -> Gathering? { hasEnded ? ended.removeFirst() : nil }
+
+    public mutating func decodingEnded() { count -= 1 }
 }

@@ -12,8 +12,8 @@ import Settings
 struct MetricsPage {
     let readings: NodeReadings
     let groups: [GroupStatus]
-    /// Of the whole cluster.
-    let overview: Overview
+    /// The metrics that describe the whole cluster.
+    let cluster: [MetricSample]
     let commits: Histogram
     let elections: SortedMap<ReplicaGroupID, UInt64>
 
@@ -32,10 +32,11 @@ struct MetricsPage {
             readings.hooks.entriesWaiting(for: destination, in: replicas)
         }
         switch metric {
-        case .problems: return counts(of: overview.problems)
-        case .criticalProblems: return counts(of: criticalProblems)
-        case .nodesTooSlow:
-            return .count(Set(overview.problems.filter(\.isTooSlowToElect).map(\.node)).count)
+        case .problems, .criticalProblems, .nodesTooSlow, .nodes, .groupsChanging, .replicasToMove,
+            .moveBytesLeft:
+            let name: String = metric.name
+            return .samples(
+                cluster.filter { $0.metric == name }.map { ($0.labels, Double($0.value)) })
         case .messages: return messages
         case .sendSeconds: return .durations(traffic.sends)
         case .commitSeconds: return .durations(commits)
@@ -73,10 +74,6 @@ struct MetricsPage {
         case .stateBytes: return byGroup { UInt64(clamping: replicas.stateBytes(of: $0.group)) }
         case .accounts: return .counts(serving.map { ($0.group.digits, $0.accounts ?? 0) })
         case .notesWaiting: return .counts(serving.map { notesWaiting(in: $0.group, replicas) })
-        case .nodes: return .counts(overview.nodesByState)
-        case .groupsChanging: return .counts(overview.changingGroups)
-        case .replicasToMove: return .count(overview.replicasToMoveCount)
-        case .moveBytesLeft: return .count(overview.moveBytesLeft)
         case .logSegments: return .count(readings.segmentsCount)
         case .diskFreeBytes: return .count(readings.space?.freeBytes ?? 0)
         case .diskUsedBytes: return .count(readings.space?.usedBytes ?? 0)
@@ -101,15 +98,6 @@ struct MetricsPage {
 
     private func inBucket(_ value: (BucketStatus.Group) -> UInt64) -> MetricsText.Reading {
         .counts(readings.bucket.groups.map { ($0.group.digits, value($0)) })
-    }
-
-    private var criticalProblems: [Problem] {
-        overview.problems.filter { $0.severity == ProblemCode.Severity.critical.rawValue }
-    }
-
-    private func counts(of problems: [Problem]) -> MetricsText.Reading {
-        let codes = ProblemCode.allCases.map(\.rawValue)
-        return .counts(codes.map { code in (code, problems.count { $0.code == code }) })
     }
 
     private var messages: MetricsText.Reading {

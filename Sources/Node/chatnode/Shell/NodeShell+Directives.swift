@@ -48,6 +48,7 @@ extension NodeShell {
             case .encode, .restore: encoding.tasks.post(task)
             case .release: releases.append(task)
             case .makeSuccessor: splitting.tasks.post(task)
+            case .diagnose: diagnosing.tasks.post(task)
             case .history(let step): history.begin(work, step)
             case .bucket(let request): askBucket(request, for: work)
             case .post(let post): hooks[post.hook.name]?.tasks.post((work, post))

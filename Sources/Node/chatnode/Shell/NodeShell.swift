@@ -65,6 +65,8 @@ final class NodeShell {
     let encoding: ComputeWorker
     /// A split stops its partitions, so it waits neither for snapshots nor for an idle processor.
     let splitting: ComputeWorker
+    /// Alerts matter most on a busy node, so its metrics do not wait for those either.
+    let diagnosing: ComputeWorker
     var history: HistoryThreads
     private let watchdog: Watchdog
     /// By the names of their hooks.
@@ -154,6 +156,7 @@ final class NodeShell {
                 results: messages)
             encoding = try ComputeWorker(hasher: hasher, results: messages)
             splitting = try ComputeWorker(hasher: hasher, results: messages)
+            diagnosing = try ComputeWorker(hasher: hasher, results: messages)
             history = try HistoryThreads(
                 in: settings.dataDirectory, settings: plan.settings.history, results: messages)
             (hooks, checkWorker) = try Self.hookWorkers(of: plan, settings, results: messages)
@@ -293,6 +296,7 @@ final class NodeShell {
         try hashing.start()
         _ = try WorkerThread.start(name: "encoding", urgency: .patient, encoding)
         _ = try WorkerThread.start(name: "splitting", splitting)
+        _ = try WorkerThread.start(name: "diagnosing", diagnosing)
         try history.start()
         for worker in hooks.values { _ = try WorkerThread.start(name: "hook", worker) }
         if let checkWorker { _ = try WorkerThread.start(name: "check", checkWorker) }

@@ -2,7 +2,8 @@ import Base
 import ClusterNode
 import SystemIO
 
-/// A thread for slow work: hashing passwords, or encoding, restoring and freeing snapshots.
+/// A thread for slow work: hashing passwords, decoding the reports of all nodes, or encoding,
+/// restoring and freeing snapshots.
 final class ComputeWorker: ThreadBody {
     struct Task: Sendable {
         var work: WorkID
@@ -45,7 +46,7 @@ final class ComputeWorker: ThreadBody {
                 password, against: hash?.text ?? hasher.decoyHash)
             return .verified(isRight && hash != nil)
         case .encode(let snapshot): return .encoded(snapshot.encode())
-        case .restore(let restoration), .makeSuccessor(let restoration):
+        case .restore(let restoration), .makeSuccessor(let restoration), .diagnose(let restoration):
             return .restored(restoration.restore())
         case .release: return .released
         case .history, .post, .push, .mail, .check, .checkMessage, .bucket:

@@ -1,0 +1,66 @@
+import Admin
+import AdminWire
+import Base
+import Monitoring
+
+/// What a worker does with a gathering: it decodes the answers, and finds the problems.
+struct GatheringWork: MachineRestoration {
+    enum Answer: Sendable {
+        case response(AdminAnswer, ConnectionID)
+        case reports([StatusReport], ConnectionID)
+        case metrics([MetricSample])
+    }
+
+    struct Outcome: Sendable {
+        let answer: Answer
+        let malformed: [(node: NodeID, failure: AdminFailure)]
+    }
+
+    private let gathering: Gathering
+    /// The node's tables at the end of the gathering.
+    private let facts: GrowthFacts
+    private let ring: RingStatus
+
+    init(_ gathering: Gathering, on node: borrowing NodeInstance) {
+        (self.gathering, facts) = (gathering, GrowthFacts(of: node))
+        ring = RingStatus(
+            node.plan, tables: node.tables, replicas: node.replicas, isFenced: node.isFenced,
+            withRuns: false)
+    }
+
+    func restore() -> any Sendable {
+        let findings: Gathering.Findings = gathering.decoded()
+        let answer: Answer =
+            switch gathering.purpose {
+            case .request(let request, let connection):
+                .response(response(to: request, from: findings), connection)
+            case .operation(let connection): .reports(findings.survey.reports, connection)
+            case .metrics: .metrics(overview(of: findings.survey).metricSamples)
+            }
+        return Outcome(answer: answer, malformed: findings.malformed)
+    }
+
+    private func response(to request: MonitorRequest, from findings: Gathering.Findings)
+        -> AdminAnswer
+    {
+        let body: Bytes?
+        switch request {
+        case .problems: body = Problem.encodeList(overview(of: findings.survey).problems)
+        case .overview:
+            var whole: Overview = overview(of: findings.survey)
+            whole.mustNotFail = StopCheck(findings.survey, places: facts.tables.nodes).mustNotFail
+            body = whole.encoded()
+        case .history: body = findings.history?.encoded()
+        case .events: body = findings.events.encoded()
+        }
+        return body.map { AdminAnswer(status: 200, body: $0) }
+            ?? .refusal(503, "not_ready", "this node is still starting")
+    }
+
+    /// The reports of all nodes, with the tables of this one.
+    private func overview(of survey: ClusterSurvey) -> Overview {
+        var informed: GrowthFacts = facts
+        informed.reports = survey.reports
+        return Overview(survey: survey, ring: ring, roster: RosterStatus(informed))
+    }
+}
