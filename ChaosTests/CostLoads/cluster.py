@@ -117,7 +117,9 @@ class Cluster:
 
 
 class Connection:
-    """An HTTP connection. Any answer that is no success fails the run."""
+    """An HTTP connection. An answer whose status does not begin with `status` fails the run."""
+
+    status = b"2"
 
     def __init__(self, cluster: Cluster, node: int, command: str = "connect") -> None:
         cluster.last_connection += 2
@@ -153,8 +155,10 @@ class Connection:
         head, is_whole, body = self.unread.partition(b"\r\n\r\n")
         length = head.lower().partition(b"content-length:")[2].partition(b"\r")[0]
         if is_whole and len(body) >= int(length or 0):
-            expect(head.startswith(b"HTTP/1.1 2"), f"a call got {head[:12]!r} {body[:300]!r}")
-            self.answers.append(json.loads(body or b"{}"))
+            is_expected = head.startswith(b"HTTP/1.1 " + self.status)
+            expect(is_expected, f"a call got {head[:12]!r} {body[:300]!r}")
+            is_text = b"text/plain" in head
+            self.answers.append({"text": body.decode()} if is_text else json.loads(body or b"{}"))
             self.unread = b""
 
 

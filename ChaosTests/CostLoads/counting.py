@@ -7,7 +7,7 @@ import tempfile
 from collections.abc import Iterator
 
 from cluster import MILLISECOND, SECOND, Program, expect
-from loads import LOADS
+from loads import LOADS, NODE_LOADS
 from profiles import Profile, write_reports
 from scene import Scene, Sizes
 
@@ -31,7 +31,7 @@ class Meter:
 
     def measure(self, load: str, waste: int = 0, reports: pathlib.Path | None = None) -> Counts:
         with self.scene.fork() as scene:
-            cluster, steps = scene.cluster, LOADS[load](scene)
+            cluster, steps = scene.cluster, (LOADS | NODE_LOADS)[load](scene)
             next(steps)
             # Nodes do periodic work at each full second. Short loads should not meet it.
             cluster.run(SECOND // 2 + (SECOND // 2 + 50 * MILLISECOND - cluster.now) % SECOND)

@@ -320,6 +320,51 @@ def idle(scene: Scene) -> Steps:
     yield 1
 
 
+def logout(scene: Scene) -> Steps:
+    """a log-out, which all nodes learn and acknowledge"""
+    users = [pair.sender for pair in scene.pairs[:5]]
+    yield 0
+    for user in users:
+        scene.calls([("DELETE /v1/sessions/current", user.token, b"")])
+        scene.cluster.run(50 * MILLISECOND)
+    yield len(users)
+
+
+def request_metrics(scene: Scene, node: int) -> Steps:
+    yield 0
+    lines = scene.ask_as_operator("GET /metrics", node=node)["text"].splitlines()
+    expect('rookery_problems{code="node_silent"} 0.0' in lines, "the metrics miss a node's report")
+    yield 1
+
+
+def scrape(scene: Scene) -> Steps:
+    """a request for /metrics to the last node, which must be no voter of g0"""
+    expect(scene.nodes[-1] not in scene.coordination()["voters"], "the last node votes in g0")
+    return request_metrics(scene, scene.nodes[-1])
+
+
+def g0_scrape(scene: Scene) -> Steps:
+    """a request for /metrics to the leader of g0"""
+    return request_metrics(scene, scene.leaders()[0])
+
+
+def death(scene: Scene) -> Steps:
+    """the 12 seconds after a node's death, which include elections and a new ring"""
+    cluster, victim = scene.cluster, scene.node(len(scene.nodes) // 2)
+    scene.disconnect(victim)
+    scene.nodes = [node for node in scene.nodes if node != victim]
+    scene.pool = [connection for connection in scene.pool if connection.node != victim]
+    yield 0
+    rings = cluster.seen["node.adopted_ring"]
+    cluster.ask("kill", victim)
+    cluster.run(12 * SECOND)
+    expect(cluster.seen["node.adopted_ring"] >= rings + len(scene.nodes), "a node has the old ring")
+    scene.await_readiness()
+    yield 1
+
+
+# Their costs depend on the number of nodes, so the committed table does not have them.
+NODE_LOADS: dict[str, Load] = {load.__name__: load for load in (logout, scrape, g0_scrape, death)}
 LOADS: dict[str, Load] = {
     "list" if load is chat_list else load.__name__: load
     for load in [

@@ -11,11 +11,12 @@ import subprocess
 import sys
 
 import ageing
+import large
 import phone_day
 from cluster import Failure, expect
 from counting import Counts, Meter, prepare
 from growth import DIMENSIONS, GROWTH_MAXIMUM, factor, may_grow
-from loads import LOADS
+from loads import LOADS, NODE_LOADS, Load
 from overhead import check_overhead
 from scene import Sizes
 
@@ -32,11 +33,15 @@ GROWTH_SIZES = Sizes(groups=8, accounts=500, files=200, chats=3, members=20)
 Table = dict[str, Counts]
 
 
+def described(loads: dict[str, Load]) -> str:
+    return "\n".join(f"  {name:14}{load.__doc__}" for name, load in loads.items())
+
+
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="scripts/costs",
         description=__doc__,
-        epilog="loads:\n" + "\n".join(f"  {name:14}{load.__doc__}" for name, load in LOADS.items()),
+        epilog=f"loads:\n{described(LOADS)}\n\nonly for --per-node:\n{described(NODE_LOADS)}",
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.add_argument("loads", nargs="*", metavar="LOAD", help="only these loads")
@@ -51,6 +56,7 @@ def parse_arguments() -> argparse.Namespace:
         modes.add_argument(f"--{name}", action="store_true", help=meaning)
     for name, meaning in {
         "ageing": "count what erased visitors leave, and check old clusters' splits and limits",
+        "large": "320 nodes deliver and lose a node; --check counts among 128 and 256 instead",
         "phone": "count a phone's day among 3, 12 and 48 nodes; --check compares with the plan",
         "profile": "write each load's profile to .build/costs",
         "plant": "waste 3 %% more instructions, which --check must find",
@@ -71,14 +77,14 @@ def parse_arguments() -> argparse.Namespace:
     sizes = options.sizes = dataclasses.replace(
         GROWTH_SIZES if options.growth else Sizes(), **given
     )
-    if unknown := set(options.loads) - set(LOADS):
+    if unknown := set(options.loads) - set(LOADS | NODE_LOADS if options.per_node else LOADS):
         parser.error(f"there is no load {min(unknown)}")
     if not all(0 <= size <= 10_000_000 for size in given.values()):
         parser.error("sizes go from 0 to 10,000,000")
     if sizes.nodes < 3 or not 2 <= sizes.chats <= 200 or sizes.members < 2:
         parser.error("the loads need at least 3 nodes and 2 members, and 2 to 200 chats")
-    if options.phone:
-        check_phone_options(parser, options, set(given))
+    if options.phone or options.large:
+        check_own_loads(parser, options, set(given))
     elif given and (options.check or options.write):
         parser.error("the committed table has only the default sizes")
     if options.overhead and (given or options.loads):
@@ -97,20 +103,30 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("--profile takes one size, such as --groups 80, and not --growth")
     if not options.no_valgrind and not shutil.which("valgrind"):
         parser.error("install valgrind, or add --no-valgrind")
-    options.loads = options.loads or (["idle", "connect"] if options.per_node else list(LOADS))
+    # Up to five nodes are all voters of g0.
+    per_node = [name for name in NODE_LOADS if name != "scrape" or sizes.nodes > 5]
+    usual = ["idle", "connect", *per_node] if options.per_node else list(LOADS)
+    options.loads = options.loads or usual
     return options
 
 
-def check_phone_options(
+def check_own_loads(
     parser: argparse.ArgumentParser, options: argparse.Namespace, sizes: set[str]
 ) -> None:
-    others = "loads", "write", "growth", "per_node", "overhead", "ageing", "plant"
+    mode, other = ("--phone", "large") if options.phone else ("--large", "phone")
+    others = "loads", "write", "growth", "per_node", "overhead", "ageing", "plant", other
     if sizes - {"nodes"} or any(vars(options)[name] for name in others):
-        parser.error("--phone has its own loads, no size but --nodes, and no mode but --check")
-    if options.sizes.nodes > 64:
-        parser.error("--phone takes at most 64 nodes")
+        parser.error(f"{mode} has its own loads, no size but --nodes, and no mode but --check")
     if options.check and options.no_valgrind:
-        parser.error("--phone --check needs Valgrind")
+        parser.error(f"{mode} --check needs Valgrind")
+    if options.phone and options.sizes.nodes > 64:
+        parser.error("--phone takes at most 64 nodes")
+    if options.large:
+        options.no_valgrind = not options.check
+        options.nodes = options.nodes or (large.CHECK_NODES if options.check else large.RUN_NODES)
+        least = large.NODES_MINIMUM * (2 if options.check else 1)
+        if options.nodes < least:
+            parser.error(f"--large takes at least {least} nodes")
 
 
 def toolchain() -> str:
@@ -226,6 +242,17 @@ def print_phone_day(options: argparse.Namespace) -> None:
     expect(not missed, "\n".join(["a phone's day has missed its targets", *missed]))
 
 
+def print_large(options: argparse.Namespace) -> None:
+    tables = []
+    reports = ROOT / ".build/costs" if options.profile else None
+    for nodes, table in large.count_large(PROGRAM, options.nodes, reports):
+        rows = [row(name, counts, large.COLUMNS) for name, counts in table.items()]
+        print(line(f"{nodes} nodes", large.COLUMNS), *rows, sep="\n", flush=True)
+        tables.append(table)
+    missed = list(large.missed_targets(*tables))
+    expect(not missed, "\n".join(["a large cluster has missed its targets", *missed]))
+
+
 def measure_at(sizes: Sizes, options: argparse.Namespace) -> tuple[Table, str]:
     with prepare(PROGRAM, sizes, not options.no_valgrind) as meter:
         return {load: measure(meter, load, options) for load in options.loads}, memory(meter)
@@ -294,6 +321,10 @@ def main() -> None:
             print_growth(options)
         elif options.phone:
             print_phone_day(options)
+        elif options.large and options.check:
+            print_large(options)
+        elif options.large:
+            large.run_large(PROGRAM, options.nodes)
         elif options.ageing:
             print_ageing(options)
         elif options.overhead:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from cluster import Cluster, Program, encode, expect
 from counting import Counts, last_dump, launcher
-from planned import WINDOW_MILLISECONDS, PlannedScene
+from planned import WINDOW_MILLISECONDS, Period, PlannedScene
 from profiles import Profile, write_reports
 from scene import Sizes, configuration
 
@@ -74,6 +74,26 @@ class Counter:
             cluster.ask("end")
             instructions = self.instructions(cluster.program.process.pid, f"sessions-{sizes.nodes}")
         return {"instructions": instructions, "frames": 0, "memory": memory}
+
+    def replay_forks(
+        self, file: bytes, setup: Period, forks: dict[str, list[Period]], node: int, title: str
+    ) -> dict[str, int]:
+        """The instructions of the node's first thread in the last period of each fork."""
+        instructions: dict[str, int] = {}
+        with self.configured(file) as cluster:
+            cluster.tell("start", node)
+            cluster.ask("replay", node, setup.traces[node])
+            for name, periods in forks.items():
+                process_id = cluster.ask("fork")
+                for period in periods[:-1]:
+                    cluster.ask("replay", node, period.traces[node])
+                cluster.tell("begin")
+                cluster.ask("replay", node, periods[-1].traces[node])
+                counts = cluster.ask("end")[node - 1]
+                expect(counts == periods[-1].counts[node - 1], f"node {node} has acted differently")
+                instructions[name] = self.instructions(process_id, f"{title}-{name}-n{node}")
+                cluster.ask("exit")
+        return instructions
 
     def replay(self, scene: PlannedScene, node: int) -> Counts:
         """The counts of one second, and the memory after it."""

@@ -7,37 +7,15 @@ import pathlib
 import subprocess
 from collections.abc import Iterator
 
-from cluster import Program, expect
+from cluster import Program
 from counting import Counts, launcher
 from overhead import Counter, share
 from phones import CHATS_PER_USER, GROUPS_PER_NODE, PhoneScene, Run
-from planned import Period
 
 NODES = 3, 12, 48
 PLAN_ERROR_MAXIMUM = 0.25
 # What a sync and a notification may each add in the largest cluster.
 FRAMES_MAXIMUM = 8
-
-
-def replay(
-    counter: Counter, scene: PhoneScene, setup: Period, runs: dict[str, Run], node: int
-) -> dict[str, int]:
-    """The instructions of the node's first thread in the window of each run."""
-    instructions: dict[str, int] = {}
-    with counter.configured(scene.file) as cluster:
-        cluster.tell("start", node)
-        cluster.ask("replay", node, setup.traces[node])
-        for name, run in runs.items():
-            process_id = cluster.ask("fork")
-            cluster.ask("replay", node, run.warm_up.traces[node])
-            cluster.tell("begin")
-            cluster.ask("replay", node, run.window.traces[node])
-            counts = cluster.ask("end")[node - 1]
-            expect(counts == run.window.counts[node - 1], f"node {node} has acted differently")
-            report = f"phone-{name}-{scene.sizes.nodes}-n{node}"
-            instructions[name] = counter.instructions(process_id, report)
-            cluster.ask("exit")
-    return instructions
 
 
 def added(key: str, before: Run, after: Run) -> dict[int, int]:
@@ -52,8 +30,11 @@ def measure(path: pathlib.Path, counter: Counter | None, nodes: int) -> dict[str
         scene = PhoneScene(program, nodes)
         setup, runs = scene.end_period(), scene.record()
     average, leader = scene.average_node, scene.accounts_leader
+    periods = {name: [run.warm_up, run.window] for name, run in runs.items()}
     replays = {
-        node: replay(counter, scene, setup, runs, node) for node in (average, leader) if counter
+        node: counter.replay_forks(scene.file, setup, periods, node, f"phone-{nodes}")
+        for node in (average, leader)
+        if counter
     }
     table: dict[str, Counts] = {}
     for old, new in itertools.pairwise(runs):

@@ -45,7 +45,7 @@ class PhoneScene(Scene):
         self.sockets: dict[User, Socket] = {}
         self.joining: list[Socket] = []
         self.unmarked: dict[int, Pair] = {}
-        self.start_traced()
+        self.start_traced(self.file, self.nodes)
         self.pool = [Connection(self.cluster, self.node(index)) for index in range(5 * nodes)]
         readers, writers = self.online("reader", 4), self.online("writer", 8)
         absent = self.register("absent", len(writers))
@@ -70,13 +70,6 @@ class PhoneScene(Scene):
         shared = self.talks, self.absent_chats, self.visitors, self.cursors
         return copy.deepcopy(self, {id(each): each for each in shared})
 
-    def start_traced(self) -> None:
-        self.cluster.tell("configure", payload=self.file)
-        for node in self.nodes:
-            self.cluster.tell("start", node)
-            self.cluster.take_trace(node)
-        self.await_readiness()
-
     def choose_nodes(self) -> None:
         """Chooses the two nodes whose instructions are counted."""
         leaders = self.settled_leaders()
@@ -100,13 +93,7 @@ class PhoneScene(Scene):
             for shift in shifts
             for place in range(size)
         ]
-        answers = self.calls(
-            ("POST /v1/chats", sender.token, {"kind": "direct", "user": receiver.id})
-            for sender, receiver in couples
-        )
-        pairs = [Pair(each["chat"], *couple) for each, couple in zip(answers, couples, strict=True)]
-        self.accept((pair.chat, pair.receiver) for pair in pairs)
-        return pairs
+        return self.open_chats(couples)
 
     def group(self, pair: Pair) -> int:
         return partition(pair.chat) * self.sizes.groups // PARTITIONS
@@ -187,11 +174,7 @@ class PhoneScene(Scene):
     # Runs
 
     def end_period(self) -> Period:
-        traced = self.average_node, self.accounts_leader
-        traces = {node: self.cluster.take_trace(node) for node in traced}
-        period = Period("", traces, self.cluster.ask("end"))
-        self.cluster.tell("begin")
-        return period
+        return Period.end(self.cluster, [self.average_node, self.accounts_leader])
 
     def run(self, operations: list[str], counted: str) -> Run:
         seen = self.cluster.seen

@@ -2,6 +2,7 @@
 
 import dataclasses
 import random
+from typing import Self
 
 from cluster import (
     JSON,
@@ -31,6 +32,13 @@ class Period:
     name: str
     traces: dict[int, bytes]
     counts: list[JSON]
+
+    @classmethod
+    def end(cls, cluster: Cluster, traced: list[int], name: str = "") -> Self:
+        """Ends the period that the cluster is in, and begins the next one."""
+        period = cls(name, {node: cluster.take_trace(node) for node in traced}, cluster.ask("end"))
+        cluster.tell("begin")
+        return period
 
 
 def partition(chat: str) -> int:
@@ -82,9 +90,7 @@ class PlannedScene(Scene):
         return min(self.learners, key=lambda node: abs(written[node - 1] - mean))
 
     def end_period(self, name: str = "") -> None:
-        traces = {node: self.cluster.take_trace(node) for node in self.traced}
-        self.periods.append(Period(name, traces, self.cluster.ask("end")))
-        self.cluster.tell("begin")
+        self.periods.append(Period.end(self.cluster, self.traced, name))
 
     def add_talkers(self) -> None:
         """Each group gets equally many chats, and each node equally many of their users."""

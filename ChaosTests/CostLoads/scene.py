@@ -7,7 +7,7 @@ import functools
 import itertools
 import random
 import uuid
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple, Self
 
 from cluster import JSON, SECOND, Cluster, Connection, Failure, Program, Socket, encode, expect
@@ -83,7 +83,7 @@ def configuration(sizes: Sizes, settings: JSON) -> JSON:
 class Scene:
     def __init__(self, program: Program, sizes: Sizes) -> None:
         self.cluster, self.sizes = Cluster(program), sizes
-        self.nodes = range(1, sizes.nodes + 1)
+        self.nodes: Sequence[int] = range(1, sizes.nodes + 1)
         self.process_id = program.process.pid
         self.drafts_count = 0
         self.bystanders: list[User] = []
@@ -130,17 +130,30 @@ class Scene:
         self.pool = [Connection(self.cluster, self.node(index)) for index in range(24)]
         self.connect(self.bystanders)
 
+    def start_traced(self, file: bytes, traced: Iterable[int]) -> None:
+        self.cluster.tell("configure", payload=file)
+        for node in self.nodes:
+            self.cluster.tell("start", node)
+        for node in traced:
+            self.cluster.take_trace(node)
+        self.await_readiness()
+
     def await_readiness(self) -> None:
         def is_ready() -> bool:
-            nodes = self.cluster.ask("status")
+            status = self.cluster.ask("status")
+            nodes = [status[node - 1] for node in self.nodes]
             leaders = sum(len(node["leads"]) for node in nodes)
             return all(node["ready"] for node in nodes) and leaders == self.sizes.groups + 2
 
         self.cluster.wait("ready cluster", is_ready, seconds=60)
 
     def leaders(self) -> dict[int, int]:
-        nodes = zip(self.nodes, self.cluster.ask("status"), strict=True)
-        return {group: number for number, node in nodes for group in node["leads"]}
+        status = self.cluster.ask("status")
+        return {group: node for node in self.nodes for group in status[node - 1]["leads"]}
+
+    def coordination(self) -> JSON:
+        """The `voters` and the `leader` of g0."""
+        return dict(self.ask_as_operator("GET /admin/v1/placement")["groups"][0])
 
     def settled_leaders(self) -> dict[int, int]:
         """Leaderships move to their preferred nodes in the first seconds."""
@@ -164,11 +177,15 @@ class Scene:
     def node(self, index: int) -> int:
         return self.nodes[index % len(self.nodes)]
 
-    def operate(self, path: str, body: JSON | bytes = b"") -> None:
-        operator = Connection(self.cluster, 1, "operate")
-        operator.request(f"POST /admin/v1/{path}", "admin", body)
-        operator.answer()
+    def ask_as_operator(self, line: str, body: JSON | bytes = b"", node: int = 1) -> JSON:
+        operator = Connection(self.cluster, node, "operate")
+        operator.request(line, "admin", body)
+        answer = operator.answer()
         operator.close()
+        return answer
+
+    def operate(self, path: str, body: JSON | bytes = b"") -> JSON:
+        return self.ask_as_operator(f"POST /admin/v1/{path}", body)
 
     def purge(self) -> None:
         self.operate("storage/purge")
@@ -218,6 +235,15 @@ class Scene:
             body = {"kind": "direct", "user": receiver.id}
             chat = self.calls([("POST /v1/chats", sender.token, body)])[0]["chat"]
             pairs.append(Pair(chat, sender, receiver))
+        self.accept((pair.chat, pair.receiver) for pair in pairs)
+        return pairs
+
+    def open_chats(self, couples: list[tuple[User, User]]) -> list[Pair]:
+        answers = self.calls(
+            ("POST /v1/chats", sender.token, {"kind": "direct", "user": receiver.id})
+            for sender, receiver in couples
+        )
+        pairs = [Pair(each["chat"], *couple) for each, couple in zip(answers, couples, strict=True)]
         self.accept((pair.chat, pair.receiver) for pair in pairs)
         return pairs
 

@@ -165,7 +165,9 @@ def simulator_parts() -> Iterator[Part]:
     }
     large["overhead"] = "need valgrind; scripts/costs --built --overhead"
     large["phone"] = "need valgrind; scripts/costs --built --phone --check"
-    yield long("large-plans", "20 to 200 simulated nodes, and their overhead", large, (RELEASE,))
+    large["320-nodes"] = "scripts/costs --built --large --nodes 320"
+    large["square-costs"] = "need valgrind; scripts/costs --built --large --check"
+    yield long("large-plans", "20 to 320 simulated nodes, and their overhead", large, (RELEASE,))
     yield long("costs", "no operation costs more than the table says", "test_costs", (RELEASE,))
     yield Part(
         "planted-faults", "each broken rule is found", planted_units(), is_listed_by_release=True
