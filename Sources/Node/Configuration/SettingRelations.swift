@@ -1,3 +1,4 @@
+import Base
 import Settings
 
 /// Checks relations between settings, as their types define them.

@@ -117,9 +117,10 @@ public struct RaftConfiguration: Hashable, Sendable {
 // One version byte, then the three lists: a count, then node and replica id of each element. A count
 // has one byte in version 1, and two in version 2.
 extension RaftConfiguration: ByteCodable {
+    /// Only a format with `Feature.twoByteLearnerCount` admits so many learners.
+    private var isWide: Bool { learners.count > UInt8.max }
+
     public func encode(into writer: inout ByteWriter) {
-        // Only a format with `Feature.twoByteLearnerCount` admits so many.
-        let isWide = learners.count > UInt8.max
         writer.write(UInt8(isWide ? 2 : 1))
         for list in [voters, outgoing, learners] {
             if isWide { writer.write(UInt16(list.count)) } else { writer.write(UInt8(list.count)) }
@@ -136,6 +137,9 @@ extension RaftConfiguration: ByteCodable {
         let outgoing = try Self.members(from: &reader, isWide: version == 2)
         let learners = try Self.members(from: &reader, isWide: version == 2)
         try self.init(checking: voters, outgoing, learners, at: reader.offset)
+        guard isWide == (version == 2) else {
+            throw .invalid(what: "configuration with needless wide counts", offset: reader.offset)
+        }
     }
 
     private static func members(

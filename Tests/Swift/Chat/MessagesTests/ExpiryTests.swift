@@ -53,6 +53,7 @@ struct ExpiryTests {
 
     @Test func `leave a kept row of the chat list`() throws {
         var group = try TestGroup.current()
+        try group.lengthenLists(of: [1, 2])
         try group.setExpiry(seconds: 5)
         _ = try group.post("ferry", by: 1)
         let shown = ShownChats(CountedChats(user: UserID(2), except: []))

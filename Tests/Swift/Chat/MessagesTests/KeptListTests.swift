@@ -95,9 +95,18 @@ struct KeptListTests {
             limit: 50)
     }
 
+    @Test func `begin with a user's fourth chat in the group`() throws {
+        var group = TestGroup(upgrading: TestGroup())
+        for chat in 1...4 as ClosedRange<UInt64> {
+            _ = try group.create(ChatID(chat), users: [1, 2])
+            _ = group.machine.serve(firstPage(of: 1).encoded())
+            #expect((group.machine.keptListBytes > 0) == (chat == 4))
+        }
+    }
+
     @Test func `read no run again, and take no row that has changed on its way`() throws {
         var group = TestGroup(upgrading: TestGroup())
-        for chat in 1...3 as ClosedRange<UInt64> {
+        for chat in 1...4 as ClosedRange<UInt64> {
             _ = try group.create(ChatID(chat), users: [1, 2])
         }
         try group.restart(isSealed: true)
@@ -109,7 +118,7 @@ struct KeptListTests {
         var (loads, overtaken) = (0, group)
         let answer = group.resolve(.reading(reading), counting: &loads).0
         group.machine.keep(answer, of: reading)
-        #expect(loads == 3 && group.loadsCount(of: query) == 0)
+        #expect(loads == 4 && group.loadsCount(of: query) == 0)
         #expect(try group.ask(query) == untouched.ask(query))
 
         _ = try overtaken.post(by: 2, in: ChatID(2))

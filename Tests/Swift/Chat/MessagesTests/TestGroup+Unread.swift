@@ -16,6 +16,13 @@ extension TestGroup {
         return group
     }
 
+    /// Gives these users three more chats, because shorter lists are not kept.
+    mutating func lengthenLists(of users: [UInt64]) throws {
+        for chat in 9_001...9_003 as ClosedRange<UInt64> {
+            _ = try create(ChatID(chat), users: users)
+        }
+    }
+
     mutating func beginFourthFormat(recentCount: Int = 128, positionsMaximum: Int = 64) {
         rules.version = MachineRules.newestVersion(in: .fourth)
         rules.limits.recentMessagesCount = recentCount

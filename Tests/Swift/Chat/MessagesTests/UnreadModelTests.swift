@@ -23,6 +23,7 @@ struct UnreadModelTests {
         init(seed: UInt64, isFifthFormat: Bool) throws {
             plain = try TestGroup.counting(
                 recentCount: 2 + Int(seed % 3), positionsMaximum: seed % 2 == 0 ? 2 : 64)
+            try plain.lengthenLists(of: [1, 2, 3])
             if isFifthFormat { plain.beginFifthFormat() }
             model.isFifthFormat = isFifthFormat
             (decoding, busy, random) = (plain, plain, SeededRandom(seed: seed))

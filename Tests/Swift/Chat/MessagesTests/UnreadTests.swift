@@ -263,18 +263,20 @@ struct UnreadTests {
 
     @Test func `a kept list follows an erasure`() throws {
         var group = try TestGroup.counting()
+        try group.lengthenLists(of: [1, 3])
         try group.write(by: 2)
         let query = MessageQuery.shownList(
             TestGroup.shown(to: 1), since: .zero, before: nil, limit: 9)
         _ = group.machine.serve(query.encoded())
-        #expect(try group.ask(query).listedRows.map(\.unread) == [1])
+        #expect(try group.ask(query).listedRows.map(\.unread).sorted() == [0, 0, 0, 1])
         _ = try group.apply(.erase(UserID(2)))
-        #expect(try group.ask(query).listedRows.map(\.unread) == [0])
+        #expect(try group.ask(query).listedRows.map(\.unread) == [0, 0, 0, 0])
     }
 
     @Test(arguments: [false, true])
     func `the totals of a kept list follow blocks and expiry`(blocks: Bool) throws {
         var group = try TestGroup.counting()
+        try group.lengthenLists(of: [1, 3])
         try group.setExpiry(seconds: 60)
         try group.write(by: 2)
         func unread(blocking: [UInt64]) throws -> UnreadTotals? {

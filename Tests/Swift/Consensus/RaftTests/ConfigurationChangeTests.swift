@@ -336,11 +336,15 @@ import Base
         #expect(bench.instance.commitIndex == i(1))
     }
 
-    @Test("a group reaches a 101st node only from format 5 on")
-    func room() {
-        let group = RaftConfiguration(voters: [m(1)], learners: (UInt16(2)...100).map { m($0) })
-        #expect(group.hasRoom(for: n(1), in: .fourth))
-        #expect(!group.hasRoom(for: n(101), in: .fourth))
-        #expect(group.hasRoom(for: n(101), in: .fifth))
+    @Test(
+        "a group reaches a 101st node only from format 5 on, and a 257th from format 7 on",
+        arguments: [
+            (UInt16(100), ClusterFormat.fourth, ClusterFormat.fifth), (256, .sixth, .seventh),
+        ])
+    func room(count: UInt16, earlier: ClusterFormat, later: ClusterFormat) {
+        let group = RaftConfiguration(voters: [m(1)], learners: (2...count).map { m($0) })
+        #expect(group.hasRoom(for: n(1), in: earlier))
+        #expect(!group.hasRoom(for: n(count + 1), in: earlier))
+        #expect(group.hasRoom(for: n(count + 1), in: later))
     }
 }

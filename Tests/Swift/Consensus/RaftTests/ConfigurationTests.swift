@@ -46,7 +46,11 @@ import Base
         var writer = ByteWriter()
         writer.write(version)
         for list in lists {
-            writer.write(UInt8(list.count))
+            if version == 2 {
+                writer.write(UInt16(list.count))
+            } else {
+                writer.write(UInt8(list.count))
+            }
             for member in list { writer.write(member) }
         }
         return writer.take()
@@ -56,6 +60,8 @@ import Base
         "what no writer writes is refused",
         arguments: [
             bytes([[m(1)], [], []], version: 2),
+            bytes([[m(1)], [], (2...513).map { m($0) }], version: 2),
+            bytes([[m(1)], [], []], version: 3),
             bytes([[m(2), m(1)], [], []]),
             bytes([[m(1), m(1, 9)], [], []]),
             bytes([[m(1, 0)], [], []]),
@@ -65,6 +71,16 @@ import Base
             bytes([(1...8).map { m($0) }, [], []]),
         ])
     func refused(bytes: Bytes) { #expect(decode(bytes) == nil) }
+
+    @Test(
+        "only more than 255 learners take the second version, which format 6 cannot read",
+        arguments: [(UInt16(255), UInt8(1)), (256, 2), (511, 2)])
+    func version(learnersCount: UInt16, version: UInt8) {
+        let learners = (1...learnersCount).map { m($0 + 1) }
+        let configuration = RaftConfiguration(voters: [m(1)], learners: learners)
+        let bytes = Self.bytes([[m(1)], [], learners], version: version)
+        #expect(configuration.encoded() == bytes && decode(bytes) == configuration)
+    }
 
     @Test("replicas are listed once, in order, and an outgoing voter is a voter")
     func members() {

@@ -76,9 +76,9 @@ struct StuckLinkTests {
 
     @Test(
         "the leader of g0 steps back while its links lose large packets, and returns",
-        .needsOptimizer)
-    func sickNode() throws {
-        var cluster = try Cluster()
+        .needsOptimizer, arguments: [16, 2])
+    func sickNode(smallClusterNodesMaximum: Int) throws {
+        var cluster = try Cluster { $0.peering.smallClusterNodesMaximum = smallClusterNodesMaximum }
         let anna = try cluster.register("anna")
         let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
         let sick = try #require(cluster.leader(of: GroupNumbers.coordination))
@@ -97,6 +97,21 @@ struct StuckLinkTests {
         cluster.narrowLinks = []
         let isBack = cluster.run { $0.serves(sick) && $0.hasConverged }
         #expect(isBack)
+    }
+
+    @Test("in a large cluster, a node that loses a link pings only the voters of its groups and g0")
+    func pingsPartners() throws {
+        var cluster = try Cluster(6, replicas: 3) { $0.peering.smallClusterNodesMaximum = 2 }
+        let isLed = cluster.waitForLeaders()
+        try #require(isLed)
+        cluster.pass(.seconds(6))
+        let voters = try cluster.groups.flatMap { try cluster.voters(of: $0.id) }
+        try #require(Set(voters) == [1, 2, 3])
+        // A ping would end these links: one between partners, and one between other nodes.
+        cluster.narrowLinks = [[0, 3], [3, 4]]
+        cluster.kill(5)
+        cluster.pass(.seconds(2))
+        #expect(Set(cluster.stuckEnds.compactMap { cluster.peers[$0]?.node }) == [0])
     }
 
     @Test("a detour carries a link that loses large packets", .needsOptimizer)

@@ -53,6 +53,12 @@ private func problems(_ text: String) -> [String] {
         #expect(problems(hooks([url])).first?.contains(#"5: "url" in "hooks" must be"#) == true)
     }
 
+    @Test func `a hook has badges unless it turns them off`() throws {
+        let text = hooks(["http://a", "http://b"])
+            .replacing(#""h1""#, with: #""h1", badges: false"#)
+        #expect(try read(text).settings.node.hooks.map(\.hasBadges) == [true, false])
+    }
+
     @Test func `one hook may check messages, and only it has a timeout`() throws {
         func check(_ keys: String) -> String {
             opening + #"hooks: [{ name: "a", url: "http://a", events: ["check"], \#(keys) }] }"#
@@ -64,7 +70,7 @@ private func problems(_ text: String) -> [String] {
         #expect(given.timeout == .seconds(5) && given.onFailure == .accept)
         for wrong in [
             check("timeoutMilliseconds: 5001"), check("timeoutMilliseconds: 0"),
-            check(#"onFailure: "refuse""#),
+            check(#"onFailure: "refuse""#), check("badges: false"),
             check("").replacing(#""check""#, with: #""check", "edit""#),
             check(#"onFailure: "wait""#).replacing("check", with: "edit"),
             hooks(["http://a", "http://b"], events: #""check""#),
@@ -384,11 +390,20 @@ private func problems(_ text: String) -> [String] {
         #expect(problems(opening + text) == [])
     }
 
-    @Test("the default of a related key follows a key that is given alone")
-    func relatedDefault() throws {
-        let text = "  delivery: { progressIntervalMilliseconds: 200 },\n}"
-        let configuration = try read(opening + text)
-        #expect(configuration.settings.node.delivery.silenceMaximum == .milliseconds(600))
+    @Test(
+        "the default of a related key follows a key that is given alone, in every format",
+        arguments: [
+            ("progressIntervalMilliseconds: 200", 200, 600),
+            ("progressIntervalMilliseconds: 50", 50, 300),
+            ("silenceMillisecondsMaximum: 300", 100, 300),
+            ("silenceMillisecondsMaximum: 9000", 1_000, 9_000),
+        ])
+    func relatedDefault(key: String, progress: Int, silence: Int) throws {
+        let given = try read(opening + "  delivery: { \(key) },\n}").settings.node.delivery
+        for delivery in [given.effective(in: .sixth), given.effective(in: .seventh)] {
+            #expect(delivery.progressInterval == .milliseconds(progress))
+            #expect(delivery.silenceMaximum == .milliseconds(silence))
+        }
     }
 
     @Test("a key together with its former name is an error that names both")

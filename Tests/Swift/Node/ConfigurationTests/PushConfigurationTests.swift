@@ -43,6 +43,11 @@ import Testing
         #expect(read.apns == apns)
     }
 
+    @Test func `a service has badges unless it turns them off`() throws {
+        let read = try settings("fcm: { badges: false }, apns: { \(Self.apple), badges: true }")
+        #expect(read.providersWithoutBadges == [.fcm])
+    }
+
     @Test func `further apps at APNs are listed once`() throws {
         let more = #"otherTopics: ["b", "org.example.chat", "a", "b"], sandboxKeyID: "GHI123JKLM""#
         let apns = try settings("apns: { \(Self.apple), \(more) }").apns

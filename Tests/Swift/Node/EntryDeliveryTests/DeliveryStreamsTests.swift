@@ -21,7 +21,7 @@ struct DeliveryStreamsTests {
         var router: RequestRouter<Int>
         let replicas = ReplicaSet(snapshotBytesPerSecondMaximum: 0)
 
-        init(accounts: ReplicaGroupID? = nil) {
+        init(accounts: ReplicaGroupID? = nil, format: ClusterFormat = .newest) {
             streams = DeliveryStreams(
                 own: own, groups: [group], accountsGroup: accounts, settings: DeliverySettings(),
                 at: start)
@@ -29,6 +29,7 @@ struct DeliveryStreamsTests {
             groups[group] = [NodeID(1), NodeID(2)]
             router = RequestRouter(
                 own: own, groups: groups, numberedFrom: 0, settings: RouterSettings())
+            streams.follow(format)
         }
 
         mutating func renew(at now: Instant) {
@@ -126,14 +127,17 @@ struct DeliveryStreamsTests {
         #expect(scene.lines() == ["interrupted after i4", "deliver", "through i20"])
     }
 
-    @Test("a silent leader is asked again for the same stream, and another leader is looked for")
-    func silentLeader() throws {
-        var scene = Scene()
+    @Test(
+        "a silent leader is asked again for the same stream, and another leader is looked for",
+        arguments: [(ClusterFormat.sixth, Duration.milliseconds(300)), (.seventh, .seconds(3))])
+    func silentLeader(format: ClusterFormat, silence: Duration) throws {
+        var scene = Scene(format: format)
         scene.subscribe()
+        #expect(scene.streams.nextDeadline == Self.start + .milliseconds(300))
         scene.receive(from: nil, through: 4)
         _ = scene.lines()
         let deadline = try #require(scene.streams.nextDeadline)
-        #expect(deadline <= Self.start + .milliseconds(300))
+        #expect(deadline == Self.start + silence)
         scene.renew(at: deadline)
         #expect(scene.lines() == ["find leader"])
         // What was on its way still counts.
@@ -179,15 +183,17 @@ struct DeliveryStreamsTests {
                 section, from: Self.own, replicas: scene.replicas, at: Self.start)
         }
         #expect(
-            scene.lines() == ["interrupted after i0", "through i4", "through i6", "g1 succeeded"])
+            scene.lines() == [
+                "interrupted after i0", "subscribed", "through i4", "through i6", "g1 succeeded",
+            ])
         scene.renew(at: Self.start)
         let batch = DeliveryBatch<MembershipEvent>(
             stream: 2, from: LogIndex(6), through: LogIndex(8), events: [.tokensVoided])
         for share in [parent] + halves {
             scene.streams.receive(batch, of: share.group, from: Self.own, at: Self.start)
         }
-        #expect(
-            scene.lines() == ["deliver account", "through i8", "deliver account", "through i8"])
+        let first = ["subscribed", "deliver account", "through i8"]
+        #expect(scene.lines() == first + first)
     }
 
     @Test("the planted skip to a group's end loses the entries before it, and reports no gap")

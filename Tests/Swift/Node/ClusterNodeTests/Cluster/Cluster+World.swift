@@ -123,6 +123,7 @@ extension Cluster {
             let sections = try PeerSection.decode(frame.payload)
             seen += sections.filter { watched.contains($0.kind) }
             let kept = sections.filter {
+                if droppedKinds.contains($0.kind) { return false }
                 if $0.kind == .delivery { return !nodesWithoutStreams.contains(other.node) }
                 return $0.kind != .consensus
                     || !heldGroups.contains($0.group) && withheldGroups[other.node] != $0.group

@@ -96,6 +96,8 @@ struct Cluster {
     var withheldGroups: [Int: ReplicaGroupID] = [:]
     /// No batch of a stream reaches these nodes.
     var nodesWithoutStreams: Set<Int> = []
+    /// No section of these kinds arrives.
+    var droppedKinds: Set<PeerSection.Kind> = []
     /// Leaders seem to answer other nodes with these bytes, as a newer program might.
     var foreignAnswer: Bytes?
     /// Sections between nodes, of the kinds that a test wants to count.

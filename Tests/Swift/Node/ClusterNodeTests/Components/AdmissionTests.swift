@@ -93,7 +93,9 @@ struct AdmissionTests {
         #expect(facts.decide(on: caller, of: node).answer == .admitted(facts.known))
     }
 
-    @Test(arguments: [(ClusterFormat.fourth, UInt16(100)), (.fifth, 256)])
+    @Test(arguments: [
+        (ClusterFormat.fourth, UInt16(100)), (.fifth, 256), (.sixth, 256), (.seventh, 512),
+    ])
     func `takes as many nodes as the format allows`(format: ClusterFormat, limit: UInt16) {
         var (facts, caller) = (self.facts(with: NodeRecord(), format: format), self.caller)
         (caller.files, caller.formats) = (facts.files, ClusterFormat.supported)

@@ -17,12 +17,15 @@ struct HookScene {
 
     init(
         nodes: Int = 1, shards: Int = 1, hooks: [String] = ["app"],
-        push: PushSettings = PushSettings(), isRequest: Bool = false, _ events: String...
+        push: PushSettings = PushSettings(), isRequest: Bool = false, hasBadges: Bool = true,
+        _ events: String...
     ) throws {
         let address = try #require(HookAddress("http://app"))
         cluster = try Cluster(nodes, shards: shards) { settings in
             settings.hooks = hooks.map {
-                HookSettings(name: $0, address: address, events: events)
+                var hook = HookSettings(name: $0, address: address, events: events)
+                hook.hasBadges = hasBadges
+                return hook
             }
             settings.push = push
             settings.replica.snapshotLogEntries = 8
