@@ -2,6 +2,7 @@ import Admin
 import AdminWire
 import Base
 import Controller
+import EntryDelivery
 import NodeReplicas
 import Peering
 import Placement
