@@ -57,7 +57,7 @@ public struct PlanKey: Sendable {
             "pauseSecondsMaximum", .number(\.pauseSecondsMaximum, 1...3_600),
             "the longest wait while a majority is unharmed", drawn: .never),
         PlanKey(
-            "nodes", .count(\.nodes, 1...256), "nodes in all", drawn: .always([3, 3, 4, 4, 5, 6])),
+            "nodes", .count(\.nodes, 1...512), "nodes in all", drawn: .always([3, 3, 4, 4, 5, 6])),
         PlanKey(
             "lateNodes", .count(\.lateNodes, 0...99), "those of them that join later",
             drawn: .sometimes([1, 2])),

@@ -43,7 +43,7 @@ extension PeeringInstance {
     /// consensus channels of their `partners`, without which a node can neither lead nor stay
     /// registered. Their rounds also lie some seconds apart, because a lost zone ends a hundred
     /// links one after the other.
-    mutating func pingAll(at moment: Moment, into directives: inout [PeeringDirective]) {
+    mutating func pingLinks(at moment: Moment, into directives: inout [PeeringDirective]) {
         pingAt = nil
         if isPlanted(.otherLinksNotPinged) { return }
         let isLarge = links.count / PeerChannel.allCases.count >= settings.smallClusterNodesMaximum

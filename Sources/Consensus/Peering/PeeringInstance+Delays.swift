@@ -34,7 +34,6 @@ extension PeeringInstance {
             }
             if time >= NodeDelays.roundTripMinimum { ownDelays.roundTrips[node] = time }
         }
-        reportedDelays = ownDelays.shortened(keeping: partners)
     }
 
     /// Sends something that shows the peer that the link works.
@@ -43,7 +42,7 @@ extension PeeringInstance {
     ) {
         let (peer, channel) = (links[index].peer, links[index].channel)
         guard channel == .consensus, case .open(_, let process) = links[index].state,
-            let report = meters[peer]?.report(reportedDelays, at: moment.monotonic)
+            let report = meters[peer]?.report(ownDelays, at: moment.monotonic)
         else {
             _ = send([], to: peer, over: channel, at: moment, into: &directives)
             return

@@ -34,8 +34,6 @@ public struct PeeringInstance: Sendable {
     var meters = SortedMap<NodeID, RoundTripMeter>()
     /// As of the last `updateDelays`.
     public internal(set) var ownDelays = NodeDelays()
-    /// What the peers are told of `ownDelays`.
-    var reportedDelays = NodeDelays()
     /// In a large cluster, the voters of this node's groups and of the coordination group.
     public var partners = Set<NodeID>()
     var random: SeededRandom
@@ -318,7 +316,7 @@ public struct PeeringInstance: Sendable {
             }
         }
         if let call, call.deadline <= now { giveUp(call.connection, at: moment, into: &directives) }
-        if let pingAt, pingAt <= now { pingAll(at: moment, into: &directives) }
+        if let pingAt, pingAt <= now { pingLinks(at: moment, into: &directives) }
         for (connection, trial) in trials where trial.deadline <= now {
             giveUp(connection, at: moment, into: &directives)
         }

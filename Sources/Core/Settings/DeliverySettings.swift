@@ -23,7 +23,7 @@ public struct DeliverySettings: Sendable {
     /// latest. It is also the shortest default of `silenceMaximum`.
     public static let answerTimeout: Duration = .milliseconds(300)
 
-    /// While some leaders may not announce themselves, only silence shows that a leader has changed.
+    /// While some leaders may not announce themselves, only silence shows a change of leader.
     /// So the default intervals are shorter then.
     public func effective(in format: ClusterFormat) -> DeliverySettings {
         guard !format.has(.quietStreams), !hasIntervalsFromFile else { return self }

@@ -168,9 +168,12 @@ extension NodeInstance {
         case .whoLeads:
             sendToPeers(LeaderSearch.answer(node, about: facts(of: group), peers: peers))
         case .leads:
+            let leader: NodeID = try section.number()
+            if leader == node {
+                delivery.askAgain(leader, for: group, replicas: replicas, at: moment.monotonic)
+            }
             let steps = LeaderSearch.follow(
-                try section.number(), namedBy: node, of: facts(of: group), peers: peers,
-                delivery: delivery)
+                leader, namedBy: node, of: facts(of: group), peers: peers, delivery: delivery)
             carryOutGroups(steps, at: moment)
         case .claim:
             let isGranted = reconciler.read { [facts = facts(of: group)] in

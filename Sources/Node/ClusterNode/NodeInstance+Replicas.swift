@@ -184,6 +184,7 @@ extension NodeInstance {
             replicas.setPriority(.max, in: group)
             router.leaderChanged(of: group, to: plan.node, at: moment.monotonic)
             announceLeadership(of: group, to: peers.nodes)
+            delivery.askAgain(plan.node, for: group, replicas: replicas, at: moment.monotonic)
             outboxes.leadershipBegan(of: group)
             reconciler.call { $0.leaders.leadershipBegan(of: group, at: moment.monotonic) }
             if isPlanted(.leadershipNeverRests) { transferToAnyVoter(group, at: moment) }

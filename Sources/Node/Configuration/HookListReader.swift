@@ -25,6 +25,7 @@ enum HookListReader {
                 reader.report(element.line, "two hooks have the name \"\(name)\"")
             }
             let check = events == [HookSettings.check] ? check(&reader) : nil
+            // A check does not read the key, and so reports it as unknown.
             let hasBadges = check != nil || reader.flagIfAny("badges") ?? true
             if check != nil, hooks.contains(where: { $0.check != nil }) {
                 reader.report(element.line, "only one of \"hooks\" may have the event \"check\"")

@@ -147,7 +147,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     /// A node without readers learns its cursor only from reports of progress. If the replicas drop
     /// the effects after that cursor, the next leader has to report a gap. So a report also follows
-    /// each seal, and each quarter of the recent effects.
+    /// each quarter of the recent effects, and each drop of sealed entries from memory.
     private mutating func reportToAll(at now: Instant) {
         unreportedCount = 0
         unshareCursor()

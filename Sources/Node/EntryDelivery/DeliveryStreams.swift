@@ -42,8 +42,9 @@ public struct DeliveryStreams: Sendable {
     /// How long a subscription waits for a connection to the leader.
     private static let connectionRetryDelay: Duration = .milliseconds(50)
 
-    /// The router does not report new leaders, so all subscriptions are compared with it. Each one
-    /// lengthens the pause between two comparisons by this much.
+    /// The router also learns of new leaders from replies and from Raft, and does not report them.
+    /// So all subscriptions are compared with it. Each one lengthens the pause between two
+    /// comparisons by this much.
     private static let comparisonPauseNanoseconds: Int64 = 40_000
 
     private let own: NodeID
@@ -347,7 +348,7 @@ public struct DeliveryStreams: Sendable {
         _ batch: DeliveryBatch<MembershipEvent>, of group: ReplicaGroupID, from node: NodeID,
         at now: Instant
     ) {
-        let isFirst = isSilent(group)
+        let isFirst = subscriptions[group]?.isAsking == true
         guard accept(batch, of: group, from: node, at: now) else { return }
         if isFirst { directives.append(.subscribed(group)) }
         for event in batch.events { directives.append(.deliverAccount(event, of: group)) }
@@ -415,6 +416,15 @@ public struct DeliveryStreams: Sendable {
         updateSubscription(group) { if $0.source != leader { $0.stop(retryAt: now) } }
     }
 
+    /// Repeats the request if this node is subscribed at `leader`. A leader that was elected again
+    /// has forgotten its subscribers, and any other ignores the repeat.
+    public mutating func askAgain(
+        _ leader: NodeID, for group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant
+    ) {
+        guard subscriptions[group]?.source == leader else { return }
+        ask(leader, for: group, replicas: replicas, at: now)
+    }
+
     /// Subscribes wherever this node is not subscribed, as soon as a leader is known.
     ///
     /// - Parameter isLinked: whether the connection that carries streams is open to a peer.
@@ -442,16 +452,22 @@ public struct DeliveryStreams: Sendable {
                 updateSubscription(group) { $0.stop(retryAt: now + Self.connectionRetryDelay) }
                 continue
             }
-            let asked = updateSubscription(group) { [silence = settings.silenceMaximum] in
-                $0.ask(leader, silenceMaximum: silence, at: now)
-            }
-            guard let request = asked else { continue }
-            if leader == own {
-                receive(request, to: group, from: own, replicas: replicas, at: now)
-            } else {
-                let section = PeerSection(kind: .subscribe, group: group, body: request.encoded())
-                directives.append(.send(section, to: leader))
-            }
+            ask(leader, for: group, replicas: replicas, at: now)
+        }
+    }
+
+    private mutating func ask(
+        _ leader: NodeID, for group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant
+    ) {
+        let asked = updateSubscription(group) { [silence = settings.silenceMaximum] in
+            $0.ask(leader, silenceMaximum: silence, at: now)
+        }
+        guard let request = asked else { return }
+        if leader == own {
+            receive(request, to: group, from: own, replicas: replicas, at: now)
+        } else {
+            let section = PeerSection(kind: .subscribe, group: group, body: request.encoded())
+            directives.append(.send(section, to: leader))
         }
     }
 }

@@ -25,14 +25,12 @@ struct DelayReport: Sendable {
         writer.write(echo?.stamp ?? 0)
         writer.write(Self.microseconds(echo?.held ?? .zero))
         writer.write(Self.microseconds(delays.sync))
-        writer.writeList(delays.roundTrips.keys) { writer, node in
+        writer.write(UInt32(delays.roundTrips.count))
+        for (node, time) in delays.roundTrips {
             writer.write(node.rawValue)
-            writer.write(Self.microseconds(delays.roundTrips[node] ?? .zero))
+            writer.write(Self.microseconds(time))
         }
         writer.writeList(delays.unmeasured) { $0.write($1.rawValue) }
-        if delays.unlistedMaximum > .zero {
-            writer.write(Self.microseconds(delays.unlistedMaximum))
-        }
         return writer.take()
     }
 
@@ -52,7 +50,6 @@ struct DelayReport: Sendable {
         for _ in 0..<(try count(in: &reader)) {
             report.delays.unmeasured.append(NodeID(try reader.read()))
         }
-        if !reader.isAtEnd { report.delays.unlistedMaximum = try duration(in: &reader) }
         return report
     }
 

@@ -114,8 +114,8 @@ public struct RaftConfiguration: Hashable, Sendable {
     }
 }
 
-// One version byte, then the three lists: a count, then node and replica id of each element. A count
-// has one byte in version 1, and two in version 2.
+// One version byte, then the three lists: a count, then node and replica id of each element. A
+// count has one byte in version 1, and two in version 2.
 extension RaftConfiguration: ByteCodable {
     /// Only a format with `Feature.twoByteLearnerCount` admits so many learners.
     private var isWide: Bool { learners.count > UInt8.max }

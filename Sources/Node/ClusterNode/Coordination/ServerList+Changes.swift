@@ -76,8 +76,8 @@ extension ServerList {
 
     /// Servers that are no nodes have lines as clients write them.
     private static let listBytesMaximum = 1 << 20
-    /// Room for 255 servers. Anybody can have a request checked, at a step for each pair of them.
-    private static let requestTextBytesMaximum = 32 << 10
+    /// Room for 512 servers. Anybody can have a request checked, at a step for each pair of them.
+    private static let requestTextBytesMaximum = 64 << 10
 }
 
 extension [NodeDescription] {

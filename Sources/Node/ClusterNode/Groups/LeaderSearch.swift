@@ -12,12 +12,10 @@ import Settings
 /// they have missed it: those without a replica, and those that are not members any more or not
 /// yet. A former member may know only nodes that have left the group like itself.
 enum LeaderSearch {
-    /// A leader names itself to those of `nodes` that Raft does not tell.
+    /// A leader names itself to members too: Raft may not reach one that has lost its replica.
     static func announce(_ group: GroupFacts, to nodes: [NodeID]) -> [GroupMessage] {
-        guard group.isLeader, !group.isCoordinationGroup,
-            let members = group.raft?.configuration.members.map(\.node)
-        else { return [] }
-        return nodes.filter { !members.contains($0) }
+        guard group.isLeader, !group.isCoordinationGroup else { return [] }
+        return nodes.filter { $0 != group.node.id }
             .map { .leader(group.node.id, of: group.id, to: $0) }
     }
 

@@ -16,9 +16,10 @@ extension NodeInstance {
     mutating func gather(for purpose: Gathering.Purpose, at moment: Moment) {
         let (own, nodes, now) = (plan.node, tables.nodes.map(\.id), agreed(moment))
         let planned = tables.plannedGroups ?? monitor.read { $0.planned(inFile: plan.groups) }
+        let applied: LogIndex = replicas.applied(of: GroupNumbers.coordination)
         let gathering = Gathering(
-            for: purpose, planned: planned, longestRoundTrip: peers.delays.table.longestRoundTrip,
-            at: now)
+            for: purpose, planned: planned, tablesIndex: isLargeCluster ? applied : nil,
+            longestRoundTrip: peers.delays.table.longestRoundTrip, at: now)
         let silent: [NodeID] = nodes.filter { peers.silence(of: $0, at: now.monotonic) != nil }
         let directives = monitor.call {
             $0.gatherings.begin(gathering, on: own, nodes: nodes, silent: silent, at: now.monotonic)
@@ -136,9 +137,7 @@ extension NodeInstance {
         for directive in directives {
             switch directive {
             case .send(let section, let node): peers.send(section, to: node, over: .bulk)
-            case .gather:
-                let applied: LogIndex = replicas.applied(of: GroupNumbers.coordination)
-                gather(for: .metrics(applied: applied), at: moment)
+            case .gather: gather(for: .metrics, at: moment)
             case .respond(let connections, let cluster):
                 let groups = GroupStatus.list(
                     replicas, plan: plan, tables: tables, at: moment.monotonic)

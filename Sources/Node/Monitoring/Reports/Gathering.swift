@@ -12,8 +12,8 @@ public struct Gathering: Sendable {
         case request(MonitorRequest, ConnectionID)
         /// The connection's operation continues with the reports.
         case operation(ConnectionID)
-        /// For `Scrapes`. This node has applied the coordination group's log up to the index.
-        case metrics(applied: LogIndex)
+        /// For `Scrapes`.
+        case metrics
     }
 
     /// The partial answers, decoded and merged.
@@ -30,11 +30,12 @@ public struct Gathering: Sendable {
     public static let group = ReplicaGroupID(.max)
     private static let timeout: Duration = .seconds(1)
     /// Nodes of an earlier version ignore the parameter.
-    private static let metricsQuestionPrefix: String =
+    private static let briefQuestionPrefix: String =
         AdminRoutes.status().request.target + "?applied="
 
     public let purpose: Purpose
     @usableFromInline let deadline: Instant
+    private let tablesIndex: LogIndex?
     /// Without reports.
     var survey: ClusterSurvey
     /// Nodes that were asked and have not answered yet.
@@ -42,11 +43,15 @@ public struct Gathering: Sendable {
     /// In the order of their arrival.
     var partials: [(node: NodeID, bytes: Bytes)] = []
 
-    /// - Parameter moment: with the wall time that the nodes agree on.
+    /// - Parameters:
+    ///   - tablesIndex: how far this node has applied the coordination group's log. Only peers that
+    ///     are further then list the planned groups. With nil, all do.
+    ///   - moment: with the wall time that the nodes agree on.
     public init(
-        for purpose: Purpose, planned: [PlannedGroup], longestRoundTrip: Duration, at moment: Moment
+        for purpose: Purpose, planned: [PlannedGroup], tablesIndex: LogIndex?,
+        longestRoundTrip: Duration, at moment: Moment
     ) {
-        self.purpose = purpose
+        (self.purpose, self.tablesIndex) = (purpose, tablesIndex)
         // A node behind a slow link is not silent, but operators should not wait long for it.
         var allowance: Duration = min(longestRoundTrip, .seconds(3))
         if isPlanted(.gatheringTimeoutFixed) { allowance = .zero }
@@ -68,9 +73,9 @@ public struct Gathering: Sendable {
         case .request(.history(let span), _):
             AdminRoutes.history(HistorySpan(seconds: span)).request.target
         case .request(.events(let filter), _): AdminRoutes.events(filter).request.target
-        case .request(.problems, _), .request(.overview, _), .operation:
-            AdminRoutes.status().request.target
-        case .metrics(let applied): Self.metricsQuestionPrefix + applied.digits
+        case .request(.problems, _), .request(.overview, _), .operation, .metrics:
+            tablesIndex.map { Self.briefQuestionPrefix + $0.digits }
+                ?? AdminRoutes.status().request.target
         }
     }
 
@@ -79,8 +84,8 @@ public struct Gathering: Sendable {
     public static func needsPlannedGroups(_ question: RoutedRequest, from applied: LogIndex) -> Bool
     {
         let target: String = question.payload.text ?? ""
-        guard target.hasPrefix(metricsQuestionPrefix),
-            let known = UInt64(target.dropFirst(metricsQuestionPrefix.count))
+        guard target.hasPrefix(briefQuestionPrefix),
+            let known = UInt64(target.dropFirst(briefQuestionPrefix.count))
         else { return true }
         return applied.rawValue > known
     }

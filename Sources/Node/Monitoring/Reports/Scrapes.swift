@@ -22,9 +22,9 @@ public struct Scrapes: Sendable {
         case malformed(from: NodeID, AdminFailure)
     }
 
-    /// Enough for a voter's gathering and its decoding.
-    private static let voterTimeout: Duration = .seconds(3)
-    /// Prometheus waits for 10 s by default, and this node may still have to gather.
+    /// Enough for a voter's gathering and its decoding, unless a link is slow.
+    private static let voterTimeout: Duration = .milliseconds(2_500)
+    /// Prometheus waits for 10 s by default, and this node may still have to gather for 4 s.
     private static let timeoutsMaximum = 2
     /// How long a node of a large cluster answers with the result of its last gathering.
     public static let sharingTime: Duration = .seconds(5)

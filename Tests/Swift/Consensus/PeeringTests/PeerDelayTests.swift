@@ -44,32 +44,6 @@ import Testing
         #expect(pair.nodes[one]?.ownDelays.unmeasured == [two])
     }
 
-    @Test("a long list keeps the 32 longest round trips and those to partners, and none shrinks")
-    func shortened() {
-        var delays = NodeDelays()
-        for node in 1...100 as ClosedRange<UInt16> {
-            delays.roundTrips[NodeID(node)] = .milliseconds(20 + Int(node))
-        }
-        let short = delays.shortened(keeping: [one, NodeID(200)])
-        #expect(short.roundTrips.keys.map(\.rawValue) == [1] + Array(69...100) + [200])
-        #expect(short.roundTrip(to: one) == .milliseconds(21))
-        #expect(short.roundTrip(to: NodeID(200)) == .zero)
-        #expect(short.roundTrip(to: two) == .milliseconds(88))
-    }
-
-    @Test("a report may end with the bound of the round trips that it leaves out")
-    func unlisted() throws {
-        var pair = connected()
-        for bound: UInt32? in [90_000, nil] {
-            var writer = ByteWriter()
-            writer.writeRaw(report(echo: 0))
-            if let bound { writer.write(bound) }
-            try receive(writer.take(), in: &pair)
-            let reported = pair.nodes[one]?.responsivePeers.first?.reported
-            #expect(reported?.roundTrip(to: NodeID(3)) == .microseconds(bound ?? 0))
-        }
-    }
-
     @Test("one late echo does not change the round trip, even if it repeats; a second one does")
     func lateEchoes() throws {
         var pair = connected()

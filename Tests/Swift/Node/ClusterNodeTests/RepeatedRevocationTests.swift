@@ -50,18 +50,6 @@ struct RepeatedRevocationTests {
         #expect(try statusAtOther() == 503)
     }
 
-    @Test("is refused by a new leader without waiting for the nodes' periodic acknowledgements")
-    mutating func newLeader() throws {
-        try #require(try cluster.call(Self.logOut, by: anna, at: leader).status == 200)
-        let (group, successor) = (GroupNumbers.membership, other)
-        _ = try cluster.change(group, .transfer, UInt16(successor + 1))
-        let isMoved = cluster.run { $0.leader(of: group) == successor }
-        try #require(isMoved)
-        let began = cluster.now
-        #expect(try cluster.call(Self.logOut, by: anna, at: successor).status == 401)
-        #expect(Duration.nanoseconds(cluster.now - began) < .milliseconds(100))
-    }
-
     @Test("waits on the admin port too", arguments: 0..<4)
     mutating func adminPort(index: Int) throws {
         let bot = try cluster.createKey("shop", may: [])
@@ -120,7 +108,7 @@ struct RepeatedRevocationTests {
         #expect(try cluster.change(GroupNumbers.membership, .transfer, UInt16(other + 1)) == "done")
         let start = cluster.now
         #expect(try cluster.call(Self.logOut, by: anna, at: leader).status == 401)
-        #expect(cluster.now - start < Duration.seconds(2).nanoseconds)
+        #expect(cluster.now - start < Duration.milliseconds(100).nanoseconds)
     }
 
     /// A node that has not yet read of a recovery still acknowledges an index of the lost history.

@@ -76,9 +76,9 @@ struct StuckLinkTests {
 
     @Test(
         "the leader of g0 steps back while its links lose large packets, and returns",
-        .needsOptimizer, arguments: [16, 2])
-    func sickNode(smallClusterNodesMaximum: Int) throws {
-        var cluster = try Cluster { $0.peering.smallClusterNodesMaximum = smallClusterNodesMaximum }
+        .needsOptimizer)
+    func sickNode() throws {
+        var cluster = try Cluster()
         let anna = try cluster.register("anna")
         let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
         let sick = try #require(cluster.leader(of: GroupNumbers.coordination))
@@ -99,19 +99,45 @@ struct StuckLinkTests {
         #expect(isBack)
     }
 
-    @Test("in a large cluster, a node that loses a link pings only the voters of its groups and g0")
-    func pingsPartners() throws {
-        var cluster = try Cluster(6, replicas: 3) { $0.peering.smallClusterNodesMaximum = 2 }
+    /// Eight nodes that count as many, and those of them that vote in no group.
+    private func largeCluster() throws -> (cluster: Cluster, learners: [Int]) {
+        var cluster = try Cluster(8, shards: 1, replicas: 3) {
+            $0.peering.smallClusterNodesMaximum = 2
+        }
         let isLed = cluster.waitForLeaders()
         try #require(isLed)
-        cluster.pass(.seconds(6))
+        cluster.pass(.seconds(10))
         let voters = try cluster.groups.flatMap { try cluster.voters(of: $0.id) }
-        try #require(Set(voters) == [1, 2, 3])
-        // A ping would end these links: one between partners, and one between other nodes.
-        cluster.narrowLinks = [[0, 3], [3, 4]]
-        cluster.kill(5)
+        let learners = cluster.nodes.indices.filter { !voters.contains(UInt16($0 + 1)) }
+        try #require(learners.count == 3)
+        return (cluster, learners)
+    }
+
+    @Test(
+        "in a large cluster, a node that loses a link pings only the voters of its groups and g0",
+        .needsOptimizer)
+    func pingsPartners() throws {
+        var (cluster, learners) = try largeCluster()
+        let voter = try #require(cluster.leader(of: GroupNumbers.coordination))
+        // A ping sticks in these links.
+        cluster.narrowLinks = [[learners[0], voter], [learners[0], learners[1]]]
+        cluster.kill(learners[2])
         cluster.pass(.seconds(2))
-        #expect(Set(cluster.stuckEnds.compactMap { cluster.peers[$0]?.node }) == [0])
+        #expect(Set(cluster.stuckEnds.compactMap { cluster.peers[$0]?.node }) == [voter])
+    }
+
+    @Test(
+        "in a large cluster, a learner of g0 whose links lose large packets fences itself",
+        .needsOptimizer)
+    func sickLearner() throws {
+        var (cluster, learners) = try largeCluster()
+        let sick = learners[0]
+        cluster.narrowLinks = Set(cluster.nodes.indices.map { [$0, sick] })
+        // Only its links to another learner show the fault by themselves.
+        let ends = cluster.peers.filter { Set([$0.key.node, $0.value.node]) == [sick, learners[1]] }
+        cluster.stuckEnds = Set(ends.keys)
+        cluster.pass(.seconds(30))
+        #expect(cluster.nodes.indices.filter { !cluster.serves($0) } == [sick])
     }
 
     @Test("a detour carries a link that loses large packets", .needsOptimizer)

@@ -11,8 +11,12 @@ struct GatheringsTests {
         monotonic: Instant(nanoseconds: 1), wall: WallTime(milliseconds: 1_700_000_000_000))
 
     /// On n1 of four nodes. Returns the question, or nil if the gathering is refused.
-    private mutating func begin(_ purpose: Gathering.Purpose) -> RoutedRequest? {
-        let gathering = Gathering(for: purpose, planned: [], longestRoundTrip: .zero, at: moment)
+    private mutating func begin(_ purpose: Gathering.Purpose, tablesIndex: LogIndex? = nil)
+        -> RoutedRequest?
+    {
+        let gathering = Gathering(
+            for: purpose, planned: [], tablesIndex: tablesIndex, longestRoundTrip: .zero, at: moment
+        )
         let directives = gatherings.begin(
             gathering, on: NodeID(1), nodes: (1...4).map { NodeID($0) }, silent: [],
             at: moment.monotonic)
@@ -48,20 +52,21 @@ struct GatheringsTests {
         let refused = begin(.operation(ConnectionID(65)))
         gatherings.decodingEnded()
         let accepted = begin(.operation(ConnectionID(66)))
-        let forMetrics = begin(.metrics(applied: .zero))
+        let forMetrics = begin(.metrics)
         #expect(refused == nil)
         #expect(accepted != nil)
         #expect(forMetrics != nil)
     }
 
-    @Test("for metrics, only a peer with newer tables lists the planned groups")
+    @Test("only a peer with newer tables lists the planned groups, if the question has an index")
     mutating func plannedGroups() throws {
-        let questions = [begin(.metrics(applied: LogIndex(7))), begin(.operation(ConnectionID(1)))]
-        let (forMetrics, forOperation) = (try #require(questions[0]), try #require(questions[1]))
-        #expect(!Gathering.needsPlannedGroups(forMetrics, from: LogIndex(7)))
-        #expect(Gathering.needsPlannedGroups(forMetrics, from: LogIndex(8)))
-        #expect(Gathering.needsPlannedGroups(forOperation, from: .zero))
+        let overview = Gathering.Purpose.request(.overview, ConnectionID(1))
+        let questions = [begin(overview, tablesIndex: LogIndex(7)), begin(overview)]
+        let (brief, whole) = (try #require(questions[0]), try #require(questions[1]))
+        #expect(!Gathering.needsPlannedGroups(brief, from: LogIndex(7)))
+        #expect(Gathering.needsPlannedGroups(brief, from: LogIndex(8)))
+        #expect(Gathering.needsPlannedGroups(whole, from: .zero))
         // This is how nodes of release 0.8 recognize the question.
-        #expect(try AdminRoutes.status.input(in: forMetrics.payload.text ?? "") != nil)
+        #expect(try AdminRoutes.status.input(in: brief.payload.text ?? "") != nil)
     }
 }

@@ -90,6 +90,18 @@ struct QuietStreamTests {
         #expect(delay < .milliseconds(300))
     }
 
+    @Test("a leader that is elected again gets its subscribers back at once")
+    mutating func sameLeader() throws {
+        let (group, leader) = (group, try #require(cluster.leader(of: group)))
+        // The node hears only of the second transfer.
+        for (next, dropped) in [((leader + 1) % 3, [PeerSection.Kind.leads]), (leader, [])] {
+            cluster.droppedKinds = Set(dropped)
+            try #require(try cluster.change(group, .transfer, UInt16(next + 1)) == "done")
+        }
+        let delay = try deliveryDelay(from: leader)
+        #expect(delay < .milliseconds(50))
+    }
+
     @Test("a late announcement of an earlier leader costs one unanswered request")
     mutating func lateAnnouncement() throws {
         let old = try #require(cluster.leader(of: group))
