@@ -85,6 +85,7 @@ public struct OwnSettings: Sendable {
 
     private static func drawLinks(_ random: inout SeededRandom) -> [(String, Int64)] {
         let progress: Int64 = random.choice(of: [50, 200, 1_000])
+        let factor: Int64 = random.choice(of: [3, 10])
         return [
             ("peering.redialMillisecondsMinimum", random.choice(of: [10, 50, 200])),
             ("peering.redialMillisecondsMaximum", random.choice(of: [200, 1_000, 3_000])),
@@ -93,7 +94,7 @@ public struct OwnSettings: Sendable {
             ("routing.retryIntervalMilliseconds", random.choice(of: [5, 20, 100])),
             ("routing.retryIntervalMillisecondsMaximum", random.choice(of: [100, 250, 1_000])),
             ("delivery.progressIntervalMilliseconds", progress),
-            ("delivery.silenceMillisecondsMaximum", min(progress * random.choice(of: [3, 10]), 3_000)),
+            ("delivery.silenceMillisecondsMaximum", min(progress * factor, 3_000)),
         ]
     }
 }

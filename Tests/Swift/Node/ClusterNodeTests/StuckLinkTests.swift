@@ -134,7 +134,8 @@ struct StuckLinkTests {
         let sick = learners[0]
         cluster.narrowLinks = Set(cluster.nodes.indices.map { [$0, sick] })
         // Only its links to another learner show the fault by themselves.
-        let ends = cluster.peers.filter { Set([$0.key.node, $0.value.node]) == [sick, learners[1]] }
+        let pair: Set<Int> = [sick, learners[1]]
+        let ends = cluster.peers.filter { [$0.key.node, $0.value.node] == pair }
         cluster.stuckEnds = Set(ends.keys)
         cluster.pass(.seconds(30))
         #expect(cluster.nodes.indices.filter { !cluster.serves($0) } == [sick])
