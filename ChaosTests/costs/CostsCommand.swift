@@ -25,6 +25,7 @@ struct CostsCommand {
           close       closes connection B to node A
           run       * lets A microseconds pass
           await     * the same, but ends when a client has got bytes and all nodes are idle
+          pace        from now on, node A reads its sockets at most once in B microseconds
           skip        sets all wall clocks A seconds ahead
           status    * answers with the state of each node
           files     * answers with the size of each file of node A
@@ -66,6 +67,7 @@ struct CostsCommand {
         case "run", "await":
             try cluster.run(microseconds: command.first, awaitsClient: command.name == "await")
             try answer(.null)
+        case "pace": try cluster.node(command.first).pause = Int64(command.second) * 1_000
         case "skip": cluster.wallStart += Int64(command.first) * 1_000
         case "status": try answer(.array(cluster.nodes.map { $0.process?.status ?? .null }))
         case "files": try answer(cluster.node(command.first).disk.sizes)

@@ -73,7 +73,7 @@ final class VirtualCluster {
         while now < end {
             var next = end
             for node in nodes {
-                let wakeUp = node.process == nil ? .max : node.wakeUp
+                let wakeUp = node.poll(at: now)
                 next = min(next, wakeUp)
                 if wakeUp <= now { try turn(node) }
             }
@@ -117,14 +117,14 @@ final class VirtualCluster {
         case .storage(_, let steps):
             for step in steps {
                 try node.disk.carryOut(step)
-                if case .complete(let token) = step { node.tell(.storageCompleted(token)) }
+                if case .complete(let token) = step { node.complete(.storageCompleted(token)) }
             }
         case .work(let work, let request):
             if case .push = request { reports.append(Record(name: "push")) }
             let result = node.meter.togglingCollection {
                 node.process?.countedWork(request, on: node.disk)
             }
-            if let result { node.tell(.workCompleted(work, result)) }
+            if let result { node.complete(.workCompleted(work, result)) }
         case .observe(let observation):
             let line = observation.logLine.json(from: node.id, at: moment.wall)
             reports.append(Record(name: "log", payload: Bytes(line)))
