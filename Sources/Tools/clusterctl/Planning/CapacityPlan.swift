@@ -219,8 +219,9 @@ struct CapacityPlan {
 
     /// Messages, files and connections without TLS, at their costs among three nodes.
     private var plainCores: Double {
-        let sockets =
-            connections * costs[.connectionTime] + connectsPerSecond * costs[.connectTime]
+        // Nearly all the time of an idle connection goes to its pings.
+        let idle = costs[.connectionTime] * PlanCosts.heartbeatSeconds / load[.heartbeatSeconds]
+        let sockets = connections * idle + connectsPerSecond * costs[.connectTime]
         // An upload has one entry in the log for its beginning, and one for each part.
         let file = (1 + partsPerFile) * load[.replicas] * costs[.messageTime]
         return (messagesPerSecond * messageMicroseconds + filesPerSecond * file + sockets) / 1e6

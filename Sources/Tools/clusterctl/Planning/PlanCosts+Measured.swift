@@ -56,6 +56,8 @@ extension PlanCosts {
         ),
     ]
 
+    /// The interval of pings at which the time of an idle connection is measured.
+    static let heartbeatSeconds = 30.0
     /// Encrypting and sending a notification on its provider's thread, from `scripts/bench push`.
     static let pushMicroseconds = 750.0
     /// What search indexes add to the size of the runs.

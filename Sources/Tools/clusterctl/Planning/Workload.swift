@@ -1,3 +1,5 @@
+import Base
+
 /// What a cluster must serve, and the machines that it runs on.
 struct Workload {
     enum Input: String, CaseIterable {
@@ -5,6 +7,7 @@ struct Workload {
         case messagesPerUserAndDay = "--messages"
         case years = "--years"
         case onlinePercent = "--online"
+        case heartbeatSeconds = "--heartbeat"
         case peakFactor = "--peak"
         case textBytes = "--text-bytes"
         case filesPerUserAndDay = "--files"
@@ -28,6 +31,7 @@ struct Workload {
             case .messagesPerUserAndDay: (40, 0...1e4, "messages that each user sends in a day")
             case .years: (1, 0...100, "years of history")
             case .onlinePercent: (10, 0...100, "percent of the users who are connected at once")
+            case .heartbeatSeconds: (30, 1...3_600, "seconds between two pings of a connection")
             case .peakFactor: (5, 1...100, "the highest rate, as a multiple of the average")
             case .textBytes: (100, 1...1e5, "bytes of an average text")
             case .filesPerUserAndDay: (0, 0...1e3, "files that each user uploads in a day")
@@ -42,7 +46,11 @@ struct Workload {
             case .machineGibibytes: (64, 1...65_536, "GiB of memory of a machine")
             case .machineDiskGibibytes: (4_096, 32...1e6, "GiB of disk of a machine")
             case .machineCores: (8, 2...1_024, "cores of a machine")
-            case .nodes: (0, 0...256, "nodes of the cluster; 0 for as many as it needs")
+            case .nodes:
+                (
+                    0, 0...Double(Limits.nodesMaximum),
+                    "nodes of the cluster; 0 for as many as it needs"
+                )
             case .messageGroups: (0, 0...1_024, "message groups at first; 0 for two on each node")
             }
         }
