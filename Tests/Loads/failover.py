@@ -50,7 +50,7 @@ def longest_pause(cluster: nodes.Cluster, loss: signal.Signals) -> float:
     arrivals: list[float] = []
     with concurrent.futures.ThreadPoolExecutor() as threads:
         posts = threads.submit(post_until, time.monotonic() + WATCHED_SECONDS, sender, chat)
-        while not arrivals or device.frames[-1].get("entry", {}).get("text") != "last":
+        while not arrivals or device.frames[-1].get("text") != "last":
             device.receive()
             assert device.frames[-1]["op"] != "gap", device.frames[-1]
             arrivals.append(time.monotonic())
