@@ -182,7 +182,7 @@ extension NodeInstance {
         switch observation {
         case .becameLeader:
             replicas.setPriority(.max, in: group)
-            router.leaderChanged(of: group, to: plan.node, at: moment.monotonic)
+            followLeader(plan.node, of: group, at: moment.monotonic)
             announceLeadership(of: group, to: peers.nodes)
             delivery.askAgain(plan.node, for: group, replicas: replicas, at: moment.monotonic)
             outboxes.leadershipBegan(of: group)
@@ -196,7 +196,7 @@ extension NodeInstance {
             delivery.leadershipLost(of: group)
             stopSending(for: group)
             revocations.leadershipEnded(of: group)
-            router.leaderChanged(of: group, to: leader, at: moment.monotonic)
+            followLeader(leader, of: group, at: moment.monotonic)
             answerOperators(
                 reconciler.call { $0.changes.leadershipEnded(of: group, under: leader) })
         case .diverged: replicaStopped(of: group, at: moment)

@@ -16,6 +16,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         var sentThrough: LogIndex?
         let stream: UInt32
         var nextProgress: Instant
+        /// It gets a batch as soon as this leader has reached its cursor, also an empty one.
+        var awaitsAnswer = true
     }
 
     /// A batch ends with the entry that reaches this size. A frame may hold far more.
@@ -99,7 +101,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         unshareCursor()
         // What was sent on the way arrives, as long as the connection lasts.
         guard subscribers[node]?.stream != request.stream else {
-            return subscribers.update(node) { $0.nextProgress = now } ?? ()
+            return subscribers.update(node) { ($0.nextProgress, $0.awaitsAnswer) = (now, true) }
+                ?? ()
         }
         subscribers[node] = Subscriber(
             cursor: request.cursor ?? present, sentThrough: request.cursor,
@@ -189,7 +192,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         }
         var others: [NodeID] = []
         subscribers.updateEach { node, subscriber in
-            let isDue = subscriber.sentThrough == nil || subscriber.nextProgress <= turn.now
+            let isFirst = subscriber.sentThrough == nil || subscriber.awaitsAnswer
+            let isDue = isFirst || subscriber.nextProgress <= turn.now
             if isDue || subscriber.cursor != cursor || concerned[node] != nil {
                 others.append(node)
             } else {
@@ -239,7 +243,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             subscriber.sentThrough = nil
         }
         // The first batch tells the subscriber where its stream begins.
-        if subscriber.sentThrough == nil { isDue = true }
+        if subscriber.sentThrough == nil || subscriber.awaitsAnswer { isDue = true }
         guard subscriber.cursor <= applied, subscriber.cursor < applied || isDue else { return nil }
         return Cut(cursor: subscriber.cursor, isDue: isDue)
     }
@@ -272,7 +276,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             batch = .elsewhere(events.take(), isDeferrable: events.isDeferrable && mayWait)
         }
         guard !isEmpty || cut.isDue else { return nil }
-        subscriber.sentThrough = subscriber.cursor
+        (subscriber.sentThrough, subscriber.awaitsAnswer) = (subscriber.cursor, false)
         // The next turn sends what did not fit.
         subscriber.nextProgress =
             subscriber.cursor < applied ? turn.now : turn.nextProgress

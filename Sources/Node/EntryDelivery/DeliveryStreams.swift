@@ -42,9 +42,9 @@ public struct DeliveryStreams: Sendable {
     /// How long a subscription waits for a connection to the leader.
     private static let connectionRetryDelay: Duration = .milliseconds(50)
 
-    /// The router also learns of new leaders from replies and from Raft, and does not report them.
-    /// So all subscriptions are compared with it. Each one lengthens the pause between two
-    /// comparisons by this much.
+    /// The router also learns of new leaders from replies, and does not report them. So all
+    /// subscriptions are compared with it. Each one lengthens the pause between two comparisons by
+    /// this much.
     private static let comparisonPauseNanoseconds: Int64 = 40_000
 
     private let own: NodeID

@@ -45,7 +45,7 @@ struct DelayReport: Sendable {
         report.delays.sync = try duration(in: &reader)
         for _ in 0..<(try count(in: &reader)) {
             let node = NodeID(try reader.read())
-            report.delays.roundTrips[node] = try duration(in: &reader)
+            report.delays.roundTrips.append(try duration(in: &reader), forKey: node)
         }
         for _ in 0..<(try count(in: &reader)) {
             report.delays.unmeasured.append(NodeID(try reader.read()))

@@ -102,6 +102,14 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
         orderedValues.reserveCapacity(count)
     }
 
+    /// Like the subscript, but much cheaper if the key is greater than all others.
+    @inlinable
+    public mutating func append(_ value: Value, forKey key: Key) {
+        guard sortedKeys.last.map({ $0 < key }) ?? true else { return self[key] = value }
+        sortedKeys.append(key)
+        orderedValues.append(value)
+    }
+
     /// See `Array.reserveOneMore`.
     @inlinable
     public mutating func reserveOneMore() {

@@ -89,9 +89,7 @@ extension NodeInstance {
                 let clock = peers.clock(for: router.voters(of: share.group), at: moment)
                 let event = ReplicaEvent.endWanted(share, successors: successors, clock: clock)
                 drive(share.group, event, at: moment)
-            case .route(let group, let leader):
-                router.leaderChanged(of: group, to: leader, at: now)
-                delivery.leaderChanged(of: group, to: leader, at: now)
+            case .route(let group, let leader): followLeader(leader, of: group, at: now)
             case .addLearner(let group, let member): addLearner(member, to: group, at: moment)
             case .setVoters(let group, let nodes): _ = change(group, .setVoters(nodes), at: moment)
             case .change(let group, let wanted): _ = change(group, wanted, at: moment)
@@ -133,6 +131,12 @@ extension NodeInstance {
 
     mutating func sendToPeers(_ messages: [GroupMessage]) {
         for message in messages { peers.send(message.section, to: message.node, over: .consensus) }
+    }
+
+    /// Sends the group's requests to `leader`, and subscribes there.
+    mutating func followLeader(_ leader: NodeID?, of group: ReplicaGroupID, at now: Instant) {
+        router.leaderChanged(of: group, to: leader, at: now)
+        if let leader { delivery.leaderChanged(of: group, to: leader, at: now) }
     }
 
     /// Uses the bulk channel, because a node ignores a leader to which that is not open yet.

@@ -11,8 +11,11 @@ struct SortedMapTests {
         for step in 0..<5_000 {
             let key = random.below(60)
             switch random.below(6) {
-            case 0, 1:
+            case 0:
                 map[key] = step
+                model[key] = step
+            case 1:
+                map.append(step, forKey: key)
                 model[key] = step
             case 2:
                 map[key, default: 0] += 1

@@ -87,7 +87,7 @@ struct CoordinationChangeTests {
         let leaving = UInt16((follower + 1) % 3 + 1)
         var client = try cluster.coordinationClient(at: follower)
         let malformed = ReconfigRequest(joining: "server.9=;", leaving: nil, newMembers: nil)
-        let long = Bytes(String(repeating: "9,", count: 20_000) + "9")
+        let long = Bytes(String(repeating: "9,", count: 40_000) + "9")
         for request: ZooKeeperRequest in [
             .reconfig(malformed),
             .reconfig(ReconfigRequest(joining: nil, leaving: long, newMembers: nil)),
