@@ -189,7 +189,7 @@ class ZooKeeperSession(Connection):
 
 
 class Socket(Connection):
-    """A WebSocket. An error or a gap fails the run."""
+    """A WebSocket. An error or a gap fails the run. The answers to calls are not kept."""
 
     TEXT, PING, PONG = 0x81, 0x89, 0x8A
 
@@ -234,5 +234,7 @@ class Socket(Connection):
         self.cluster.seen[frame["op"]] += 1
         if frame["op"] == "receipt" and "read" in frame:
             self.cluster.seen["read receipt"] += 1
-        if frame["op"] in ("ok", "welcome"):
+        if "status" in frame:
+            expect(frame["status"] < 300, f"a call got {payload!r}")
+        elif frame["op"] in ("ok", "welcome"):
             self.answers.append(frame)

@@ -13,6 +13,7 @@ import sys
 import ageing
 import large
 import phone_day
+import stored
 from cluster import Failure, expect
 from counting import Counts, Meter, prepare
 from growth import DIMENSIONS, GROWTH_MAXIMUM, factor, may_grow
@@ -57,7 +58,9 @@ def parse_arguments() -> argparse.Namespace:
     for name, meaning in {
         "ageing": "count what erased visitors leave, and check old clusters' splits and limits",
         "large": "320 nodes deliver and lose a node; --check counts among 128 and 256 instead",
-        "phone": "count a phone's day among 3, 12 and 48 nodes; --check compares with the plan",
+        "phone": "count a phone's day among 3, 12 and 24 nodes; --check compares with the plan",
+        "no-badges": "let the push service of --phone do without badges",
+        "stored": "count the memory and disk of quiet chats; --check compares with the plan",
         "profile": "write each load's profile to .build/costs",
         "plant": "waste 3 %% more instructions, which --check must find",
         "together": "let --growth grow all sizes but the nodes in one cluster, which is quicker",
@@ -92,6 +95,13 @@ def parse_arguments() -> argparse.Namespace:
     others = (options.growth, options.per_node, options.overhead, options.profile, options.plant)
     if options.ageing and (given or options.loads or any(others)):
         parser.error("--ageing has its own sizes and loads, and no mode but --check and --write")
+    if options.stored:
+        modes_given = options.write, options.ageing, options.phone, options.large, *others
+        if given or options.loads or any(modes_given):
+            parser.error("--stored has its own sizes and loads, and no mode but --check")
+        options.no_valgrind = True
+    if options.no_badges and (options.check or not options.phone):
+        parser.error("--no-badges needs --phone, and takes no --check")
     needs_valgrind = options.write or options.profile or options.plant or options.overhead
     if options.no_valgrind and needs_valgrind:
         parser.error("--write, --profile, --plant and --overhead need Valgrind")
@@ -119,8 +129,8 @@ def check_own_loads(
         parser.error(f"{mode} has its own loads, no size but --nodes, and no mode but --check")
     if options.check and options.no_valgrind:
         parser.error(f"{mode} --check needs Valgrind")
-    if options.phone and options.sizes.nodes > 64:
-        parser.error("--phone takes at most 64 nodes")
+    if options.phone and options.sizes.nodes > phone_day.NODES[-1]:
+        parser.error(f"--phone takes at most {phone_day.NODES[-1]} nodes")
     if options.large:
         options.no_valgrind = not options.check
         options.nodes = options.nodes or (large.CHECK_NODES if options.check else large.RUN_NODES)
@@ -234,12 +244,22 @@ def print_phone_day(options: argparse.Namespace) -> None:
     columns, missed = ["instructions", "frames", "peer_bytes", "us"], list[str]()
     sizes = [options.nodes] if options.nodes else list(phone_day.NODES)
     reports = ROOT / ".build/costs" if options.profile else None
-    for nodes, table in phone_day.count_phone_day(PROGRAM, sizes, not options.no_valgrind, reports):
+    for nodes, table in phone_day.count_phone_day(
+        PROGRAM, sizes, not options.no_valgrind, not options.no_badges, reports
+    ):
         rows = [row(name, counts, columns) for name, counts in table.items()]
         print(line(f"{nodes} nodes", columns), *rows, sep="\n", flush=True)
         if options.check:
             missed += phone_day.missed_targets(table, nodes, PROGRAM.with_name("clusterctl"))
     expect(not missed, "\n".join(["a phone's day has missed its targets", *missed]))
+
+
+def print_stored(options: argparse.Namespace) -> None:
+    counts = stored.measure(PROGRAM)
+    print(*(line(name, [number(count)]) for name, count in counts.items()), sep="\n", flush=True)
+    if options.check:
+        missed = list(stored.missed_targets(counts, PROGRAM.with_name("clusterctl")))
+        expect(not missed, "\n".join(["the plan differs from the counts", *missed]))
 
 
 def print_large(options: argparse.Namespace) -> None:
@@ -312,7 +332,7 @@ def main() -> None:
     try:
         if not options.built and "ROOKERY_PROGRAMS" not in os.environ:
             subprocess.run([ROOT / "scripts/build", "costs"], check=True)
-            if options.phone and options.check:
+            if (options.phone or options.stored) and options.check:
                 subprocess.run([ROOT / "scripts/build", "clusterctl"], check=True)
         expect(PROGRAM.exists(), f"there is no {PROGRAM}; scripts/build costs makes it")
         if options.profile:
@@ -321,6 +341,8 @@ def main() -> None:
             print_growth(options)
         elif options.phone:
             print_phone_day(options)
+        elif options.stored:
+            print_stored(options)
         elif options.large and options.check:
             print_large(options)
         elif options.large:

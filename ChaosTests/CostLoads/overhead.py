@@ -46,6 +46,7 @@ class Counter:
         self, command: list[str], dumps: pathlib.Path, reports: pathlib.Path | None
     ) -> None:
         self.command, self.dumps, self.reports = command, dumps, reports
+        self.profiles: dict[str, Profile] = {}
 
     @contextlib.contextmanager
     def configured(self, file: bytes) -> Iterator[Cluster]:
@@ -59,7 +60,7 @@ class Counter:
         dump = last_dump(self.dumps, process_id)
         if self.reports:
             write_reports(dump, self.reports / name, 1)
-        profile = Profile(dump)
+        profile = self.profiles[name] = Profile(dump)
         skipped = {each for each in profile.inclusive if any(part in each for part in without)}
         uncounted = sum(
             cost

@@ -1,4 +1,4 @@
-"""Gives each node the phones of the plan for 50 million users, and records two nodes' turns."""
+"""Gives each node the phones of the plan for 50 million users, and records some nodes' turns."""
 
 import collections
 import copy
@@ -7,20 +7,32 @@ import random
 from collections.abc import Callable
 from typing import Self
 
-from cluster import JSON, MILLISECOND, SECOND, Cluster, Connection, Program, Socket, encode, expect
+from cluster import (
+    JSON,
+    MILLISECOND,
+    SECOND,
+    Cluster,
+    Connection,
+    Failure,
+    Program,
+    Socket,
+    encode,
+    expect,
+)
 from planned import CONNECTS, MESSAGES, PARTITIONS, Period, partition
 from scene import APNS, Pair, Scene, Sizes, User, configuration
 
 # The rates of each node, in a second. Each run has one more of these operations than the last.
 RATES = {"message": MESSAGES, "connect": CONNECTS, "sync": CONNECTS, "notification": MESSAGES // 3}
-CHATS_PER_USER, GROUPS_PER_NODE = 20, 4
-# The window is a multiple of the intervals of heartbeats, progress reports and hooks' queries.
+CHATS_PER_USER, GROUPS_PER_NODE, MEMBERSHIP_GROUPS_PER_NODE, WRITERS_PER_NODE = 20, 4, 2, 32
+# The window is a multiple of the intervals of heartbeats and of hooks' queries.
 WARM_UP_MILLISECONDS, WINDOW_MILLISECONDS = 300, 200
 # A message is notified after its reading time. Its steps then need a longer warm-up.
 READING_MILLISECONDS, HEAD_START_MILLISECONDS = 2_000, 200
-ACCOUNTS_GROUP = 1
-# A socket serves one sync at a time, and a deferred one takes over 100 ms.
-SOCKETS_PER_READER = 16
+# From typing to sending, and from one mark to the next. People take longer, but this is enough
+# to keep these steps from sharing a frame or a log entry, and it fits into the warm-up.
+PAUSE_MILLISECONDS = 50
+SAMPLED_NODES, SPREAD_SECONDS_MAXIMUM = 3, 300
 
 
 @dataclasses.dataclass(frozen=True)
@@ -35,51 +47,85 @@ class Run:
 class PhoneScene(Scene):
     """Each operation has users of its own, so that a sync finds no change."""
 
-    def __init__(self, program: Program, nodes: int) -> None:
+    def __init__(self, program: Program, nodes: int, has_badges: bool) -> None:
         self.cluster = Cluster(program)
         self.sizes = Sizes(nodes=nodes, groups=GROUPS_PER_NODE * nodes)
         self.nodes, self.drafts_count = range(1, nodes + 1), 0
         self.chance = random.Random(1)
-        self.file = encode(configuration(self.sizes, {"replicas": 3, "push": APNS}))
+        push = {"apns": APNS["apns"] | {"badges": has_badges}}
+        self.file = encode(configuration(self.sizes, {"replicas": 3, "push": push}))
         self.begun: collections.Counter[str] = collections.Counter()
         self.sockets: dict[User, Socket] = {}
         self.joining: list[Socket] = []
-        self.unmarked: dict[int, Pair] = {}
+        self.unacknowledged: dict[int, Pair] = {}
+        # The frames that users will send, by the virtual time.
+        self.planned: dict[int, list[tuple[User, JSON]]] = {}
         self.start_traced(self.file, self.nodes)
-        self.pool = [Connection(self.cluster, self.node(index)) for index in range(5 * nodes)]
-        readers, writers = self.online("reader", 4), self.online("writer", 8)
-        absent = self.register("absent", len(writers))
-        self.talks = self.by_group(self.link(writers, writers, CHATS_PER_USER // 2))
-        self.absent_chats = self.link(writers, absent, CHATS_PER_USER)
-        self.write_and_read(self.link(readers, readers, CHATS_PER_USER // 2))
+        self.split_accounts(MEMBERSHIP_GROUPS_PER_NODE * nodes)
+        self.pool = [Connection(self.cluster, self.node(index)) for index in range(20 * nodes)]
+        syncs = RATES["sync"] * (WARM_UP_MILLISECONDS + WINDOW_MILLISECONDS) // 1_000
+        self.readers = self.online("reader", syncs)
+        self.writers = self.online("writer", WRITERS_PER_NODE)
+        absent = self.register("absent", len(self.writers))
+        self.talks = self.by_group(self.link(self.writers, self.writers, CHATS_PER_USER // 2))
+        self.absent_chats = self.link(self.writers, absent, CHATS_PER_USER)
+        self.write_and_read(self.link(self.readers, self.readers, CHATS_PER_USER // 2))
         self.visitors = self.register("visitor", 50 * nodes)
         # The new chats' reading time ends before any device can be notified of them.
         self.cluster.run(2 * SECOND)
-        self.choose_nodes()
         self.add_push_tokens(absent)
-        lists = self.calls(("GET /v1/chats", user.token, b"") for user in readers)
-        expect(all(len(each["chats"]) == CHATS_PER_USER for each in lists), "a list is short")
-        self.cursors = [each["cursor"] for each in lists]
-        self.syncing = self.connect(readers * SOCKETS_PER_READER)
+        self.choose_nodes()
+        self.cursors: list[str] = []
+        self.cursors = self.read_cursors()
         # Nodes do their periodic work early in each second, which no window should meet.
         self.cluster.run((SECOND // 10 - self.cluster.now) % SECOND)
 
     def copy(self) -> Self:
         """Users and chats do not change, and copying them would take longer than a small run."""
         self.cluster.run(0)
-        shared = self.talks, self.absent_chats, self.visitors, self.cursors
+        shared = self.readers, self.talks, self.absent_chats, self.visitors, self.cursors
         return copy.deepcopy(self, {id(each): each for each in shared})
 
+    def split_accounts(self, count: int) -> None:
+        """Splits the oldest membership group each time. The controller spreads the successors."""
+        groups = [1]
+        while len(groups) < count:
+            self.await_placement()
+            groups += self.operate(f"groups/{groups.pop(0)}/split")["begun"]
+        for _ in range(SPREAD_SECONDS_MAXIMUM):
+            self.cluster.run(SECOND)
+            rows = [row for row in self.await_placement() if row["group"] in groups]
+            replicas = collections.Counter(node for row in rows for node in row["voters"])
+            if max(replicas.values()) - min(replicas[node] for node in self.nodes) <= 1:
+                return
+        raise Failure(f"the membership groups do not spread: {sorted(replicas.items())}")
+
+    def await_placement(self) -> list[JSON]:
+        """Returns the groups when none splits or moves."""
+        for _ in range(2 * SPREAD_SECONDS_MAXIMUM):
+            self.cluster.run(SECOND // 2)
+            rows: list[JSON] = self.ask_as_operator("GET /admin/v1/roster/progress")["groups"]
+            if not any(row["waits_for"] or "parent" in row for row in rows):
+                return rows
+        raise Failure("a split or a move does not end")
+
     def choose_nodes(self) -> None:
-        """Chooses the two nodes whose instructions are counted."""
-        leaders = self.settled_leaders()
-        self.accounts_leader = leaders[ACCOUNTS_GROUP]
-        led = collections.Counter(leaders.values())
-        others = [node for node in self.nodes if node not in (leaders[0], self.accounts_leader)]
-        self.average_node = min(others[::-1], key=lambda node: abs(led[node] - GROUPS_PER_NODE))
+        """The instructions are counted on the nodes whose number of led groups is most usual."""
+        self.first_leaders = self.settled_leaders()
+        led = collections.Counter(self.first_leaders.values())
+        usual = GROUPS_PER_NODE + MEMBERSHIP_GROUPS_PER_NODE
+        by_distance = sorted(self.nodes[::-1], key=lambda node: abs(led[node] - usual))
+        self.sampled = by_distance[:SAMPLED_NODES]
+
+    def read_cursors(self) -> list[str]:
+        """A fork reads the lists, so that no node of this scene has them in a cache."""
+        with self.fork() as scene:
+            lists = scene.calls(("GET /v1/chats", user.token, b"") for user in self.readers)
+        expect(all(len(each["chats"]) == CHATS_PER_USER for each in lists), "a list is short")
+        return [each["cursor"] for each in lists]
 
     def online(self, prefix: str, per_node: int) -> list[User]:
-        users = self.register(prefix, max(per_node * self.sizes.nodes, CHATS_PER_USER + 4))
+        users = self.register(prefix, per_node * self.sizes.nodes)
         self.sockets.update(zip(users, self.connect(users), strict=True))
         return users
 
@@ -114,19 +160,27 @@ class PhoneScene(Scene):
 
     # Operations
 
+    def after_pause(self, user: User, *frames: JSON) -> None:
+        time = self.cluster.now + PAUSE_MILLISECONDS * MILLISECOND
+        self.planned.setdefault(time, []).extend((user, frame) for frame in frames)
+
     def add_message(self, number: int) -> None:
-        """A direct message with typing. The sender's last one is marked by its receiver."""
-        pair = self.chance.choice(self.chance.choice(self.talks))
-        sender = self.sockets[pair.sender]
-        draft = self.draft(pair.chat, id=number)
-        self.unmarked[number] = pair
-        if sender.answers:
-            sent = sender.answers.pop(0)
-            chat, _, receiver = self.unmarked.pop(sent["id"])
-            self.sockets[receiver].say(
-                *(mark(chat, position, sent["seq"]) for position in ("delivered", "read"))
-            )
-        sender.say({"op": "typing", "chat": pair.chat, "on": True}, draft)
+        """The sender begins to type, and ends that when she sends."""
+        chat, sender, _ = self.unacknowledged[number] = self.chance.choice(
+            self.chance.choice(self.talks)
+        )
+        self.sockets[sender].say(typing(chat, on=True))
+        self.after_pause(sender, typing(chat, on=False), self.draft(chat, id=number))
+
+    def mark_acknowledged(self) -> None:
+        """The receiver has a message at about the time when its sender has the answer."""
+        for writer in self.writers if self.unacknowledged else []:
+            answers = self.sockets[writer].answers
+            for sent in answers:
+                chat, _, receiver = self.unacknowledged.pop(sent["id"])
+                self.sockets[receiver].say(mark(chat, "delivered", sent["seq"]))
+                self.after_pause(receiver, mark(chat, "read", sent["seq"]))
+            answers.clear()
 
     def add_connect(self, number: int) -> None:
         """A node keeps a closed socket's session, so each visit goes to another node."""
@@ -141,12 +195,12 @@ class PhoneScene(Scene):
         self.joining = [socket for socket in self.joining if not socket.answers]
 
     def add_sync(self, number: int) -> None:
-        place = number % len(self.syncing)
-        cursor = self.cursors[place % len(self.cursors)]
-        self.syncing[place].say({"op": "sync", "id": number, "cursor": cursor})
+        """Each reader syncs once."""
+        reader, cursor = self.readers[number - 1], self.cursors[number - 1]
+        self.sockets[reader].say({"op": "sync", "id": number, "cursor": cursor})
 
     def syncs(self) -> list[JSON]:
-        return [answer for socket in self.syncing for answer in socket.answers]
+        return [answer for reader in self.readers for answer in self.sockets[reader].answers]
 
     def add_notification(self, number: int) -> None:
         """Groups get their first message at different times, or their hooks would run in step."""
@@ -168,13 +222,16 @@ class PhoneScene(Scene):
                 for _ in range(tick * total // 1_000, (tick + 1) * total // 1_000):
                     self.begun[name] += 1
                     adders[name](self.begun[name])
+            for user, frame in self.planned.pop(self.cluster.now, []):
+                self.sockets[user].say(frame)
             self.cluster.run(MILLISECOND)
+            self.mark_acknowledged()
             self.close_welcomed()
 
     # Runs
 
     def end_period(self) -> Period:
-        return Period.end(self.cluster, [self.average_node, self.accounts_leader])
+        return Period.end(self.cluster, self.sampled)
 
     def run(self, operations: list[str], counted: str) -> Run:
         seen = self.cluster.seen
@@ -189,7 +246,7 @@ class PhoneScene(Scene):
         self.cluster.wait("list", lambda: len(self.syncs()) == self.begun["sync"])
         for each in self.syncs():
             expect(not each["chats"] and each.get("unread_total") == 0, f"a sync has found {each}")
-        expect(self.leaders()[ACCOUNTS_GROUP] == self.accounts_leader, "g1 has another leader")
+        expect(self.leaders() == self.first_leaders, "leaders have changed under the load")
         return run
 
     def record(self) -> dict[str, Run]:
@@ -213,4 +270,10 @@ class PhoneScene(Scene):
 
 
 def mark(chat: str, position: str, seq: int) -> JSON:
-    return {"op": "mark", "chat": chat, position: seq}
+    """The JavaScript library marks in a direct chat by a call."""
+    call = {"op": "call", "id": 1, "method": "PUT"}
+    return call | {"path": f"/v1/chats/{chat}/marks", "body": {position: seq}}
+
+
+def typing(chat: str, **fields: bool) -> JSON:
+    return {"op": "typing", "chat": chat, **fields}

@@ -36,6 +36,11 @@ class Profile:
     def within(self, function: str) -> int:
         return max((cost for name, cost in self.inclusive.items() if function in name), default=0)
 
+    def calls_to(self, function: str) -> tuple[int, int]:
+        """The instructions within the calls to a function, and the number of these calls."""
+        edges = [edge for edge in self.edges if function in edge[1] and function not in edge[0]]
+        return sum(self.edges[edge] for edge in edges), sum(self.calls[edge] for edge in edges)
+
 
 def write_reports(raw: pathlib.Path, stem: pathlib.Path, operations: int) -> None:
     """Writes the profile with readable names, and three lists of instructions per operation."""

@@ -18,6 +18,9 @@ class Costs(unittest.TestCase):
     def test_phones_connect_sync_write_and_are_notified(self) -> None:
         self.check("--phone --nodes 6")
 
+    def test_the_plan_has_the_memory_and_disk_of_quiet_chats(self) -> None:
+        self.check("--stored --check")
+
     def test_a_cluster_loses_a_node_and_answers_a_log_out(self) -> None:
         self.check("--large --nodes 20")
         self.check("--per-node --nodes 8 --history 0")
