@@ -108,7 +108,7 @@ struct RepeatedRevocationTests {
         #expect(try cluster.change(GroupNumbers.membership, .transfer, UInt16(other + 1)) == "done")
         let start = cluster.now
         #expect(try cluster.call(Self.logOut, by: anna, at: leader).status == 401)
-        #expect(cluster.now - start < Duration.seconds(2).nanoseconds)
+        #expect(cluster.now - start < Duration.milliseconds(100).nanoseconds)
     }
 
     /// A node that has not yet read of a recovery still acknowledges an index of the lost history.

@@ -99,6 +99,48 @@ struct StuckLinkTests {
         #expect(isBack)
     }
 
+    /// Eight nodes that count as many, and those of them that vote in no group.
+    private func largeCluster() throws -> (cluster: Cluster, learners: [Int]) {
+        var cluster = try Cluster(8, shards: 1, replicas: 3) {
+            $0.peering.smallClusterNodesMaximum = 2
+        }
+        let isLed = cluster.waitForLeaders()
+        try #require(isLed)
+        cluster.pass(.seconds(10))
+        let voters = try cluster.groups.flatMap { try cluster.voters(of: $0.id) }
+        let learners = cluster.nodes.indices.filter { !voters.contains(UInt16($0 + 1)) }
+        try #require(learners.count == 3)
+        return (cluster, learners)
+    }
+
+    @Test(
+        "in a large cluster, a node that loses a link pings only the voters of its groups and g0",
+        .needsOptimizer)
+    func pingsPartners() throws {
+        var (cluster, learners) = try largeCluster()
+        let voter = try #require(cluster.leader(of: GroupNumbers.coordination))
+        // A ping sticks in these links.
+        cluster.narrowLinks = [[learners[0], voter], [learners[0], learners[1]]]
+        cluster.kill(learners[2])
+        cluster.pass(.seconds(2))
+        #expect(Set(cluster.stuckEnds.compactMap { cluster.peers[$0]?.node }) == [voter])
+    }
+
+    @Test(
+        "in a large cluster, a learner of g0 whose links lose large packets fences itself",
+        .needsOptimizer)
+    func sickLearner() throws {
+        var (cluster, learners) = try largeCluster()
+        let sick = learners[0]
+        cluster.narrowLinks = Set(cluster.nodes.indices.map { [$0, sick] })
+        // Only its links to another learner show the fault by themselves.
+        let pair: Set<Int> = [sick, learners[1]]
+        let ends = cluster.peers.filter { [$0.key.node, $0.value.node] == pair }
+        cluster.stuckEnds = Set(ends.keys)
+        cluster.pass(.seconds(30))
+        #expect(cluster.nodes.indices.filter { !cluster.serves($0) } == [sick])
+    }
+
     @Test("a detour carries a link that loses large packets", .needsOptimizer)
     func oneNarrowLink() throws {
         var cluster = try Cluster()
