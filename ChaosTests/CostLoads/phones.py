@@ -32,6 +32,8 @@ READING_MILLISECONDS, HEAD_START_MILLISECONDS = 2_000, 200
 # From typing to sending, and from one mark to the next. People take longer, but this is enough
 # to keep these steps from sharing a frame or a log entry, and it fits into the warm-up.
 PAUSE_MILLISECONDS = 50
+# At these rates, `chatnode` reads its sockets at this interval.
+PACE_MICROSECONDS = 2_000
 SAMPLED_NODES, SPREAD_SECONDS_MAXIMUM = 3, 300
 
 
@@ -77,6 +79,9 @@ class PhoneScene(Scene):
         self.choose_nodes()
         self.cursors: list[str] = []
         self.cursors = self.read_cursors()
+        for node in self.nodes:
+            # The pauses differ a little, so that the nodes do not read in step.
+            self.cluster.tell("pace", node, PACE_MICROSECONDS + 10 * (node % 12))
         # Nodes do their periodic work early in each second, which no window should meet.
         self.cluster.run((SECOND // 10 - self.cluster.now) % SECOND)
 

@@ -9,16 +9,20 @@ struct ClusterSize {
     let memberships: Double
 
     /// What the costs that were measured on three nodes leave out: all of a sync and of a
-    /// notification, what further nodes add to a message, and what a connect takes beyond the
-    /// measured ones, which came in a burst and so shared their frames.
+    /// notification, and what a message and a connect take beyond their measurements. Those had few
+    /// groups, and their connects came in a burst, so more work shared a batch.
     var countedTimes: OperationTimes {
-        let (smallest, measured) = (PlanCosts.counted[0], PlanCosts.measured)
+        let measured = PlanCosts.measured
+        let share = measured[.firstThreadPercent] / 100
+        // A direct message has three replicas, two deliveries and one reader.
+        let direct =
+            3 * measured[.messageTime] + 2 * measured[.deliveryTime] + measured[.receiptTime]
         // The overhead already has the time in which each node notes a session.
         let connect = interpolated { $1.connect - $0.nodes * PlanCosts.Overhead.session }
         return OperationTimes(
-            connect: max(0, connect - measured[.connectTime] * measured[.firstThreadPercent] / 100),
+            connect: max(0, connect - measured[.connectTime] * share),
             sync: reach * interpolated { $1.sync / $0.reach },
-            message: max(0, interpolated { $1.message } - smallest.times.message),
+            message: max(0, interpolated { $1.message } - direct * share),
             notification: reach * interpolated { $1.notification / $0.reach })
     }
 

@@ -7,35 +7,40 @@ extension PlanCosts {
     private enum Messenger {
         /// `idle`: `srv_cpu_pct` and `socket_kb`.
         static let idle = (percent: 6.3, socketKibibytes: 1.9)
-        /// `idle_tls`: `socket_kb`. The connect is from a separate load that exchanges keys with
-        /// X25519, as phones and browsers do.
-        static let idleTLS = (connect: 1_126.0, socketKibibytes: 18.3)
-        /// `direct_plain`, `direct` and `direct_tls`: `message_cpu_us`. Only their ratios count,
-        /// because a message costs more at their low rate than on a node that is half used.
-        static let direct = (plain: 1_616.0, full: 2_185.0, tls: 2_559.0)
-        /// `direct_busy`: `message_cpu_us`, `connect_cpu_us` and `first_thread_pct`.
-        static let directBusy = (message: 414.0, connect: 133.0, firstThreadPercent: 86.0)
+        /// `idle_tls`: `connect_cpu_us` and `socket_kb`. The connect exchanges keys with X25519, as
+        /// phones and browsers do.
+        static let idleTLS = (connect: 473.0, socketKibibytes: 18.3)
+        /// `direct`: `connect_cpu_us`.
+        static let connect = 66.0
+        /// `message_cpu_us` of `direct_plain` and `direct_tls`, each divided by that of `direct`.
+        /// A message costs more at their low rate than on a node that is half used.
+        static let directRatios = (plain: 0.46, tls: 1.17)
+        /// `direct_busy`: `message_cpu_us` and `first_thread_pct`.
+        static let directBusy = (message: 403.0, firstThreadPercent: 86.0)
         /// `group1000`: `delivery_cpu_us`.
-        static let groupDelivery = 33.6
+        static let groupDelivery = 15.7
     }
 
     static var measured: PlanCosts {
         var costs = PlanCosts([
-            .accountMemory: 1_041, .chatMemory: 1_350, .deliveryNetwork: 308, .logInTime: 71_000,
-            .messageDisk: 42, .messageNetwork: 376,
+            // From `chatbench accounts`.
+            .accountMemory: 1_041,
+            // From `scripts/costs --stored`.
+            .chatMemory: 1_145, .messageDisk: 43,
+            // From `chatbench plan-costs`.
+            .deliveryNetwork: 308, .logInTime: 71_000, .messageNetwork: 376,
         ])
         let (idle, idleTLS) = (Messenger.idle, Messenger.idleTLS)
-        let (direct, busy) = (Messenger.direct, Messenger.directBusy)
+        let (ratios, busy) = (Messenger.directRatios, Messenger.directBusy)
         costs[.connectionMemory] = idle.socketKibibytes * 1_024
         costs[.connectionTime] = idle.percent * 10_000 / 18_000
-        costs[.connectTime] = busy.connect
+        costs[.connectTime] = Messenger.connect
         costs[.deliveryTime] = Messenger.groupDelivery
         costs[.firstThreadPercent] = busy.firstThreadPercent
-        costs.divideDirectMessage(
-            microseconds: busy.message, plainShare: direct.plain / direct.full, replicas: 3)
-        costs[.tlsConnectTime] = idleTLS.connect - busy.connect
+        costs.divideDirectMessage(microseconds: busy.message, plainShare: ratios.plain, replicas: 3)
+        costs[.tlsConnectTime] = idleTLS.connect - Messenger.connect
         costs[.tlsConnectionMemory] = (idleTLS.socketKibibytes - idle.socketKibibytes) * 1_024
-        costs[.tlsDeliveryTime] = busy.message * (direct.tls / direct.full - 1) / 2
+        costs[.tlsDeliveryTime] = busy.message * (ratios.tls - 1) / 2
         return PlanCosts(
             costs.values.mapValues { $0 < 10 ? ($0 * 10).rounded() / 10 : $0.rounded() })
     }
@@ -44,15 +49,15 @@ extension PlanCosts {
     static let counted: [(size: ClusterSize, times: OperationTimes)] = [
         (
             ClusterSize(nodes: 3, messageGroups: 12, memberships: 20),
-            OperationTimes(connect: 194, sync: 595, message: 291, notification: 358)
+            OperationTimes(connect: 106, sync: 279, message: 519, notification: 216)
         ),
         (
             ClusterSize(nodes: 12, messageGroups: 48, memberships: 20),
-            OperationTimes(connect: 106, sync: 319, message: 314, notification: 339)
+            OperationTimes(connect: 101, sync: 333, message: 599, notification: 313)
         ),
         (
-            ClusterSize(nodes: 48, messageGroups: 192, memberships: 20),
-            OperationTimes(connect: 158, sync: 350, message: 328, notification: 452)
+            ClusterSize(nodes: 24, messageGroups: 96, memberships: 20),
+            OperationTimes(connect: 130, sync: 346, message: 665, notification: 411)
         ),
     ]
 
@@ -60,10 +65,11 @@ extension PlanCosts {
     static let heartbeatSeconds = 30.0
     /// Encrypting and sending a notification on its provider's thread, from `scripts/bench push`.
     static let pushMicroseconds = 750.0
-    /// What search indexes add to the size of the runs.
-    static let searchIndexShare = 0.18
+    /// What search indexes add to the size of the runs, from `scripts/costs --stored`.
+    static let searchIndexShare = 0.21
 
-    /// Bytes in snapshots. They do not depend on the machine, so no file of costs has them.
+    /// Bytes in snapshots, from `Tests/Loads/many_accounts.py costs`. They do not depend on the
+    /// machine, so no file of costs has them.
     enum Snapshot {
         static let account = 375.0
         static let chatInMembershipGroup = 166.0

@@ -37,15 +37,28 @@ struct PlanCommandTests {
         #expect(plan["text_bytes_per_day"] == 2_000_000_000_000)
         #expect(plan["text_bytes"] == 3_650_000_000_000_000)
         #expect(plan["fits"] == false)
-        #expect(plan["obstacles"]?.array?.first?.string == "A cluster has at most 256 nodes.")
+        #expect(plan["obstacles"]?.array?.first?.string == "A cluster has at most 512 nodes.")
     }
 
-    @Test("processors limit 50 million users with large disks, and their files never fit")
+    @Test("50 million users fit at five times their average rate, but their files do not")
     func fiftyMillion() throws {
-        let line = "--users 50M --years 5"
-        #expect(try plan(line + " --disk 16384")["limit"]?.string == "processors")
-        #expect(try plan(line)["fits"] == false)
-        #expect(try plan(line + " --disk 16384 --files 1")["fits"] == false)
+        let line = "--users 50M " + Self.fiveYears
+        #expect(try plan(line)["fits"] == true)
+        #expect(try plan(line)["limit"]?.string == "processors")
+        #expect(try figure("peak_messages_per_second", of: line) == 115_741)
+        #expect(try figure("peak_connects_per_second", of: line) == 57_871)
+        #expect(try plan(line + " --files 1")["fits"] == false)
+    }
+
+    @Test("fewer pings make idle connections cheaper")
+    func heartbeat() throws {
+        // With a ping in 30 s, a million connections take 12 cores.
+        func cores(_ more: String) throws -> Int64 {
+            let line = "--users 1M --online 100 --nodes 10 " + more
+            return try #require(try plan(line, costs: [.connectionTime: 12])["peak_cores"]?.integer)
+        }
+        #expect(try cores("--heartbeat 60") == cores("") - 6)
+        #expect(try cores("--heartbeat 10") == cores("") + 24)
     }
 
     private func figure(_ key: String, of line: String) throws -> Int64 {
@@ -62,13 +75,16 @@ struct PlanCommandTests {
         let lines = ["--chats 1 --shards 8", "--shards 8", "--shards 96", "--chats 50 --shards 96"]
         let times = try lines.map { try time(of: operation, "--nodes 48 " + $0) }
         #expect(zip(times, times.dropFirst()).allSatisfy { $0 < $1 })
-        #expect(try time(of: operation, "--nodes 256") > time(of: operation, "--nodes 48"))
+        #expect(try time(of: operation, "--nodes 512") > time(of: operation, "--nodes 48"))
         #expect(try time(of: operation, "--nodes 1 --shards 1 --chats 0") > 0)
     }
 
-    @Test("all four operations fit into half of what the overhead leaves of the first threads")
-    func firstThreads() throws {
-        let line = "--users 20M --online 0 --notified 50 --tls 0 --years 0"
+    @Test(
+        "the load fills half of what the overhead leaves of the first threads",
+        arguments: [
+            "--users 20M --online 0 --notified 50 --tls 0 --years 0", "--users 50M " + fiveYears,
+        ])
+    func firstThreads(line: String) throws {
         let rates = [
             "connect": "connects", "sync": "connects", "message": "messages",
             "notification": "notifications",
@@ -80,8 +96,15 @@ struct PlanCommandTests {
             microseconds +=
                 try time(of: operation, line) * figure("peak_\(rate)_per_second", of: line)
         }
+        // An idle connection takes 3 us of each second.
+        microseconds += try 3 * figure("connections", of: line)
         let left = try figure("nodes", of: line) * (100 - figure("overhead_percent", of: line))
         #expect((47...50).contains(microseconds / 100 / left))
+    }
+
+    @Test("notifications are a share of the messages")
+    func notifications() throws {
+        let line = "--users 20M --notified 50"
         #expect(try figure("peak_notifications_per_second", of: line) == 23_149)
     }
 
@@ -226,7 +249,7 @@ struct PlanCommandTests {
             ("--users 10", "replicas", 3),
             // 300 million stored accounts of 1,000 bytes, at 31.7 GiB a node.
             ("--users 100M --messages 0 --online 0", "memory", 9),
-            // 43.8 billion stored messages of 236 bytes with their indexes, at 1,011 GiB a node,
+            // 43.8 billion stored messages of 242 bytes with their indexes, at 1,011 GiB a node,
             // and one node more for the replicas of a lost one.
             ("--users 1M --online 0 --disk 1024", "disks", 11),
             // 100,000 messages a second at 2 times 30 us, on half of each thread, fill 12 nodes
@@ -287,7 +310,7 @@ struct PlanCommandTests {
         arguments: [
             "--users 0", "--users 11B", "--users M", "--years nan", "--replicas 2.5",
             "--costs /dev/null", "--costs /nowhere", "--files 1001", "--file-bytes 0",
-            "--notified 11k", "--nodes 257", "--nodes 1.5", "--shards 1025",
+            "--notified 11k", "--nodes 513", "--nodes 1.5", "--shards 1025", "--heartbeat 0",
         ])
     func wrongInput(line: String) {
         #expect(run(line, expecting: .usage).hasPrefix(line + ": "))
@@ -328,27 +351,27 @@ struct PlanCommandTests {
             try setRow(["`\(cost.rawValue)`", value])
         }
         for operation in ["connect", "sync", "message", "notification"] {
-            let times = try [3, 12, 48, 256].map {
-                try time(of: operation, "--nodes \($0) --shards \(4 * $0)")
+            let times = try [3, 12, 24, 512].map {
+                try time(of: operation, "--nodes \($0) --shards \(min(4 * $0, 1_024))")
             }
             try setRow(["`\(operation)`"] + times.map { Int($0).groupedDigits })
         }
-        let examples = [
-            "--users 50M " + Self.fiveYears, "--users 1B --messages 100 " + Self.fiveYears,
-        ]
-        for example in examples {
-            let start = try #require(lines.firstIndex(of: "$ clusterctl plan \(example)")) + 1
-            let end = try #require(lines[start...].firstIndex(of: "```"))
-            lines[start..<end] = [String(run(example).dropLast())]
+        let example = "--users 50M " + Self.fiveYears
+        let start = try #require(lines.firstIndex(of: "$ clusterctl plan \(example)")) + 1
+        let end = try #require(lines[start...].firstIndex(of: "```"))
+        lines[start..<end] = [String(run(example).dropLast())]
+        for more in ["--notified 0", "--connects 10", "--receipts 0", "--heartbeat 60"] {
+            let nodes = try figure("nodes", of: "\(example) \(more)")
+            try setRow(["`\(more)`", "\(nodes)"])
         }
-        for more in ["--notified 0", "--connects 10", "--receipts 0", "--peak 3"] {
-            let line = "\(Self.fiveYears) \(more)"
-            try setRow(["`\(more)`", "\(try millionsThatFit(line)) million"])
+        for (name, size) in [("256 nodes", 256), ("512 nodes", 512), ("any number", 0)] {
+            let millions = try [5, 2].map { try millionsThatFit("--nodes \(size) --peak \($0)") }
+            try setRow([name] + millions.map { "\($0) million" })
         }
         try expectPage("sizing.md", in: folder, toBe: withScale(lines.joined(separator: "\n")))
     }
 
-    @Test("the README says how many users fit; REWRITE=1 updates it")
+    @Test("the README says on how many nodes 50 million users fit; REWRITE=1 updates it")
     func readme() throws {
         let folder = Folder(Repository.path("."))
         let page = try #require(try folder.read("README.md").text)
@@ -362,24 +385,23 @@ struct PlanCommandTests {
         #expect(try folder.read(name).text == expected)
     }
 
+    /// Ignores the limit of nodes, which only a plan without `--nodes` can exceed.
     private func millionsThatFit(_ line: String) throws -> Int {
-        try (1...200).prefix { try plan("--users \($0)M --nodes 256 \(line)")["fits"] == true }
-            .count
+        var (fitting, tooMany) = (0, 1_000)
+        while case let millions = (fitting + tooMany) / 2, millions > fitting {
+            let answer = try plan("--users \(millions)M \(Self.fiveYears) \(line)")
+            let obstacles = try #require(answer["obstacles"]?.array)
+            let fits = obstacles.allSatisfy { $0.string == "A cluster has at most 512 nodes." }
+            if fits { fitting = millions } else { tooMany = millions }
+        }
+        return fitting
     }
 
-    /// Replaces the numbers in the two sentences on scale.
+    /// Replaces the number in the sentence on scale.
     private func withScale(_ page: String) throws -> String {
-        let figures = [
-            "cluster serves about ": try millionsThatFit(Self.fiveYears),
-            "50 million need ": Int(try figure("nodes", of: "--users 50M " + Self.fiveYears)),
-        ]
-        var text = page
-        for (words, number) in figures {
-            let start = try #require(text.firstRange(of: words)).upperBound
-            let end = text[start...].prefix(while: \.isNumber).endIndex
-            text.replaceSubrange(start..<end, with: "\(number)")
-        }
-        return text
+        let start = try #require(page.firstRange(of: "million daily users fit on ")).upperBound
+        let nodes = try figure("nodes", of: "--users 50M " + Self.fiveYears)
+        return page[..<start] + "\(nodes)" + page[start...].drop(while: \.isNumber)
     }
 
     /// Messages a day, nodes, machines, both kinds of groups, and a machine's memory and disk.
