@@ -85,11 +85,10 @@ struct AdminEndpoints {
         allNodes.filter { $0.id == roster?.node } + allNodes.filter { $0.id != roster?.node }
     }
 
-    /// The same nodes with a timeout of at most `limit`, but at least 50 ms, so that a node can
-    /// answer at all.
+    /// The same nodes with a timeout of at most `limit`.
     func limited(to limit: Duration) -> AdminEndpoints {
         var endpoints = self
-        endpoints.timeout = min(timeout ?? Self.nodeTimeout, max(limit, .milliseconds(50)))
+        endpoints.timeout = min(timeout ?? Self.nodeTimeout, limit)
         return endpoints
     }
 

@@ -67,7 +67,8 @@ struct StatusCommand: Command {
         guard let waitLimit else {
             return print(try ClusterReport(endpoints), options, &console)
         }
-        var report = try ClusterReport(endpoints.limited(to: waitLimit))
+        // Each round has the full timeout. With less, the last one would call sound nodes down.
+        var report = try ClusterReport(endpoints)
         while !report.isReady || report.status != .good {
             let left = deadline - SystemClock.instant()
             guard left > .zero else {
@@ -77,7 +78,7 @@ struct StatusCommand: Command {
             }
             try pause(min(left, Self.pollInterval))
             try endpoints.followRoster()
-            report = try ClusterReport(endpoints.limited(to: deadline - SystemClock.instant()))
+            report = try ClusterReport(endpoints)
         }
         return print(report, options, &console)
     }

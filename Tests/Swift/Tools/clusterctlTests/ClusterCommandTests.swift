@@ -280,6 +280,23 @@ struct ClusterCommandTests {
         #expect(errors.contains("not ready after"))
     }
 
+    /// With only the time that is left, the last round would call sound nodes down.
+    @Test("--wait gives the nodes the full timeout in each round", arguments: ["0.01", "0.7"])
+    func waitKeepsTimeout(_ seconds: String) throws {
+        let address = try #require(SocketAddress(host: "127.0.0.1", port: 0))
+        let silent = try ListeningSocket(on: address)
+        let cluster = try TestCluster([nil])
+        let file = """
+            { cluster: "test", stateDirectory: ".", shards: 1, replicas: 1,
+              nodes: [{ id: 1, peerPort: 101, clientPort: 201,
+              adminPort: \(silent.address.port) }] }
+            """
+        try cluster.write("cluster.json5", file)
+        let errors = cluster.run("status", "--wait", seconds, "--timeout", "0.25").errors
+        #expect(errors.contains("did not answer within \(Duration.milliseconds(250))"))
+        withExtendedLifetime(silent) {}
+    }
+
     @Test("a command exits with 3 if no node answers", arguments: ["status", "nodes", "groups"])
     func isUnreachable(_ command: String) throws {
         let cluster = try TestCluster([nil, nil])
