@@ -110,7 +110,8 @@ extension NodeInstance {
         guard isUp != isFenced else { return }
         isFenced = isUp
         followClocks(at: moment)
-        observations.append(isUp ? .fenced : .unfenced)
+        // A node that stops ends its registration itself, which is no reason for a warning.
+        if stopping?.leaveDeadline == nil { observations.append(isUp ? .fenced : .unfenced) }
         if isUp { revocations.fenced() } else { readRoster() }
         fenceGateway(at: moment)
         reconcile(replicas.groups, by: LeaderBalancer.allowLeadership, at: moment)

@@ -38,6 +38,10 @@ public enum ShellFailure: Error, CustomStringConvertible {
             return "another process listens on \(address): stop it, or change \(setting) in the"
                 + " configuration"
         }
+        if failure.isAddressMissing {
+            return "cannot listen: \(failure): this machine does not have the address, or not yet."
+                + " Start again when the network is up, or check the address in the configuration"
+        }
         return "cannot listen: \(failure): correct the address or \(setting) in the configuration"
     }
 

@@ -24,8 +24,9 @@ struct ShellFailureTests {
         let failure = SystemCallFailure("bind", code: EADDRNOTAVAIL, subject: "10.9.8.7:8081")
         #expect(
             "\(ShellFailure.listener(setting: "clientPort", failure))"
-                == "cannot listen: bind 10.9.8.7:8081: Cannot assign requested address: correct the"
-                + " address or clientPort in the configuration")
+                == "cannot listen: bind 10.9.8.7:8081: Cannot assign requested address: this"
+                + " machine does not have the address, or not yet. Start again when the network is"
+                + " up, or check the address in the configuration")
     }
 
     @Test("when another process has the data directory")
