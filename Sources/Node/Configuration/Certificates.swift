@@ -34,7 +34,9 @@ public struct Certificates: Sendable {
             let failure = failure(as: node.host, before: authority)
         else { return nil }
         let checker = hasPeers ? "other nodes refuse" : "clusterctl refuses"
-        return "\(checker) \(files.certificate) for \(node.host): \(failure)"
+        // The others judge the certificate's dates by their own clocks.
+        let condition = failure.dependsOnClock ? "unless this machine's clock is wrong, " : ""
+        return "\(condition)\(checker) \(files.certificate) for \(node.host): \(failure)"
     }
 
     /// Why these must not replace `old`: somebody who accepts `old` now would refuse them.

@@ -20,8 +20,10 @@ struct ClusterReport {
     private var zones = SortedMap<NodeID, String>()
 
     init(_ endpoints: AdminEndpoints) throws(ControlFailure) {
-        let responses = NodeResponses(try endpoints.askAll(AdminRoutes.status())) {
-            answer throws(AdminCallFailure) in
+        let began = SystemClock.instant()
+        let answers = try endpoints.askAll(AdminRoutes.status())
+        let span = SystemClock.instant() - began
+        let responses = NodeResponses(answers) { answer throws(AdminCallFailure) in
             try answer.shape(StatusReport.self)
         }
         let down = responses.failed.map { NodeStatus.down($0.node.id, url: $0.node.clientURL) }
@@ -34,6 +36,11 @@ struct ClusterReport {
         if responses.status == .unreachable { survey.planned = [] }
         survey.silent = responses.failed.filter(\.failure.isUnreachable).map(\.node.id)
         survey.unreported = down.map(\.node).filter { !survey.silent.contains($0) }
+        var times = SortedMap<NodeID, WallTime>()
+        for answer in answers where !responses.down.contains(answer.node.id) {
+            times[answer.node.id] = answer.time
+        }
+        survey.compareClocks(times, within: span)
         self.survey = survey
         groups = survey.groups
         diagnosis = endpoints.fitAdvice(of: Diagnosis.problems(in: survey))

@@ -16,6 +16,12 @@ struct NodeAnswer {
             clusterID: response.headers[Answerer.clusterIDHeader])
     }
 
+    /// What the node's own clock showed, in whole seconds. Nil without a response.
+    var time: WallTime? {
+        guard case .success(let response) = outcome else { return nil }
+        return response.headers["Date"].flatMap(HTTPDate.time)
+    }
+
     /// Another node than the one that was meant counts as no answer, and so does a node of another
     /// cluster.
     func checked(against id: ClusterID) -> NodeAnswer {

@@ -133,7 +133,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .memoryFullSoon:
             "A node uses over 80% of its control group's memory, or of its share of the machine's."
         case .clockOff:
-            "A node's clock has been more than 1 s from the median of all clocks for 5 s."
+            "A node's clock has been more than 1 s from the median of all clocks for 5 s. If only"
+                + " two clocks are known, it names both nodes. `clusterctl status` also compares"
+                + " the clocks of nodes that have no link."
         case .versionsMixed: "Nodes have run different versions or commits for 24 hours."
         case .certificateEnds:
             "A certificate of a node, of its chain or of an authority is in the last quarter of its life, and ends within 14 days. It is critical from its end on."
@@ -203,7 +205,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Some requests get `overloaded`. Clients repeat them, so users see delays."
         case .memoryFullSoon: "The kernel ends a node that runs out of memory."
         case .clockOff:
-            "The times in its log are wrong. If most clocks are off, so are those of messages."
+            "The times in its log are wrong, and it may refuse valid certificates. If most clocks"
+                + " are off, the times of messages are wrong too."
         case .versionsMixed: "What needs the new version stays off."
         case .certificateEnds: "From its end on, new TLS connections to the node fail."
         case .backupOld: "A restore would lose everything since then."

@@ -5,6 +5,8 @@ public struct TLSFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public let description: String
     /// A file does not exist.
     public var isMissing = false
+    /// A certificate has not begun or has ended, by this machine's clock.
+    public var dependsOnClock = false
 }
 
 /// The calls of the system's OpenSSL 3 or 4. It is loaded at run time, so programs that use no TLS

@@ -15,6 +15,8 @@ public final class TLSSession {
     private static let setServerName: Int32 = 55
     private static let wantsRead: Int32 = 2
     private static let hasEnded: Int32 = 6
+    /// Source: X509_V_ERR_CERT_NOT_YET_VALID and X509_V_ERR_CERT_HAS_EXPIRED in openssl/x509_vfy.h.
+    private static let verdictsOnDates = [9, 10]
     /// OpenSSL's buffers never shrink, so they get one record at a time.
     private static let recordBytes = 16 << 10
 
@@ -184,6 +186,10 @@ public final class TLSSession {
         let failure = library.takeFailure()
         let verdict = library.verifyResult(session)
         guard verdict != 0, let text = library.verifyText(verdict) else { throw failure }
-        throw TLSFailure(description: "\(failure): \(String(cString: text))")
+        let dependsOnClock = Self.verdictsOnDates.contains(verdict)
+        let remark = dependsOnClock ? " by this machine's clock" : ""
+        throw TLSFailure(
+            description: "\(failure): \(String(cString: text))\(remark)",
+            dependsOnClock: dependsOnClock)
     }
 }

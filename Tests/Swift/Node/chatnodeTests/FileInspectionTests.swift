@@ -75,6 +75,28 @@ final class FileInspectionTests {
         #expect(look(&inspection)?.restartObstacles == [])
     }
 
+    /// Other nodes judge the dates by their own clocks, and may well accept the certificate.
+    @Test("names this machine's clock if it refuses a certificate for its dates")
+    func dates() throws {
+        try issue("all", days: 30)
+        try issue("node", days: 10, by: "all")
+        var inspection = try start(with: Self.tls)
+        try run(
+            """
+            printf '%s\\n' '[ca]' default_ca=a '[a]' database=index serial=serial policy=p \\
+                copy_extensions=copy '[p]' commonName=supplied > ca.cnf
+            touch index
+            openssl req -new -key node.key -subj /CN=node -out node.csr \\
+                -addext subjectAltName=IP:127.0.0.1
+            openssl ca -batch -config ca.cnf -cert all.pem -keyfile all.key -md sha256 -notext \\
+                -create_serial -outdir . -in node.csr -out node.pem \\
+                -startdate 22000101000000Z -enddate 22010101000000Z
+            """)
+        let obstacle = try #require(look(&inspection)?.restartObstacles.first)
+        #expect(obstacle.hasPrefix("unless this machine's clock is wrong, other nodes refuse"))
+        #expect(obstacle.hasSuffix("certificate is not yet valid by this machine's clock"))
+    }
+
     @Test("lists the chain and its authority, but no authority that signs nothing")
     func certificates() throws {
         try issue("old", days: 1)

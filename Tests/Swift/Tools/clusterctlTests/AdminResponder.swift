@@ -14,6 +14,8 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
         var body: Bytes
         /// Nil for a node of an earlier version.
         var answerer: Answerer?
+        /// What the node's clock shows.
+        var time: WallTime?
     }
 
     private static let listenerKey: UInt64 = 0
@@ -79,6 +81,7 @@ final class AdminResponder: ThreadBody, @unchecked Sendable {
                 response.headers.append(Answerer.nodeHeader, answerer.node.digits)
                 response.headers.append(Answerer.clusterIDHeader, "\(answerer.clusterID)")
             }
+            if let time = reply.time { response.headers.append("Date", time.httpDate) }
             _ = try response.encoded().withUnsafeBytes { bytes in
                 Result { try socket.write(bytes) }
             }.get()

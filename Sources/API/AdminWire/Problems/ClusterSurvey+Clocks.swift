@@ -1,0 +1,54 @@
+public import Base
+
+/// Nodes compare their clocks over open links only. But a clock that is years off makes its node
+/// refuse all certificates, so that node has no links, and blames the certificates.
+extension ClusterSurvey {
+    /// The nodes' times are in whole seconds, and smaller errors close no link.
+    private static let clockErrorMillisecondsMaximum: Int64 = 5_000
+    /// A clock that is less far ahead reports the end of a certificate only a little early.
+    private static let misjudgingMillisecondsMinimum: Int64 = 3_600_000
+
+    /// Adds `clock_off` for each node whose clock is wrong and that has not noticed it. If that
+    /// clock is far ahead, it also drops what the node says about the ends of certificates.
+    ///
+    /// - Parameters:
+    ///   - times: what each node's own clock showed when the node answered.
+    ///   - span: how long it took to get all answers.
+    public mutating func compareClocks(_ times: SortedMap<NodeID, WallTime>, within span: Duration)
+    {
+        let clocks = times.map { (node: $0.key, time: $0.value.milliseconds) }
+            .sorted { ($0.time, $0.node) < ($1.time, $1.node) }
+        guard clocks.count > 1 else { return }
+        var right = clocks[(clocks.count - 1) / 2]
+        if clocks.count == 2 {
+            guard !clocks.contains(where: { reportsOwnClock($0.node) }) else { return }
+            // The clock of the machine that asks is no proof: it may be one of the two.
+            let distances = clocks.map { abs($0.time - time.milliseconds) }
+            if distances[1] < distances[0] { right = clocks[1] }
+        }
+        let errorMaximum = Self.clockErrorMillisecondsMaximum + span.nanoseconds / 1_000_000
+        for clock in clocks where abs(clock.time - right.time) > errorMaximum {
+            guard !reportsOwnClock(clock.node) else { continue }
+            let other = clocks.count == 2 ? right.node : nil
+            blameClock(of: clock.node, aheadMilliseconds: clock.time - right.time, of: other)
+        }
+    }
+
+    private func reportsOwnClock(_ node: NodeID) -> Bool {
+        let symptoms = reports.first { $0.node.node == node }?.health?.symptoms ?? []
+        return symptoms.contains { $0.code == ProblemCode.clockOff.rawValue }
+    }
+
+    private mutating func blameClock(of node: NodeID, aheadMilliseconds: Int64, of other: NodeID?) {
+        guard let index = reports.firstIndex(where: { $0.node.node == node }) else { return }
+        if aheadMilliseconds >= Self.misjudgingMillisecondsMinimum {
+            reports[index].health?.symptoms.removeAll {
+                $0.code == ProblemCode.certificateEnds.rawValue
+            }
+        }
+        var symptom = Symptom.clockOff(node, aheadMilliseconds: aheadMilliseconds, of: other)
+        // Nobody has watched it, so it would stay pending for ever.
+        symptom.seconds = ProblemCode.clockOff.delaySeconds
+        reports[index].health?.symptoms.append(symptom)
+    }
+}
