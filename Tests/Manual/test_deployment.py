@@ -45,7 +45,10 @@ class Deployment(unittest.TestCase):
             for key in ["peerPort", "adminPort"]:
                 with socket.create_connection((host, node[key]), 60) as plain:
                     trust.wrap_socket(plain, server_hostname=host).close()
-        self.assertIn('required: ["peer", "admin"]', text)
+            with socket.create_connection((host, node["adminPort"]), 60) as plain:
+                plain.sendall(b"GET /admin/v1/status HTTP/1.1\r\nHost: a\r\n\r\n")
+                with plain.makefile("rb") as answer:
+                    self.assertIn(b"requires TLS", answer.read())
         anna = User(cluster, "anna")
         anna.post("hello")
         self.assertRegex(anna.call("GET", "/v1/gateway")["url"], "^http:")

@@ -8,8 +8,9 @@ extension ClusterSurvey {
     /// A clock that is less far ahead reports the end of a certificate only a little early.
     private static let misjudgingMillisecondsMinimum: Int64 = 3_600_000
 
-    /// Adds `clock_off` for each node whose clock is wrong and that has not noticed it. If that
-    /// clock is far ahead, it also drops what the node says about the ends of certificates.
+    /// Adds `clock_off` for each node whose clock is wrong and that has not noticed it. If two
+    /// other clocks show that it is far ahead, what that node says about the ends of certificates
+    /// is dropped.
     ///
     /// - Parameters:
     ///   - times: what each node's own clock showed when the node answered.
@@ -41,7 +42,7 @@ extension ClusterSurvey {
 
     private mutating func blameClock(of node: NodeID, aheadMilliseconds: Int64, of other: NodeID?) {
         guard let index = reports.firstIndex(where: { $0.node.node == node }) else { return }
-        if aheadMilliseconds >= Self.misjudgingMillisecondsMinimum {
+        if other == nil, aheadMilliseconds >= Self.misjudgingMillisecondsMinimum {
             reports[index].health?.symptoms.removeAll {
                 $0.code == ProblemCode.certificateEnds.rawValue
             }

@@ -133,9 +133,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .memoryFullSoon:
             "A node uses over 80% of its control group's memory, or of its share of the machine's."
         case .clockOff:
-            "A node's clock has been more than 1 s from the median of all clocks for 5 s. If only"
-                + " two clocks are known, it names both nodes. `clusterctl status` also compares"
-                + " the clocks of nodes that have no link."
+            "A node's clock has been more than 1 s from the median of all clocks for 5 s."
+                + " `clusterctl status` also compares the clocks of nodes that have no link."
         case .versionsMixed: "Nodes have run different versions or commits for 24 hours."
         case .certificateEnds:
             "A certificate of a node, of its chain or of an authority is in the last quarter of its life, and ends within 14 days. It is critical from its end on."

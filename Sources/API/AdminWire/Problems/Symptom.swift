@@ -27,6 +27,21 @@ public struct Symptom: AdminShape {
         self.detail = detail
     }
 
+    /// - Parameter other: the node with the only other known clock, which could be the wrong one
+    ///   as well. Nil if more clocks are known.
+    public static func clockOff(
+        _ node: NodeID, aheadMilliseconds: Int64, of other: NodeID?
+    ) -> Symptom {
+        let isAhead = aheadMilliseconds > 0
+        var detail =
+            "the clock is \(aheadMilliseconds.magnitude) ms \(isAhead ? "ahead" : "behind")"
+        if let other {
+            detail += "\(isAhead ? " of" : "") that of \(other), and no third clock is known:"
+            detail += " check both"
+        }
+        return Symptom(.clockOff, node: node, detail: detail)
+    }
+
     public func writeMembers(into json: inout JSONWriter) {
         json.member("code", code)
         json.member("node", numbered: node)

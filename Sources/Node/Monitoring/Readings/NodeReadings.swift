@@ -61,6 +61,9 @@ public struct NodeReadings: Sendable {
     public var dropped: [DroppedCount] = []
     /// How far the time that all nodes agree on is ahead of this node's clock.
     public var clockOffsetMilliseconds: Int64 = 0
+    public var agreedTime: WallTime {
+        WallTime(milliseconds: moment.wall.milliseconds &+ clockOffsetMilliseconds)
+    }
 
     /// When the cluster's last backup was completed; nil if none was.
     public var lastBackup: WallTime?

@@ -72,7 +72,7 @@ extension SymptomFinder {
     }
 
     private func symptom(of certificate: CertificateInUse) -> Symptom? {
-        let (end, now) = (certificate.end, readings.moment.wall)
+        let (end, now) = (certificate.end, readings.agreedTime)
         let quarter = (end.milliseconds - certificate.begin.milliseconds) / 4
         guard
             end.milliseconds - now.milliseconds < min(quarter, Self.certificateWarningMilliseconds)

@@ -121,8 +121,7 @@ struct SymptomFinder {
         var transit = offset < 0 ? readings.longestRoundTrip.nanoseconds / 1_000_000 : 0
         if isPlanted(.transitIsClockOffset) { transit = 0 }
         if abs(offset) > Threshold.clockMilliseconds + transit {
-            let direction = offset < 0 ? "ahead" : "behind"
-            seen.append(own(.clockOff, "the clock is \(abs(offset)) ms \(direction)"))
+            seen.append(.clockOff(node, aheadMilliseconds: -offset, of: nil))
         }
         return seen
     }

@@ -42,6 +42,7 @@ struct ClockCommandTests {
     @Test func `it names both of two clocks`() throws {
         let output = try status(ahead: [0, Self.year])
         #expect(output.contains("n2: the clock is \(Self.year) ms ahead of that of n1"))
+        #expect(output.contains(Self.ended))
     }
 
     @Test(arguments: [[0, 2_000, -2_000], [year, year, year], [year]])
