@@ -206,6 +206,8 @@ struct DeliveryTests {
         let home = try scene.cluster.follower(of: scene.group)
         let other = 3 - leader - home
         var phone = try Phone(scene.persons[home], at: home, in: &scene.cluster)
+        // A report of progress takes the node's cursor past the chat's first entry.
+        scene.cluster.pass(.seconds(1))
         scene.cluster.cutOff(home)
         // Together they are larger than any frame between nodes may be.
         let text = String(repeating: "\u{1F426}", count: 100_000)
