@@ -27,7 +27,7 @@ extension FaultPlan {
         }
         if lateNodes > 0, nodes - lateNodes < 3 {
             let key: String? =
-                hasBrokenLink ? "brokenLink" : wrongClockMinutes > 0 ? "wrongClockMinutes" : nil
+                hasBrokenLink ? "brokenLink" : wrongClockMinutes != 0 ? "wrongClockMinutes" : nil
             refuse("lateNodes", beside: key, "that fault needs three nodes from the start")
         }
         return found

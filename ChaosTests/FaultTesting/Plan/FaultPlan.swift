@@ -81,7 +81,7 @@ public struct FaultPlan: Sendable {
     public var nodeChanges = 0
     /// After this absence a node's replicas are given to others; 0 for the usual time.
     public var replicaGraceSeconds: Int64 = 0
-    /// How far the clock of the first node is ahead all the time.
+    /// How far the clock of the first node is ahead all the time; negative if it is behind.
     public var wrongClockMinutes: Int64 = 0
     /// Whether the first two nodes can never reach each other.
     public var hasBrokenLink = false

@@ -147,8 +147,9 @@ public struct PlanKey: Sendable {
             "replicaGraceSeconds", .number(\.replicaGraceSeconds, 0...3_600),
             "the absence until replicas move; 0 for the default", drawn: .sometimes([3, 8, 14])),
         PlanKey(
-            "wrongClockMinutes", .number(\.wrongClockMinutes, 0...1_000_000),
-            "how far the first node's clock is ahead", drawn: .sometimes([10])),
+            "wrongClockMinutes", .number(\.wrongClockMinutes, -1_000_000...1_000_000),
+            "how far the first node's clock is ahead, or behind if negative",
+            drawn: .sometimes([10])),
         PlanKey(
             "clients", .count(\.clients, 2...64), "users, with one device each",
             drawn: .always([3, 4])),

@@ -35,7 +35,7 @@ public enum OperatorIsTold {
         let nodes = plan.nodeIDs
         return problem.code == "link_broken"
             ? plan.hasBrokenLink && problem.nodes.allSatisfy(nodes.prefix(2).contains)
-            : problem.code == "clock_off" && plan.wrongClockMinutes > 0
+            : problem.code == "clock_off" && plan.wrongClockMinutes != 0
     }
 
     static func finding(in record: RunRecord) -> Finding {

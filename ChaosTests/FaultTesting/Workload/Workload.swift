@@ -43,6 +43,8 @@ public struct Workload: Sendable {
     var writesOnceMore = false
     /// No wall clock jumps in this run. Nodes tell repeats by time.
     let hasSteadyClocks: Bool
+    /// One node's clock is wrong for the whole run, and none jumps. Clients must not notice it.
+    public let hasOneWrongClock: Bool
     /// The last attempt that a node has left without any answer.
     public internal(set) var lastTimeout: Timeout?
     /// Errors that the service should not have returned.
@@ -58,6 +60,7 @@ public struct Workload: Sendable {
         hasSteadyClocks = !(nemeses + plan.steps.map(\.kind)).contains {
             $0 == .wallJump || $0 == .weekPasses || $0 == .clocksAhead || $0 == .oneClockAhead
         }
+        hasOneWrongClock = hasSteadyClocks && plan.wrongClockMinutes != 0
         history.hasEarlierNodes = (nemeses + plan.steps.map(\.kind)).contains(.upgrade)
         history.mayHaveRetention = plan.hasCorrespondents
         if let own = plan.settings.first(where: { $0.key.name == "recentMessagesCount" }) {

@@ -47,7 +47,7 @@ final class Preloading: RunPart {
                 starts.append(try disk.place(DiskRule(.count, .start)))
                 if losesPower { _ = try disk.place(DiskRule(.journal)) }
             }
-            guard run.plan.wrongClockMinutes > 0 else { return }
+            guard run.plan.wrongClockMinutes != 0 else { return }
             _ = try disks[0].place(DiskRule(.shift, value: run.plan.wrongClockMinutes * 60))
         }
     }

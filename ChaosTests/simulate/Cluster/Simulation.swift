@@ -276,6 +276,7 @@ public struct Simulation: Sendable {
             cluster.watchSlowReads(workload.history)
         }
         cluster.checkRevokedTokens()
+        if workload.hasOneWrongClock { cluster.checkTimesOfServingNodes() }
         coordination.checkDeadlines(&cluster)
         if plan.usesBucket { cluster.watchBucket() }
         cluster.checkStatusIfDue()

@@ -71,19 +71,35 @@ extension SimulatedCluster {
     /// Checks at the end of a run that clients are told the right time, whatever one node's clock
     /// shows.
     mutating func checkClientTimes() {
-        let right = VirtualClock.wall(at: now).milliseconds + wallOffsetMilliseconds
-        for node in nodes {
-            guard let told = node.process.first?.clientTime(at: node.clock.moment(at: now)) else {
-                continue
+        for node in nodes.indices { checkClientTime(of: node, errorMillisecondsMaximum: 1_000) }
+    }
+
+    /// Checks the same during the faults, on the nodes that serve. Slow links make the clocks of
+    /// peers look late, so it allows the minute by which a message's id may be ahead.
+    mutating func checkTimesOfServingNodes() {
+        guard planClock.began != nil, !growth.hasOrderedFewReplicas else { return }
+        for node in nodes.indices where nodes[node].isUp {
+            let servesWithOthers = nodes[node].process.readFirst { process in
+                // An only voter also serves when it knows no clock but its own.
+                let raft = process.consensus(of: GroupNumbers.coordination)
+                return process.acceptsClients && raft?.configuration.voters.count ?? 0 > 1
             }
-            tally.count("TimeIsAgreed")
-            guard abs(told.milliseconds - right) > 1_000 else { continue }
-            violations.append(
-                Violation(
-                    "TimeIsAgreed",
-                    "n\(node.index + 1) tells clients a time that is"
-                        + " \(told.milliseconds - right) ms ahead"))
+            guard servesWithOthers == true else { continue }
+            checkClientTime(of: node, errorMillisecondsMaximum: 60_000)
         }
+    }
+
+    private mutating func checkClientTime(of node: Int, errorMillisecondsMaximum: Int64) {
+        let moment = nodes[node].clock.moment(at: now)
+        guard let told = nodes[node].process.readFirst({ $0.clientTime(at: moment) }) else {
+            return
+        }
+        tally.count("TimeIsAgreed")
+        let right = VirtualClock.wall(at: now).milliseconds + wallOffsetMilliseconds
+        let error = told.milliseconds - right
+        guard abs(error) > errorMillisecondsMaximum else { return }
+        let text = "n\(node + 1) tells clients a time that is \(error) ms ahead"
+        violations.append(Violation("TimeIsAgreed", text))
     }
 
     /// Checks that a majority holds every committed entry durably, not only in memory or in the

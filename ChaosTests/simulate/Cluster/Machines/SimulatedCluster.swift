@@ -124,7 +124,7 @@ public struct SimulatedCluster: Sendable {
                     wallOffsetMilliseconds: clockRandom.within(-20...20 as ClosedRange<Int64>)),
                 syncMean: syncMean)
         }
-        if plan.wrongClockMinutes > 0 {
+        if plan.wrongClockMinutes != 0 {
             nodes[0].clock.setWall(offsetMilliseconds: plan.wrongClockMinutes * 60_000)
         }
         network = VirtualNetwork(

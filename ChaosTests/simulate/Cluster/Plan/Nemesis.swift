@@ -51,7 +51,7 @@ struct Nemesis: Sendable {
     init(plan: FaultPlan, random: SeededRandom) {
         self.random = random
         ownSettings = OwnSettings(plan: plan)
-        wrongClockNode = plan.wrongClockMinutes > 0 ? 0 : nil
+        wrongClockNode = plan.wrongClockMinutes != 0 ? 0 : nil
         meanInterval = plan.faultIntervalMilliseconds * Nanoseconds.millisecond
         var kinds = plan.nemeses ?? (plan.steps.isEmpty ? NemesisKind.ordinary : [])
         kinds.removeAll(where: NemesisKind.endings.contains)

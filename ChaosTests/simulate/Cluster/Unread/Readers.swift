@@ -98,7 +98,7 @@ struct Readers: Caller {
             let created: ConversationAnswer = try read(
                 try ask(Request("POST", "/v1/chats", body), by: Self.owner))
             chats.append(CountedChat(created.chat, kind, users: people.map(\.user)))
-            if cluster.plan.wrongClockMinutes > 0 {
+            if cluster.plan.wrongClockMinutes != 0 {
                 chats[chats.count - 1].leadMilliseconds = 1_000
             }
             try catchUp(with: chats.count - 1)
