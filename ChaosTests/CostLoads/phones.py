@@ -77,6 +77,7 @@ class PhoneScene(Scene):
         self.cluster.run(2 * SECOND)
         self.add_push_tokens(absent)
         self.choose_nodes()
+        # The fork in `read_cursors` copies this attribute.
         self.cursors: list[str] = []
         self.cursors = self.read_cursors()
         for node in self.nodes:

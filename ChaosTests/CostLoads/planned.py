@@ -20,7 +20,7 @@ from scene import Pair, Scene, Sizes, configuration
 # The rates of each node, in a second.
 CONNECTS, MESSAGES = 290, 580
 CHATS_PER_GROUP = 8
-# A multiple of the intervals of heartbeats and of progress reports.
+# A multiple of the interval of heartbeats.
 WINDOW_MILLISECONDS = 300
 PARTITIONS = 1_024
 
@@ -161,6 +161,8 @@ class PlannedScene(Scene):
         self.load(WINDOW_MILLISECONDS, name="connects")
         self.load(1_000 - WINDOW_MILLISECONDS, name="rest")
         if has_messages:
+            # Both windows lie in the same part of a second, so they have the same progress reports.
+            self.load(820)
             with self.cluster.awaiting("read receipt", len(self.talkers)):
                 self.load(180, MESSAGES)
                 self.load(WINDOW_MILLISECONDS, MESSAGES, "messages")

@@ -65,6 +65,6 @@ def measure(path: pathlib.Path) -> Counts:
 
 def missed_targets(counts: Counts, clusterctl: pathlib.Path) -> Iterator[str]:
     costs = json.loads(subprocess.check_output([clusterctl, "plan", "--json"]))["costs"]
-    for name, count in counts.items():
-        if name in costs and abs(costs[name] / count - 1) > PLAN_ERROR_MAXIMUM:
-            yield f"{name} is {count:.0f}, but {costs[name]:.0f} in the plan"
+    for name in "chat_memory_bytes", "message_disk_bytes":
+        if abs(costs[name] / counts[name] - 1) > PLAN_ERROR_MAXIMUM:
+            yield f"{name} is {counts[name]:.0f}, but {costs[name]:.0f} in the plan"

@@ -31,6 +31,8 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
     private let faultSeconds: Int64
     /// A retention applies to all chats, and scenes expect that their messages stay.
     private let maySetRetention: Bool
+    /// A leader's time may be 100 ms behind the median clock.
+    private let lagMilliseconds: Int64
 
     /// Shorter than that of other clients: all correspondents wait for one call.
     public var answerTimeout: Int64 { Nanoseconds.second }
@@ -49,6 +51,7 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
         random = chance.stream(.nemesis, member: 6)
         faultSeconds = plan.faultSeconds
         maySetRetention = plan.scenes == 0
+        lagMilliseconds = plan.wrongClockMinutes < 0 ? 100 : 0
         attemptBegan = world.wall
         self.world = world
     }
@@ -87,7 +90,8 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
             chats.append(
                 KnownChat(
                     id: created.chat, membersCount: body["user"] == nil ? people.count : 2,
-                    isSealed: body["sealed"] != nil, expiryChoices: choices, runBegan: runBegan))
+                    isSealed: body["sealed"] != nil, expiryChoices: choices, runBegan: runBegan,
+                    lagMilliseconds: lagMilliseconds))
             try setExpiry(of: chats.count - 1, to: choices[0])
         }
     }

@@ -56,6 +56,8 @@ struct KnownChat {
     let expiryChoices: [Int64]
     /// Reports give times from this one on.
     let runBegan: WallTime
+    /// How far a leader whose clock is behind may keep the group's time back.
+    let lagMilliseconds: Int64
     /// From the operator's first attempt on.
     var retentionSeconds: Int64?
     /// Groups learn of a retention one by one. Set once an answer has shown that this one knows.
@@ -126,7 +128,7 @@ struct KnownChat {
 
     /// - Parameter times: the right times of a request and of its answer.
     func duty(for message: Message, during times: ClosedRange<WallTime>) -> Duty {
-        let first = times.lowerBound.adding(milliseconds: -Self.lateMilliseconds)
+        let first = times.lowerBound.adding(milliseconds: -Self.lateMilliseconds - lagMilliseconds)
         let last = times.upperBound.adding(milliseconds: Self.earlyMilliseconds)
         if let end = latestEnd(of: message), end <= first { return .hide }
         if let end = earliestEnd(of: message), end <= last { return .either }

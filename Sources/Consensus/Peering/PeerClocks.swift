@@ -17,16 +17,20 @@ import Settings
 ///   What has expired by then has expired by most clocks, so a purge may destroy it (see `Expiry`).
 ///
 /// It takes three clocks to outvote a wrong one. So if fewer than three of a group's voters are
-/// known, the clocks of all nodes stand in for them, provided that three of those are known.
+/// known, the clocks of all nodes stand in for them.
+///
+/// Two clocks have no median. The earlier one takes its place, so that no message expires early.
+/// But that clock may be months behind, and log time does not go back: every new message id would
+/// be too old. So the later clock counts if it is near the cluster's last known time (see
+/// `follow`).
 ///
 /// A reading counts for 10 s. The median is that of the clocks that are known, because a group must
 /// go on. The other two times are nil unless a majority is known, because what they decide can
 /// wait.
 ///
-/// So a node without readings goes by its own clock, and orders no purge of expired messages. But
-/// Raft's messages travel in the frames that bring the readings. A leader without readings has
-/// therefore not heard from its followers either: it commits nothing and steps down, unless it is
-/// the only voter.
+/// So a node without readings goes by its own clock, and orders no purge of expired messages. A
+/// leader that wakes from a pause has no readings either, but its followers may still accept its
+/// entries. It stamps them by its old readings.
 public struct PeerClocks: Sendable {
     /// What the clocks say about the log time of one group.
     public struct GroupTimes: Sendable {
@@ -42,8 +46,8 @@ public struct PeerClocks: Sendable {
     private struct Comparison: Sendable {
         let madeAt: Moment
         let clocksCount: Int
-        /// With an even number of clocks, the lower of the two in the middle.
-        let medianOffsetMilliseconds: Int64
+        /// With an even number of clocks, the lower of the two in the middle. But see `choose`.
+        var medianOffsetMilliseconds: Int64
         /// Nil unless the known clocks are those of a majority of the nodes. Also nil if this node
         /// is not among them, because its clock must not count towards their majority.
         let majorityOffsetMilliseconds: Int64?
@@ -56,6 +60,17 @@ public struct PeerClocks: Sendable {
         let measuredAt: Moment
         /// Since when all of the peer's frames have looked late.
         var lateSince: Instant?
+
+        func isFresh(at moment: Moment) -> Bool {
+            moment.monotonic - measuredAt.monotonic <= freshness
+        }
+
+        /// The peer's clock minus this one.
+        func offset(at moment: Moment) -> Int64 {
+            // Otherwise the peer would seem to jump with this node's clock, until it reports again.
+            let jump = moment.jumpMilliseconds(since: measuredAt)
+            return offsetMilliseconds &- (abs(jump) > jumpMinimumMilliseconds ? jump : 0)
+        }
 
         /// Whether a frame with this offset may have waited on its way, or during a pause of this
         /// process.
@@ -91,10 +106,15 @@ public struct PeerClocks: Sendable {
     /// Timers and turns ask for it, and a cluster can have hundreds of nodes.
     private var lastClusterComparison: Comparison?
     private var readings: SortedMap<NodeID, Reading> = SortedMap()
+    /// The cluster's last known time. The monotonic clock carries it forward, however the wall
+    /// clocks are set.
+    private var lastKnown: Moment?
+    private var lastLogTime: WallTime?
 
     public init() {}
 
-    /// Returns whether one of the two clocks was set since the last reading.
+    /// Returns whether one of the two clocks was set since the last reading. Without a reading that
+    /// still counts, it returns whether the clocks differ.
     public mutating func received(_ wall: WallTime, from node: NodeID, at moment: Moment) -> Bool {
         // No clock is a thousand years off. Larger numbers would overflow sums.
         let bound: Int64 = 1 << 45
@@ -110,13 +130,43 @@ public struct PeerClocks: Sendable {
             readings[node] = kept
             return hasJumped
         }
-        let known = earlier.flatMap { Self.offset(of: $0, at: moment) }
+        let known = earlier.flatMap { $0.isFresh(at: moment) ? $0.offset(at: moment) : nil }
         if known.map({ abs(offset - $0) > Self.behindMaximumMilliseconds }) ?? true {
             lastClusterComparison = nil
         }
         readings[node] = Reading(offsetMilliseconds: offset, receivedAt: now, measuredAt: moment)
-        return hasJumped
-            || abs(offset - (earlier?.offsetMilliseconds ?? 0)) > Self.jumpMinimumMilliseconds
+        return hasJumped || abs(offset - (known ?? 0)) > Self.jumpMinimumMilliseconds
+    }
+
+    /// Renews the cluster's last known time, which decides between two clocks. Call it about once a
+    /// second, and when `received` returns true.
+    ///
+    /// Two nodes must choose the same clock, or one would refuse the message ids that the other
+    /// makes. So what they have in common, their logs, takes precedence over what each remembers:
+    /// after each new entry, and while a node hears nobody, the log's time is the last known one.
+    ///
+    /// - Parameter logTime: of the newest entry in this node's logs. Without it, the earlier of two
+    ///   clocks always counts.
+    public mutating func follow(
+        _ nodes: [NodeID], own: NodeID, logTime: WallTime?, at moment: Moment
+    ) {
+        defer { (lastLogTime, lastClusterComparison) = (logTime, nil) }
+        guard let logTime else {
+            lastKnown = nil
+            return
+        }
+        let logged = Moment(monotonic: moment.monotonic, wall: logTime)
+        if lastLogTime.map({ logTime > $0 }) ?? true { lastKnown = logged }
+        let all = comparison(of: nodes, own: own, at: moment)
+        let agreed = WallTime(
+            milliseconds: moment.wall.milliseconds &+ all.medianOffsetMilliseconds)
+        lastKnown = all.clocksCount > 1 ? Moment(monotonic: moment.monotonic, wall: agreed) : logged
+    }
+
+    /// The peer whose clock is the only known one among `nodes`, beside this node's.
+    public func onlyKnownPeer(among nodes: [NodeID], at moment: Moment) -> NodeID? {
+        let known = nodes.filter { readings[$0]?.isFresh(at: moment) == true }
+        return known.count == 1 ? known[0] : nil
     }
 
     public func lastReceived(from node: NodeID) -> Instant? { readings[node]?.receivedAt }
@@ -128,7 +178,12 @@ public struct PeerClocks: Sendable {
         var chosen = comparison(of: voters, own: own, at: moment)
         if chosen.clocksCount < Self.clocksCountMinimum {
             let cluster = clusterComparison(of: nodes, own: own, at: moment)
-            if cluster.clocksCount >= Self.clocksCountMinimum { chosen = cluster }
+            if cluster.clocksCount > chosen.clocksCount { chosen = cluster }
+        }
+        // One entry with a wrong clock's time would make that clock look right (see `follow`).
+        if chosen.clocksCount == 1, voters.count > 1 {
+            let old = comparison(of: nodes, own: own, at: moment, countsOldReadings: true)
+            chosen.medianOffsetMilliseconds = old.medianOffsetMilliseconds
         }
         let median = chosen.medianOffsetMilliseconds
         let least = median &- Self.behindMaximumMilliseconds
@@ -145,9 +200,7 @@ public struct PeerClocks: Sendable {
         if isPlanted(.purgeTrustsOneClock) { return moment.wall }
         let offsets: [Int64] = nodes.compactMap { node in
             guard node != own else { return 0 }
-            guard let reading = readings[node], Self.offset(of: reading, at: moment) != nil else {
-                return nil
-            }
+            guard let reading = readings[node], reading.isFresh(at: moment) else { return nil }
             return reading.offsetMilliseconds &- moment.jumpMilliseconds(since: reading.measuredAt)
         }
         return offsets.sorted(by: >).dropFirst(nodes.count / 2).first.map {
@@ -197,32 +250,38 @@ public struct PeerClocks: Sendable {
     }
 
     /// Each turn compares the voters of its groups, so the few offsets stay on the stack.
-    private func comparison(of nodes: [NodeID], own: NodeID, at moment: Moment) -> Comparison {
+    private func comparison(
+        of nodes: [NodeID], own: NodeID, at moment: Moment, countsOldReadings: Bool = false
+    ) -> Comparison {
         withUnsafeTemporaryAllocation(of: Int64.self, capacity: nodes.count + 1) { room in
             room.initializeElement(at: 0, to: 0)
             var count = 1
             for node in nodes where node != own {
-                guard let offset = readings[node].flatMap({ Self.offset(of: $0, at: moment) })
+                guard let reading = readings[node], countsOldReadings || reading.isFresh(at: moment)
                 else { continue }
-                room.initializeElement(at: count, to: offset)
+                room.initializeElement(at: count, to: reading.offset(at: moment))
                 count += 1
             }
             var offsets = UnsafeMutableBufferPointer(rebasing: room[..<count])
             offsets.sort()
             let isMajority = count > nodes.count / 2 && nodes.contains(own)
+            let median =
+                count == 2
+                ? choose(earlier: offsets[0], later: offsets[1], at: moment)
+                : offsets[(count - 1) / 2]
             return Comparison(
-                madeAt: moment, clocksCount: count,
-                medianOffsetMilliseconds: offsets[(count - 1) / 2],
+                madeAt: moment, clocksCount: count, medianOffsetMilliseconds: median,
                 majorityOffsetMilliseconds: isMajority ? offsets[nodes.count / 2] : nil)
         }
     }
 
-    /// The peer's clock minus this one; nil if the reading is too old.
-    private static func offset(of reading: Reading, at moment: Moment) -> Int64? {
-        guard moment.monotonic - reading.measuredAt.monotonic <= freshness else { return nil }
-        // Otherwise the peers would seem to jump with this node's clock, until they report again.
-        let jump = moment.jumpMilliseconds(since: reading.measuredAt)
-        return reading.offsetMilliseconds &- (abs(jump) > jumpMinimumMilliseconds ? jump : 0)
+    /// Of two clocks that are far apart, the later one if the last known time is within half their
+    /// gap of it. Of two that are close, always the earlier one: otherwise each node would follow
+    /// its own clock as the two drift apart.
+    private func choose(earlier: Int64, later: Int64, at moment: Moment) -> Int64 {
+        guard let lastKnown, later - earlier > Self.offMaximumMilliseconds else { return earlier }
+        let error = later &+ moment.jumpMilliseconds(since: lastKnown)
+        return error.magnitude < (later - earlier) / 2 ? later : earlier
     }
 
     /// Whether this node's clock was set in between.

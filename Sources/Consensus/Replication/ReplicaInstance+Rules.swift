@@ -138,12 +138,14 @@ extension ReplicaInstance {
         return max(stamped, clock.time)
     }
 
-    /// A new leader's stamps go on from the newest entry that it inherits, applied or not.
-    func lastTimeInLog() -> WallTime {
+    /// The time of the newest entry, applied or not. A new leader's stamps go on from it.
+    public func lastTimeInLog() -> WallTime {
+        // A follower's log may begin after a snapshot that its state machine does not have yet.
+        let known = max(applied, raft.firstIndex.previous)
         var last = raft.lastIndex
-        while last > applied {
+        while last > known {
             // Nearly always, the last entry or the one before it has a time.
-            let first = max(applied.next, LogIndex(last.rawValue - min(last.rawValue, 15)))
+            let first = max(known.next, LogIndex(last.rawValue - min(last.rawValue, 15)))
             for entry in raft.entries(from: first, through: last).reversed() {
                 do throws(DecodeFailure) {
                     if let time = try Self.time(of: entry) { return time }

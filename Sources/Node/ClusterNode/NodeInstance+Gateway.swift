@@ -69,6 +69,8 @@ extension NodeInstance {
     /// Tells clients the time on which the nodes' clocks agree, as messages have it. This node's
     /// own clock may be wrong.
     mutating func followClocks(at moment: Moment) {
+        let logTime = diskFormat.has(.laterClockMayCount) ? replicas.lastLogTime : nil
+        peers.followClocks(logTime: logTime, at: moment)
         if isPlanted(.clientsToldOwnTime) { return }
         let offset = peers.agreedOffset(at: moment)
         gateway.call { gateway, _ in gateway.clockOffsetMilliseconds = offset }

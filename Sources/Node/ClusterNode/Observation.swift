@@ -48,7 +48,7 @@ public enum Observation: Hashable, Sendable {
     case nonsense(from: NodeID, what: String)
     /// An answer of the group's leader does not decode, so the request has failed.
     case answerUndecodable(ReplicaGroupID, DecodeFailure)
-    /// This node's wall clock is more than 5 s off the median of all nodes' clocks.
+    /// This node's wall clock is more than 5 s off the time on which the nodes agree.
     case clockOff(milliseconds: Int64)
     /// A chat's message group rejects a change of its members. The change is tried again.
     case outboxStuck(ChatID, version: UInt64, what: String)
@@ -251,8 +251,8 @@ extension Observation: Loggable {
         let direction = ahead < 0 ? "behind" : "ahead of"
         return .error(
             "node.detected_clock_offset",
-            "this clock is \(ahead.magnitude) ms \(direction) the median of all nodes: check the"
-                + " time service", .milliseconds(ahead))
+            "this clock is \(ahead.magnitude) ms \(direction) the cluster's time: check the time"
+                + " service", .milliseconds(ahead))
     }
 
     private static func stuckLine(_ chat: ChatID, _ version: UInt64, _ what: String) -> LogLine {

@@ -244,9 +244,19 @@ package struct PeerLinks: Sendable {
 
     // MARK: Clocks
 
-    /// Returns whether this node's clock or the other one was set since its last report.
+    /// Returns whether the agreed time may have jumped.
     mutating func reported(_ wall: WallTime, by node: NodeID, at moment: Moment) -> Bool {
         clocks.value.received(wall, from: node, at: moment)
+    }
+
+    /// See `PeerClocks.follow`.
+    mutating func followClocks(logTime: WallTime?, at moment: Moment) {
+        clocks.value.follow(nodes, own: own, logTime: logTime, at: moment)
+    }
+
+    /// The only peer whose clock is known; nil if there are more, or none.
+    func onlyOtherClock(at moment: Moment) -> NodeID? {
+        clocks.read { $0.onlyKnownPeer(among: nodes, at: moment) }
     }
 
     /// What the clocks say about the log time of a group with these voters.

@@ -257,14 +257,14 @@ public enum SettingTable {
         SettingKey(
             "delivery", "progressIntervalMilliseconds",
             .milliseconds(\.node.delivery.progressInterval), 1...60_000,
-            "Longest interval at which a subscriber learns the log's position. If only the next key"
-                + " is given, a third of that at most."),
+            "Longest interval at which a subscriber learns the log's position. If only"
+                + " `silenceMillisecondsMaximum` is given, a third of that at most."),
         SettingKey(
             "delivery", "silenceMillisecondsMaximum", .milliseconds(\.node.delivery.silenceMaximum),
             10...600_000,
             "A node without messages from a group's leader for this long asks again, and looks for"
-                + " another leader. If only the previous key is given, three times that, and at"
-                + " least 300."),
+                + " another leader. If only `progressIntervalMilliseconds` is given, three times"
+                + " that, and at least 300."),
         SettingKey(
             "delivery", "batchEffectsMaximum",
             .count(\.node.delivery.batchEffectsMaximum, of: "effects"), 1...1_000_000,

@@ -78,6 +78,15 @@ extension ReplicaSet {
         }
     }
 
+    /// The time of the newest entry in all logs; nil without a replica.
+    public var lastLogTime: WallTime? {
+        let times: [WallTime] =
+            coordination.indices.map { coordination.span[$0].lastTimeInLog() }
+            + membership.indices.map { membership.span[$0].lastTimeInLog() }
+            + messages.indices.map { messages.span[$0].lastTimeInLog() }
+        return times.max()
+    }
+
     public func lastIndex(of group: ReplicaGroupID) -> LogIndex {
         switch slots[group] {
         case .coordination: coordination.span[0].raft.lastIndex

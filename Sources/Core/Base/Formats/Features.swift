@@ -158,6 +158,9 @@ extension Feature {
     @inlinable public static var formerVoters: Self { Self(since: .seventh) }
     /// A backup's hold on every node covers attachments. Before, a node's hold might not.
     @inlinable public static var heldAttachments: Self { Self(since: .seventh) }
+    /// Of only two clocks, the later one can count. Before, the earlier one always did, so an
+    /// earlier leader would refuse the message ids that a node makes by the later one.
+    @inlinable public static var laterClockMayCount: Self { Self(since: .seventh) }
     /// Every leader announces itself, so idle streams report their progress only once a second.
     /// Before, a node noticed a new leader by 300 ms of silence.
     @inlinable public static var quietStreams: Self { Self(since: .seventh) }

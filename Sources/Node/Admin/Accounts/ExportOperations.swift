@@ -17,7 +17,7 @@ struct ShowUserView: AdminOperation {
     }
 
     mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
-        [Self.directive(for: view.start(at: moment.wall))]
+        [Self.directive(for: view.start(at: node.agreedTime))]
     }
 
     mutating func next(_ response: ClusterResponse, on node: AdminFacts)

@@ -16,7 +16,7 @@ struct ApplyErasure: AdminOperation {
         case .deletedAccount(let user): return [.run(RemoveAccount(user, by: .delete, for: input))]
         case .erasedUser(let user): return [.run(RemoveAccount(user, by: .erase, for: input))]
         case .deletedMessage(let chat, let seq, let time):
-            let id = ClientMessageID(time: moment.wall, random: (chat.rawValue, seq.rawValue))
+            let id = ClientMessageID(time: node.agreedTime, random: (chat.rawValue, seq.rawValue))
             let deletion = DeleteMessage(
                 chat: chat, seq: seq, notAfter: time, id: id, isDryRun: input.isDryRun)
             return [.run(deletion)]

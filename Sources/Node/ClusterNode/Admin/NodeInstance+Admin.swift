@@ -13,6 +13,7 @@ extension NodeInstance {
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
         let answerer = Answerer(plan.node, of: peers.clusterID)
         var output: [AdminServer.Directive] = []
+        // By this node's own clock, because `clusterctl status` compares the nodes' dates.
         admin.call { $0.sendResponses(as: answerer, at: moment.wall, into: &output) }
         directives += output.map(NodeDirective.init)
         output = []
@@ -128,7 +129,8 @@ extension NodeInstance {
                 respond(AdminAnswer(status: 200, body: body), toOperator: connection)
             case .issueToken(let user, let device, let epoch):
                 let token = IssuedToken(
-                    for: user, on: device, in: epoch, by: plan, at: moment.wall, random: &random)
+                    for: user, on: device, in: epoch, by: plan, at: clientTime(at: moment),
+                    random: &random)
                 respond(AdminAnswer(status: 201, body: token.encoded()), toOperator: connection)
             case .gather(let request): gather(for: .request(request, connection), at: moment)
             case .scrape: scrape(for: connection, at: moment)

@@ -77,7 +77,7 @@ extension NodeInstance {
         guard !treeReads.isEmpty else { return }
         let voters = router.voters(of: GroupNumbers.coordination)
         let responses = treeReads.answer(
-            from: replicas, node: plan.node, voters: voters, at: moment.wall)
+            from: replicas, node: plan.node, voters: voters, at: agreed(moment).wall)
         for (answer, connection) in responses { respond(answer, toOperator: connection) }
     }
 

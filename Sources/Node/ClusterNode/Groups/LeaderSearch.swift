@@ -8,9 +8,9 @@ import Settings
 
 /// How a node finds the leader of a group that it does not hear from.
 ///
-/// Raft tells a group's voters and learners who leads. Other nodes get an announcement, and ask if
-/// they have missed it: those without a replica, and those that are not members any more or not
-/// yet. A former member may know only nodes that have left the group like itself.
+/// Raft tells a group's voters and learners who leads, and a new leader announces itself to all
+/// nodes. A node that has missed both asks: one without a replica, or one that is not a member any
+/// more or not yet. A former member may know only nodes that have left the group like itself.
 enum LeaderSearch {
     /// A leader names itself to members too: Raft may not reach one that has lost its replica.
     static func announce(_ group: GroupFacts, to nodes: [NodeID]) -> [GroupMessage] {

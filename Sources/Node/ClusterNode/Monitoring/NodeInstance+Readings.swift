@@ -25,7 +25,7 @@ extension NodeInstance {
         readPeers(into: &readings, at: moment)
         let began: WallTime? = isCurrent && plan.settings.expectsBackups ? tables.began : nil
         if let since = tables.lastBackup ?? began,
-            BackupTable(completed: since).overdueAge(at: moment.wall, plan.settings) != nil
+            BackupTable(completed: since).overdueAge(at: readings.agreedTime, plan.settings) != nil
         {
             readings.withoutBackupSince = since
         }
@@ -72,5 +72,6 @@ extension NodeInstance {
         (readings.roundTrips, readings.dropped) = (peers.roundTrips, peers.droppedCounts)
         readings.longestRoundTrip = peers.delays.table.longestRoundTrip
         readings.clockOffsetMilliseconds = peers.agreedOffset(at: moment)
+        readings.onlyOtherClock = peers.onlyOtherClock(at: moment)
     }
 }

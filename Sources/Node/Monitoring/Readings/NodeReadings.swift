@@ -61,6 +61,8 @@ public struct NodeReadings: Sendable {
     public var dropped: [DroppedCount] = []
     /// How far the time that all nodes agree on is ahead of this node's clock.
     public var clockOffsetMilliseconds: Int64 = 0
+    /// The only peer whose clock this node knows; nil if there are more, or none.
+    public var onlyOtherClock: NodeID?
     public var agreedTime: WallTime {
         WallTime(milliseconds: moment.wall.milliseconds &+ clockOffsetMilliseconds)
     }

@@ -121,7 +121,7 @@ struct SymptomFinder {
         var transit = offset < 0 ? readings.longestRoundTrip.nanoseconds / 1_000_000 : 0
         if isPlanted(.transitIsClockOffset) { transit = 0 }
         if abs(offset) > Threshold.clockMilliseconds + transit {
-            seen.append(.clockOff(node, aheadMilliseconds: -offset, of: nil))
+            seen.append(.clockOff(node, aheadMilliseconds: -offset, of: readings.onlyOtherClock))
         }
         return seen
     }

@@ -91,12 +91,12 @@ struct PlanCostsRun {
     /// A closed loop into a few chats makes larger batches than users do, so it would promise too
     /// little time.
     private mutating func measureTimes() throws(BenchFailure) {
-        let (group, busy) = (try talk(.group), try talk(.directBusy))
+        let (group, busy, direct) = (try talk(.group), try talk(.directBusy), try talk(.direct))
         costs[.deliveryTime] = try Self.figure("delivery_cpu_us", of: group)
-        costs[.connectTime] = try Self.figure("connect_cpu_us", of: busy)
+        costs[.connectTime] = try Self.figure("connect_cpu_us", of: direct)
         costs[.firstThreadPercent] = try Self.figure("first_thread_pct", of: busy)
         let time = { (line) throws(BenchFailure) in try Self.figure("message_cpu_us", of: line) }
-        let plainShare = try time(try talk(.directPlain)) / time(try talk(.direct))
+        let plainShare = try time(try talk(.directPlain)) / time(direct)
         costs.divideDirectMessage(
             microseconds: try time(busy), plainShare: plainShare, replicas: replicas)
     }

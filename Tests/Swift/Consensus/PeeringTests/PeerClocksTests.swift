@@ -11,6 +11,8 @@ struct PeerClocksTests {
     /// The right time. All numbers are milliseconds.
     private var now: Int64 = 100_000_000
     private var ownError: Int64 = 0
+    /// A day old, unless a test logs something.
+    private var logTime: WallTime? = WallTime(milliseconds: 100_000_000 - 24 * Self.hour)
 
     private var moment: Moment {
         Moment(
@@ -34,6 +36,22 @@ struct PeerClocksTests {
             _ = clocks.received(WallTime(milliseconds: now + error), from: NodeID(peer), at: moment)
         }
     }
+
+    /// Returns how wrong the time is that node 1 tells clients.
+    @discardableResult
+    private mutating func follow() -> Int64 {
+        clocks.follow(Self.nodes, own: NodeID(1), logTime: logTime, at: moment)
+        return ownError + clocks.agreedOffset(of: Self.nodes, own: NodeID(1), at: moment)
+    }
+
+    /// Some time later node 1 hears only node 2. One of the two clocks has this error.
+    private mutating func hearOnlySecond(error: Int64, isOwn: Bool) {
+        now += 11_000
+        ownError = isOwn ? error : 0
+        hear([2], error: isOwn ? 0 : error)
+    }
+
+    private mutating func log(error: Int64) { logTime = WallTime(milliseconds: now + error) }
 
     /// How wrong the times are that node 1 finds for a group.
     private mutating func timeErrors(
@@ -77,8 +95,115 @@ struct PeerClocksTests {
     }
 
     @Test mutating func `one other node cannot outvote an only voter`() {
+        log(error: 0)
         hear([2], error: -Self.hour)
+        follow()
         #expect(timeErrors(voters: [1], nodesCount: 3) == (0, 0))
+    }
+
+    @Test(arguments: [-hour, hour], [true, false])
+    mutating func `of two clocks it keeps the one that was right`(error: Int64, isOwn: Bool) {
+        receive(0, 0)
+        follow()
+        for _ in 1...2 {
+            hearOnlySecond(error: error, isOwn: isOwn)
+            for voters in [[1], [1, 2], [1, 2, 3]] as [[UInt16]] {
+                let times = timeErrors(voters: voters, nodesCount: 3)
+                #expect((-100...1_000).contains(times.stamp))
+                // So log time is not set back to the clock that is behind.
+                #expect(times.majority == max(0, error))
+            }
+            #expect(follow() == 0)
+            #expect(clocks.isOff(from: Self.nodes, own: NodeID(1), at: moment) == isOwn)
+        }
+    }
+
+    @Test(arguments: [-hour, hour], [true, false])
+    mutating func `after a start the log shows which clock is right`(error: Int64, isOwn: Bool) {
+        log(error: -600_000)
+        hearOnlySecond(error: error, isOwn: isOwn)
+        #expect(follow() == 0)
+        // It remembers that, although the log stands still.
+        now += 2 * Self.hour
+        hearOnlySecond(error: error, isOwn: isOwn)
+        #expect(follow() == 0)
+    }
+
+    /// A leader may stamp a little ahead, and a log far beyond both clocks waits to be set back.
+    @Test(arguments: [-hour, 1_000, 600_000, 2 * hour])
+    mutating func `other logs do not make it follow a clock that is ahead`(logError: Int64) {
+        hearOnlySecond(error: Self.hour, isOwn: true)
+        log(error: logError)
+        #expect(follow() == 0)
+    }
+
+    @Test mutating func `a new entry makes it follow the choice of the other node`() {
+        hearOnlySecond(error: -Self.hour, isOwn: true)
+        #expect(follow() == -Self.hour)
+        log(error: 0)
+        #expect(follow() == 0)
+    }
+
+    /// The other node may have restarted, or its clocks may have stood still.
+    @Test mutating func `after it has heard nobody it goes by the log again`() {
+        receive(0, 0)
+        follow()
+        now += 11_000
+        follow()
+        hearOnlySecond(error: -Self.hour, isOwn: false)
+        #expect(follow() == -Self.hour)
+    }
+
+    @Test mutating func `without a log time it takes the earlier of two clocks`() {
+        logTime = nil
+        receive(0, 0)
+        follow()
+        hearOnlySecond(error: -Self.hour, isOwn: false)
+        #expect(follow() == -Self.hour)
+    }
+
+    @Test mutating func `it does not follow its own clock as that drifts ahead`() {
+        for seconds in 0..<20 as Range<Int64> {
+            hearOnlySecond(error: seconds * 900, isOwn: true)
+            #expect(follow() == 0)
+        }
+    }
+
+    @Test mutating func `a third clock overrules its choice`() {
+        hearOnlySecond(error: Self.hour, isOwn: true)
+        log(error: Self.hour)
+        #expect(follow() == Self.hour)
+        hear([3])
+        #expect(follow() == 0)
+    }
+
+    @Test(arguments: [-hour, hour], [true, false])
+    mutating func `a purge goes by the earlier of two clocks`(error: Int64, isOwn: Bool) {
+        hearOnlySecond(error: error, isOwn: isOwn)
+        log(error: max(0, error))
+        follow()
+        let reached = clocks.reachedTime(of: Self.nodes, own: NodeID(1), at: moment)
+        #expect(reached?.milliseconds == now + min(0, error))
+    }
+
+    /// Its log would otherwise make its clock look right.
+    @Test mutating func `a leader that wakes from a pause keeps its wrong clock out of the log`() {
+        hearOnlySecond(error: Self.hour, isOwn: true)
+        follow()
+        #expect(receive(after: 20_000) == 1_000)
+        follow()
+        #expect(receive(-20_000) == 1_000)
+        #expect(clocks.reachedTime(of: Self.nodes, own: NodeID(1), at: moment) == nil)
+    }
+
+    /// While it heard nobody, it told clients its own time.
+    @Test mutating func `it notices that a clock which differs is heard again`() {
+        for _ in 1...2 {
+            now += 11_000
+            let wall = WallTime(milliseconds: now + Self.hour)
+            let notices = (1...2).map { _ in clocks.received(wall, from: NodeID(2), at: moment) }
+            #expect(notices == [true, false])
+        }
     }
 
     @Test mutating func `the clocks of a few nodes give a stamp, but no majority`() {

@@ -73,7 +73,7 @@ struct PlanTests {
     @Test(
         "a mistake is refused with its line",
         arguments: [
-            ("nods: 3", "did you mean \"nodes\""), ("nodes: 0", "1 to 256"),
+            ("nods: 3", "did you mean \"nodes\""), ("nodes: 0", "1 to 512"),
             ("nodes: '3'", "not a string"), ("nemeses: ['rain']", "unknown nemesis \"rain\""),
             ("nemeses: ['kilOne']", "did you mean \"killOne\""), ("nemeses: [3]", "a list like"),
             ("smallLimitsProbability: 2", "0 to 1"), ("lateNodes: 3", "less than"),

@@ -76,9 +76,9 @@ struct StuckLinkTests {
 
     @Test(
         "the leader of g0 steps back while its links lose large packets, and returns",
-        .needsOptimizer)
-    func sickNode() throws {
-        var cluster = try Cluster()
+        .needsOptimizer, arguments: [16, 2])
+    func sickNode(smallClusterNodesMaximum: Int) throws {
+        var cluster = try Cluster { $0.peering.smallClusterNodesMaximum = smallClusterNodesMaximum }
         let anna = try cluster.register("anna")
         let chat = try cluster.createDirect(anna, try cluster.register("bert"), at: 0)
         let sick = try #require(cluster.leader(of: GroupNumbers.coordination))
