@@ -214,6 +214,10 @@ def fault_parts() -> Iterator[Part]:
     yield long("storage-advice", "the advice of each critical problem about storage works", advice)
     kernel = real_nodes("kernel_faults.py")
     yield long("kernel-faults", "reads at a leader that the kernel cuts off", kernel, (RELEASE,))
+    cuts = {name: real_nodes(f"power_cuts.py {name}") for name in ["ext4", "xfs"]}
+    yield long("power-cuts", "the kernel cuts the power of ext4 and XFS", cuts, (RELEASE,))
+    machines = 'package="$(debian_package)"; scripts/test machines "$package"'
+    yield long("machines", "the package on three emulated machines", machines, (DEBIAN,))
     yield long("overload", "all ports overloaded", real_nodes("overload.py"))
     # "ports" takes 30 minutes: the metrics grow for the first 15, which would hide a leak.
     fuzz = {"ports": real_nodes("fuzz.py"), "links": real_nodes("fuzz_links.py")}
