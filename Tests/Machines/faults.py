@@ -176,6 +176,17 @@ class Machines:
         self.guests[0].until(CLOCK_IS_OFF)
         self.correct_clock(guest)
 
+    def late_network(self) -> None:
+        guest = self.guests[1]
+        self.cut(guest)
+        self.boot(guest, kernel="systemd.mask=networking.service")
+        guest.until("(($(systemctl show --value --property NRestarts rookery@$node) >= 3))")
+        guest.monitor("set_link", name="net", up=False)
+        guest.run("ifup eth0")
+        guest.until("curl --silent 10.0.0.$node:8081/healthz")
+        self.serve(without=guest)
+        guest.monitor("set_link", name="net", up=True)
+
     def slow_clock_and_cut(self) -> None:
         """The two nodes that are left disagree about the time, and no third can decide."""
         lost, witness, slow = self.guests
@@ -187,17 +198,6 @@ class Machines:
         self.expect_clock(slow, -200)
         self.boot(lost)
         self.correct_clock(slow)
-
-    def late_network(self) -> None:
-        guest = self.guests[1]
-        self.cut(guest)
-        self.boot(guest, kernel="systemd.mask=networking.service")
-        guest.until("(($(systemctl show --value --property NRestarts rookery@$node) >= 3))")
-        guest.monitor("set_link", name="net", up=False)
-        guest.run("ifup eth0")
-        guest.until("curl --silent 10.0.0.$node:8081/healthz")
-        self.serve(without=guest)
-        guest.monitor("set_link", name="net", up=True)
 
     def lying_disks(self) -> None:
         """The control: here the check must find a loss. The cluster is of no use afterwards."""
@@ -223,8 +223,8 @@ FAULTS = [
     "pause_leader",
     "clock_ahead",
     "clock_behind",
-    "slow_clock_and_cut",
     "late_network",
+    "slow_clock_and_cut",
 ]
 
 
