@@ -5,6 +5,7 @@ import itertools
 import json
 import random
 import threading
+import time
 
 from control_plane import wait_for
 from harness.nodes import PASSWORD, message
@@ -15,9 +16,11 @@ CHATS_COUNT = 16
 
 class Clients:
     def __init__(self, addresses):
-        """`addresses` returns those of the ready pods."""
+        """`addresses` returns those of the ready pods, or that of their Service."""
         self.addresses = addresses
         self.acknowledged = []
+        # With all its retries.
+        self.longest_send_seconds = 0.0
         self.sessions = [self.register(name) for name in ["anna", "ben"]]
         group = {"kind": "group", "members": [self.sessions[1]["user"]]}
         self.chats = [
@@ -64,7 +67,9 @@ class Clients:
     def chat(self, session):
         for chat in itertools.cycle(self.chats):
             body = message(random.randbytes(400).hex())
+            start = time.monotonic()
             answer = self.call(session, "POST", f"/v1/chats/{chat}/messages", body)
+            self.longest_send_seconds = max(self.longest_send_seconds, time.monotonic() - start)
             self.acknowledged.append((chat, answer["seq"], body["text"]))
             if self.is_stopped.wait(0.1):
                 return

@@ -1,4 +1,4 @@
-"""A real control plane and MinIO, in the network namespace of scripts/test kubernetes."""
+"""A real control plane, CoreDNS and MinIO, in the network namespace of a check."""
 
 import base64
 import hashlib
@@ -9,9 +9,13 @@ import secrets
 import ssl
 import subprocess
 import time
+from typing import Any
 
-# The address of the bridge to which all pods are attached.
+# The address of the bridge to which all pods or workers are attached.
 GATEWAY = "10.244.0.1"
+SERVICES = "10.96.0.0/16"
+ZONE_LABEL = "topology.kubernetes.io/zone"
+ZONE_GATE = "PodTopologyLabelsAdmission"
 BUCKET_PORT = 9000
 # MinIO takes BUCKET.BUCKET_DOMAIN as the host name of a bucket.
 BUCKET_DOMAIN = "s3.test"
@@ -22,6 +26,19 @@ AUDIENCE = "minio"
 ROLE = "arn:minio:iam:::role/" + (
     base64.urlsafe_b64encode(hashlib.sha1(AUDIENCE.encode()).digest()).decode().rstrip("=")
 )
+COREFILE = f""".:53 {{
+    bind {GATEWAY}
+    hosts /dev/null {BUCKET_DOMAIN} {{
+        {GATEWAY} backups.{BUCKET_DOMAIN}
+    }}
+    kubernetes cluster.local {{
+        kubeconfig kubeconfig test
+        ttl 30
+    }}
+    cache 30
+    ready {GATEWAY}:8181
+}}
+"""
 
 
 def run(*command, **options):
@@ -52,9 +69,15 @@ def http_status(host, port, path, seconds=2):
         connection.close()
 
 
+def only_in(zone: str) -> dict[str, Any]:
+    """The part of a volume's specification that binds it to a zone."""
+    term = {"matchExpressions": [{"key": ZONE_LABEL, "operator": "In", "values": [zone]}]}
+    return {"nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}}
+
+
 class ControlPlane:
-    def __init__(self, folder, gates):
-        self.folder, self.gates = folder, gates
+    def __init__(self, folder, gates, *, has_real_kubelets: bool = False):
+        self.folder, self.gates, self.has_real_kubelets = folder, gates, has_real_kubelets
         self.token = secrets.token_hex(16)
         self.key, self.certificate = folder / "key.pem", folder / "certificate.pem"
         self.bucket_keys = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": self.token[::-1]}
@@ -84,11 +107,11 @@ class ControlPlane:
     def write_credentials(self):
         run(
             *"openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=test".split(),
-            *("-addext", f"subjectAltName=IP:127.0.0.1,IP:{GATEWAY}"),
+            *("-addext", f"subjectAltName=IP:{GATEWAY}"),
             *("-keyout", self.key, "-out", self.certificate),
         )
         (self.folder / "tokens.csv").write_text(f"{self.token},test,1,system:masters\n")
-        server = {"server": "https://127.0.0.1:6443", "certificate-authority": "certificate.pem"}
+        server = {"server": f"https://{GATEWAY}:6443", "certificate-authority": "certificate.pem"}
         configuration = {
             "apiVersion": "v1",
             "kind": "Config",
@@ -118,27 +141,33 @@ class ControlPlane:
             process.wait()
 
     def start_parts(self):
+        unused_plugins = "" if self.has_real_kubelets else "TaintNodesByCondition"
         self.start("etcd", "--data-dir=etcd")
         self.start(
             "kube-apiserver",
             "--etcd-servers=http://127.0.0.1:2379",
-            "--bind-address=127.0.0.1",
+            f"--bind-address={GATEWAY}",
             f"--advertise-address={GATEWAY}",
-            "--service-cluster-ip-range=10.96.0.0/16",
+            f"--service-cluster-ip-range={SERVICES}",
+            "--kubelet-preferred-address-types=InternalIP",
             f"--tls-cert-file={self.certificate}",
             f"--tls-private-key-file={self.key}",
             "--token-auth-file=tokens.csv",
             f"--service-account-key-file={self.key}",
             f"--service-account-signing-key-file={self.key}",
             f"--service-account-issuer={ISSUER}",
-            "--disable-admission-plugins=TaintNodesByCondition",
+            f"--disable-admission-plugins={unused_plugins}",
             *(f"--feature-gates={gate}=true" for gate in self.gates),
         )
         wait_for("the API server", self.is_ready)
         common = ["--kubeconfig=kubeconfig", "--secure-port=0", "--leader-elect=false"]
         self.start("kube-scheduler", *common)
         # The stand-in sends no heartbeats, so this controller would evict all pods.
-        self.start("kube-controller-manager", *common, "--controllers=*,-node-lifecycle-controller")
+        controllers = "*" if self.has_real_kubelets else "*,-node-lifecycle-controller"
+        self.start("kube-controller-manager", *common, f"--controllers={controllers}")
+        (self.folder / "Corefile").write_text(COREFILE)
+        self.start("coredns")
+        wait_for("CoreDNS", lambda: http_status(GATEWAY, 8181, "/ready") == 200)
 
     def has_feature(self, gate):
         lines = self.request("GET", "/metrics")[1].decode().splitlines()
@@ -183,7 +212,7 @@ class ControlPlane:
         try:
             connection = self.idle_connections.pop()
         except IndexError:
-            connection = http.client.HTTPSConnection("127.0.0.1", 6443, context=self.context)
+            connection = http.client.HTTPSConnection(GATEWAY, 6443, context=self.context)
         kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
         headers = {"Authorization": f"Bearer {self.token}", "Content-Type": kind}
         try:

@@ -2,7 +2,8 @@
 
 Each pod gets a network namespace with a new address, its volumes and its variables. The stand-in
 runs init containers, readiness probes and preStop hooks, restarts containers and serves their logs.
-As in a cloud, a volume stays in the zone of its first pod.
+As in a cloud, a volume stays in the zone of its first pod. The real kubelets of workers.py have
+only three workers with one volume each, and no user ids above 65,535.
 """
 
 import base64
@@ -17,11 +18,9 @@ import subprocess
 import threading
 import time
 
-from control_plane import BUCKET_DOMAIN, GATEWAY, http_status, run
-from names import addresses_by_name, serve_names
+from control_plane import GATEWAY, ZONE_LABEL, http_status, only_in, run
 
 ZONES = {f"worker-{number}": zone for number, zone in enumerate("abcabc")}
-ZONE_LABEL = "topology.kubernetes.io/zone"
 LOG_PORT = 10250
 
 
@@ -38,12 +37,6 @@ def expanded(text, variables):
     return re.sub(r"\$\$|\$\(([^)]*)\)", value, text)
 
 
-def only_in(zone):
-    """The part of a volume's specification that binds it to a zone."""
-    term = {"matchExpressions": [{"key": ZONE_LABEL, "operator": "In", "values": [zone]}]}
-    return {"nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}}
-
-
 def now():
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
 
@@ -56,11 +49,9 @@ class Kubelet:
         # For a namespace, the zones of its volumes by ordinal, if the scheduler is not to choose.
         self.volume_zones = {}
         self.pods = {}
-        self.names = {}
         self.numbers = itertools.count(2)
         for name, zone in ZONES.items():
             self.add_worker(name, zone)
-        in_background(serve_names, lambda name: self.names.get(name, []))
         in_background(self.serve_logs)
         in_background(self.follow)
 
@@ -77,8 +68,6 @@ class Kubelet:
 
     def follow(self):
         while True:
-            slices = self.plane.items("/apis/discovery.k8s.io/v1/endpointslices")
-            self.names = addresses_by_name(slices) | {f"backups.{BUCKET_DOMAIN}": [GATEWAY]}
             for claim in self.plane.items("/api/v1/persistentvolumeclaims"):
                 if not claim["spec"].get("volumeName"):
                     self.provide(claim)
@@ -199,13 +188,11 @@ class Pod:
             (folder / token["path"]).write_text(self.token_for(token["audience"]))
         if source := volume.get("secret"):
             mode = 0o3777
-            (folder / "..data").mkdir()
             for key, text in self.secret(source["secretName"]).items():
-                file = folder / "..data" / key
+                file = folder / key
                 file.write_text(text)
                 file.chmod(source["defaultMode"])
                 os.chown(file, 0, group)
-                (folder / key).symlink_to(f"..data/{key}")
         os.chown(folder, 0, group)
         folder.chmod(mode)
         return folder

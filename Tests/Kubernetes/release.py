@@ -2,19 +2,94 @@
 
 import json
 import subprocess
+from typing import Any
 
-from control_plane import run, wait_for
+from control_plane import ControlPlane, run, wait_for
 from harness.nodes import PROGRAMS, ROOT
 
 CHART = ROOT / "cluster-configs/helm/rookery"
 
 
-class Release:
+class InstalledRelease:
+    """What the API of Kubernetes and clusterctl say about the release "chat" in a namespace."""
+
+    def __init__(self, plane: ControlPlane, namespace: str) -> None:
+        self.plane, self.namespace = plane, namespace
+        self.values: dict[str, Any] = {}
+
+    def restrict(self) -> None:
+        """Prepares a new namespace for pods of the security level "restricted"."""
+        level = "pod-security.kubernetes.io/enforce=restricted"
+        self.kubectl("label", "namespace", self.namespace, level)
+        account = f"/api/v1/namespaces/{self.namespace}/serviceaccounts/default"
+        wait_for("the controller manager", lambda: self.plane.call("GET", account))
+
+    def addresses(self, service: str = "chat") -> list[str]:
+        """Those of the pods to which the Service leads."""
+        path = f"/apis/discovery.k8s.io/v1/namespaces/{self.namespace}/endpointslices"
+        slices = self.plane.items(f"{path}?labelSelector=kubernetes.io/service-name={service}")
+        endpoints = [each for part in slices for each in part.get("endpoints") or []]
+        return [each["addresses"][0] for each in endpoints if each["conditions"].get("ready")]
+
+    def execute(self, *words: str) -> str:
+        return self.kubectl("exec", "chat-0", "--container=node", "--", *words)
+
+    def clusterctl(self, *words: str) -> str:
+        return self.execute("clusterctl", *words)
+
+    def kubectl(self, *words, **options):
+        command = ["kubectl", "--namespace", self.namespace, *words]
+        return run(*command, env=self.plane.environment, **options)
+
+    def pods(self):
+        selector = "labelSelector=app.kubernetes.io/component=node"
+        return self.plane.items(f"/api/v1/namespaces/{self.namespace}/pods?{selector}")
+
+    def uids(self):
+        return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in self.pods()}
+
+    def ready_uids(self):
+        return {
+            pod["metadata"]["uid"]
+            for pod in self.pods()
+            if "deletionTimestamp" not in pod["metadata"]
+            and any(each["ready"] for each in pod["status"].get("containerStatuses", []))
+        }
+
+    def wait_until_ready(self, without=()):
+        """Waits for nothing but the probes, until no pod is left whose uid is in `without`."""
+        count = self.values.get("nodes", 3)
+
+        def is_done():
+            return len(self.ready_uids() - set(without)) == len(self.pods()) == count
+
+        wait_for(f"{count} ready pods", is_done)
+
+    def roster(self):
+        """The rows of the nodes that are not gone, by their ids."""
+        rows = json.loads(self.clusterctl("node", "list", "--json"))
+        return {row["node"]: row for row in rows if row["state"] != "gone"}
+
+    def zones(self):
+        return sorted(row["zone"] for row in self.roster().values())
+
+    def status(self):
+        return json.loads(self.clusterctl("status", "--wait", "240", "--json"))
+
+    def expect_green(self):
+        status = self.status()
+        assert status["must_not_fail"] == [] or self.values.get("initialNodes") == 1, status
+        assert len(self.roster()) == self.values.get("nodes", 3), self.roster()
+
+
+class Release(InstalledRelease):
+    """A release whose pods the stand-in for the kubelet runs."""
+
     def __init__(self, kubelet, namespace, secrets_of=None, zones=None):
         """`zones` has a letter for the volume of each pod. Without it the scheduler chooses."""
+        super().__init__(kubelet.plane, namespace)
         kubelet.volume_zones[namespace] = zones
-        self.chart = CHART
-        self.kubelet, self.plane, self.namespace = kubelet, kubelet.plane, namespace
+        self.kubelet, self.chart = kubelet, CHART
         # A new replica has to copy runs, and that takes some seconds.
         settings = {
             "history": {"sealBytes": 16384},
@@ -24,11 +99,7 @@ class Release:
         }
         self.values = {"image": "rookery:1", "secret": "chat-secrets", "settings": settings}
         self.kubectl("create", "namespace", namespace)
-        self.kubectl(
-            "label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted"
-        )
-        account = f"/api/v1/namespaces/{namespace}/serviceaccounts/default"
-        wait_for("the controller manager", lambda: self.plane.call("GET", account))
+        self.restrict()
         self.files = secrets_of.files if secrets_of else self.plane.folder / namespace
         if not secrets_of:
             create = [PROGRAMS / "clusterctl", "cluster", "create", "chat", "127.0.0.1"]
@@ -36,10 +107,6 @@ class Release:
         self.kubectl(
             "create", "secret", "generic", "chat-secrets", f"--from-file={self.files}/secrets"
         )
-
-    def kubectl(self, *words, **options):
-        command = ["kubectl", "--namespace", self.namespace, *words]
-        return run(*command, env=self.plane.environment, **options)
 
     def helm(self, *words):
         command = ["helm", "--namespace", self.namespace, *words]
@@ -78,50 +145,18 @@ class Release:
         self.kubectl("create", "secret", "generic", "chat-bucket", *keys)
         self.values["bucket"] = {"endpoint": endpoint, "secret": "chat-bucket"}
 
-    def addresses(self):
-        return self.kubelet.names.get(f"chat.{self.namespace}.svc.cluster.local", [])
-
     def pod(self, ordinal):
         return self.kubelet.newest(self.namespace, f"chat-{ordinal}")
-
-    def pods(self):
-        selector = "labelSelector=app.kubernetes.io/component=node"
-        return self.plane.items(f"/api/v1/namespaces/{self.namespace}/pods?{selector}")
-
-    def uids(self):
-        return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in self.pods()}
-
-    def ready_uids(self):
-        return {
-            pod["metadata"]["uid"]
-            for pod in self.pods()
-            if "deletionTimestamp" not in pod["metadata"]
-            and any(each["ready"] for each in pod["status"].get("containerStatuses", []))
-        }
-
-    def wait_until_ready(self, without=()):
-        """Waits for nothing but the probes, until no pod is left whose uid is in `without`."""
-        count = self.values.get("nodes", 3)
-
-        def is_done():
-            return len(self.ready_uids() - set(without)) == len(self.pods()) == count
-
-        wait_for(f"{count} ready pods", is_done)
 
     def delete_pod(self, ordinal):
         old = self.uids()[f"chat-{ordinal}"]
         self.kubectl("delete", "pod", f"chat-{ordinal}", "--wait=false")
         self.wait_until_ready(without=[old])
 
-    def clusterctl(self, *words):
-        result = self.pod(0).execute("clusterctl", *words)
+    def execute(self, *words: str) -> str:
+        result = self.pod(0).execute(*words)
         assert result.returncode == 0, (words, result.stdout + result.stderr)
         return result.stdout
-
-    def roster(self):
-        """The rows of the nodes that are not gone, by their ids."""
-        rows = json.loads(self.clusterctl("node", "list", "--json"))
-        return {row["node"]: row for row in rows if row["state"] != "gone"}
 
     def folders(self, ordinal):
         """The data directories on a pod's volume."""
@@ -131,17 +166,6 @@ class Release:
         """The removed nodes whose data is still on a pod's volume."""
         folders = self.pod(ordinal).volumes["data"].glob("removed-*")
         return [path.name.split("-")[1] for path in folders if any(path.iterdir())]
-
-    def zones(self):
-        return sorted(row["zone"] for row in self.roster().values())
-
-    def status(self):
-        return json.loads(self.clusterctl("status", "--wait", "240", "--json"))
-
-    def expect_green(self):
-        status = self.status()
-        assert status["must_not_fail"] == [] or self.values.get("initialNodes") == 1, status
-        assert len(self.roster()) == self.values.get("nodes", 3), self.roster()
 
     def uninstall(self):
         assert self.helm("uninstall", "chat").returncode == 0

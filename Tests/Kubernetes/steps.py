@@ -23,6 +23,7 @@ from control_plane import (
     BUCKET_PORT,
     GATEWAY,
     ROLE,
+    ZONE_GATE,
     ControlPlane,
     wait_for,
 )
@@ -33,7 +34,6 @@ from release import CHART, Release
 
 ENDPOINT = f"http://{GATEWAY}:{BUCKET_PORT}"
 BACKUPS = "s3://backups/chat"
-ZONE_GATE = "PodTopologyLabelsAdmission"
 WITH_KEY = {"endpoint": ENDPOINT, "secret": "chat-bucket"}
 WITH_ROLE = {
     "endpoint": f"http://{{bucket}}.{BUCKET_DOMAIN}:{BUCKET_PORT}",
@@ -434,7 +434,7 @@ class Steps:
         ingress = json.loads(release.kubectl("get", "ingress", "chat", "--output=json"))
         hosts = {f"https://{rule['host']}" for rule in ingress["spec"]["rules"]}
         assert hosts == {"https://chat.example", *(row["client"] for row in rows)}, rows
-        assert self.kubelet.names["chat-4.hosts.svc.cluster.local"] == [release.pod(4).address]
+        assert release.addresses("chat-4") == [release.pod(4).address]
         file = release.pod(4).volumes["configuration"] / "cluster.json5"
         assert "/$(DOMAIN)$$" in file.read_text() and '"proxiesCount":1' in file.read_text()
         release.uninstall()
