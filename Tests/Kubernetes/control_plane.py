@@ -35,7 +35,7 @@ COREFILE = f""".:53 {{
         kubeconfig kubeconfig test
         ttl 30
     }}
-    cache 30
+    CACHE
     ready {GATEWAY}:8181
 }}
 """
@@ -165,7 +165,9 @@ class ControlPlane:
         # The stand-in sends no heartbeats, so this controller would evict all pods.
         controllers = "*" if self.has_real_kubelets else "*,-node-lifecycle-controller"
         self.start("kube-controller-manager", *common, f"--controllers={controllers}")
-        (self.folder / "Corefile").write_text(COREFILE)
+        # With a cache, a new pod may wait 30 s for its name, and the stand-in starts many pods.
+        cache = "cache 30" if self.has_real_kubelets else ""
+        (self.folder / "Corefile").write_text(COREFILE.replace("CACHE", cache))
         self.start("coredns")
         wait_for("CoreDNS", lambda: http_status(GATEWAY, 8181, "/ready") == 200)
 

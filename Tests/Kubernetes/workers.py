@@ -110,7 +110,7 @@ class Worker:
             subprocess.Popen([*self.inside, program, *arguments], stdout=log, stderr=log)
 
     def ctr(self, *words: str | Path) -> None:
-        run(*self.inside, "ctr", "--namespace=k8s.io", "--connect-timeout=240s", *words)
+        run(*self.inside, "ctr", "--namespace=k8s.io", *words)
 
     def start_runtime(self, images: list[Path]) -> None:
         network = {"cniVersion": "0.4.0", "name": "pods", "type": "bridge"}
@@ -128,6 +128,8 @@ class Worker:
             cni.conf_dir = "{self.folder}"
         """)
         self.start("containerd", f"--config={self.folder}/containerd.toml")
+        ask = [*self.inside, "ctr", "version"]
+        wait_for("containerd", lambda: subprocess.run(ask, capture_output=True).returncode == 0)
         for image in images:
             self.ctr("images", "import", image)
 
