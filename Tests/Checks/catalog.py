@@ -248,7 +248,8 @@ def platform_parts() -> Iterator[Part]:
     chart = "scripts/test kubernetes --built"
     gates = {"chart": chart, "default-gates": f"{chart} --default-gates"}
     yield long("kubernetes", "the Helm chart on a real control plane", gates)
-    yield long("containers", "the image and chart on real kubelets", "scripts/test containers", ())
+    containers = "scripts/test containers"
+    yield long("containers", "the image and the chart on real kubelets", containers, (DEBIAN,))
     yield Part("earlier-releases", "upgrades from them, and their clients", upgrade_units())
     alerts = "need promtool; scripts/test nodes monitoring"
     yield long("alerts", "the metrics and alerts with promtool", alerts)

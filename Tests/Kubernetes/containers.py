@@ -136,7 +136,7 @@ class Steps:
         return self.check()
 
     def check(self, restarts_count: int = 0) -> str:
-        """`restarts_count` is the number of today's containers that a step has killed."""
+        """`restarts_count` is how often the steps have killed a node of the present pods."""
         self.chat.expect_green()
         self.clients.expect_progress()
         messages = list(self.clients.acknowledged)
