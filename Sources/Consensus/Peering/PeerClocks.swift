@@ -28,9 +28,9 @@ import Settings
 /// go on. The other two times are nil unless a majority is known, because what they decide can
 /// wait.
 ///
-/// So a node without readings goes by its own clock, and orders no purge of expired messages. A
-/// leader that wakes from a pause has no readings either, but its followers may still accept its
-/// entries. It stamps them by its old readings.
+/// So a node without fresh readings goes by its own clock, and orders no purge of expired messages.
+/// A leader that wakes from a pause is the exception: its followers may still accept its entries,
+/// so it stamps them by its old readings.
 public struct PeerClocks: Sendable {
     /// What the clocks say about the log time of one group.
     public struct GroupTimes: Sendable {
@@ -143,7 +143,7 @@ public struct PeerClocks: Sendable {
     ///
     /// Two nodes must choose the same clock, or one would refuse the message ids that the other
     /// makes. So what they have in common, their logs, takes precedence over what each remembers:
-    /// after each new entry, and while a node hears nobody, the log's time is the last known one.
+    /// when log time advances, and while a node hears nobody, it becomes the last known time.
     ///
     /// - Parameter logTime: of the newest entry in this node's logs. Without it, the earlier of two
     ///   clocks always counts.

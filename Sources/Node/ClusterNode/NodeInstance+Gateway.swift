@@ -66,8 +66,8 @@ extension NodeInstance {
         }
     }
 
-    /// Tells clients the time on which the nodes' clocks agree, as messages have it. This node's
-    /// own clock may be wrong.
+    /// Renews the time on which the nodes' clocks agree, and tells it to clients. This node's own
+    /// clock may be wrong.
     mutating func followClocks(at moment: Moment) {
         let logTime = diskFormat.has(.laterClockMayCount) ? replicas.lastLogTime : nil
         peers.followClocks(logTime: logTime, at: moment)
