@@ -33,7 +33,7 @@ final class Erasures: RunPart {
     func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {
         do throws(ChaosFailure) {
             var texts = try MarkedTexts(run, random: fault.random)
-            try texts.seal()
+            try texts.flushHistory()
             try texts.write()
             try texts.search(.written)
             for node in fault.nodes { try run[node].kill(for: fault) }

@@ -24,14 +24,14 @@ struct MarkedTexts {
     private var positions: [SequenceNumber] = []
     private var attachments: [String] = []
     private var deletions: [SequenceNumber] = []
-    private var isSealed = false
+    private var isFlushed = false
 
     private var run: PlanRun { witness.run }
     /// The input of the `erase` call.
     var marks: JSONValue {
         [
             "erased": .array(erased.map(JSONValue.text)), "kept": .array(kept.map(JSONValue.text)),
-            "sealed": .bool(isSealed),
+            "sealed": .bool(isFlushed),
         ]
     }
 
@@ -63,13 +63,13 @@ struct MarkedTexts {
     }
 
     /// Fills the chat until its group seals what was written so far, and waits for the run.
-    mutating func seal() throws(ChaosFailure) {
+    mutating func flushHistory() throws(ChaosFailure) {
         let size = min(run.plan.sealBytes / 2, Limits.textScalarsMaximum)
         for _ in 0...run.plan.sealBytes / size {
             let filler = witness.draft(String(repeating: "x", count: size))
             _ = try witness.required(try witness.send(filler, to: chat, as: reader))
         }
-        isSealed = true
+        isFlushed = true
         let end = SystemClock.instant() + .seconds(20)
         while SystemClock.instant() < end {
             let files = try Self.files(with: erased, in: run).values.joined()

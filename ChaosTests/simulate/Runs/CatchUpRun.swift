@@ -22,7 +22,7 @@ struct CatchUpRun {
     init(random: inout SeededRandom) {
         var settings = HistorySettings()
         (settings.runsMerged, settings.blockBytes, settings.pageBlocks) = (2, 4 << 10, 4)
-        var model = SealedModel()
+        var model = FlushedModel()
         model.grow(to: 16, chunkBytes: 600...900, random: &random)
         host = HistoryHost(model, settings, on: VirtualDisk())
         source = host
@@ -101,7 +101,7 @@ struct CatchUpRun {
 
     private mutating func expectSnapshot() {
         host.isAwaiting = true
-        host.store.expect(host.model.seal(source.kept), of: Self.group, at: host.now)
+        host.store.expect(host.model.flush(source.kept), of: Self.group, at: host.now)
         host.takeDirectives()
     }
 }

@@ -8,7 +8,7 @@ import Settings
 struct HistoryHost: Sendable {
     static let group = ReplicaGroupID(100)
 
-    let model: SealedModel
+    let model: FlushedModel
     let settings: HistorySettings
     var disk: VirtualDisk
     var store: HistoryStore
@@ -33,7 +33,7 @@ struct HistoryHost: Sendable {
     var violations: [Violation] = []
 
     /// A process that starts with a snapshot at so many seals.
-    init(_ model: SealedModel, _ settings: HistorySettings, on disk: VirtualDisk, kept: UInt64 = 0)
+    init(_ model: FlushedModel, _ settings: HistorySettings, on disk: VirtualDisk, kept: UInt64 = 0)
     {
         self.model = model
         self.settings = settings
@@ -44,15 +44,15 @@ struct HistoryHost: Sendable {
         store = HistoryStore(
             files: StoredFiles(disk.contents), cluster: 1, settings: settings, transfer: transfer,
             random: SeededRandom(seed: kept))
-        store.open(Self.group, at: model.seal(kept))
+        store.open(Self.group, at: model.flush(kept))
         store.begin(at: now)
         takeDirectives()
     }
 
     var isBusy: Bool { !lane.isEmpty || !works.isEmpty || !outbox.isEmpty }
 
-    mutating func applySeal() {
-        store.write(model.sealings[Int(applied)], of: Self.group, at: now)
+    mutating func applyFlush() {
+        store.write(model.flushes[Int(applied)], of: Self.group, at: now)
         applied += 1
     }
 
@@ -65,7 +65,7 @@ struct HistoryHost: Sendable {
     /// Seals, keeps a snapshot and merges, one seal after the other.
     mutating func write(through count: UInt64) {
         while applied < count {
-            applySeal()
+            applyFlush()
             settle()
             keep(applied)
             settle()
@@ -83,7 +83,7 @@ struct HistoryHost: Sendable {
 
     mutating func read(_ chat: ChatID) {
         guard let last = model.last(of: chat, at: written) else { return }
-        let reading = SealedModel.Reading(last: last)
+        let reading = FlushedModel.Reading(last: last)
         lastTicket += 1
         readings[lastTicket] = model.answer(to: reading)
         store.read(reading, of: Self.group, ticket: lastTicket, at: now)
@@ -99,7 +99,7 @@ struct HistoryHost: Sendable {
         switch lane.removeFirst() {
         case .complete(let token) where token.purpose == .snapshot:
             (kept, isKeeping) = (token.number, false)
-            store.keep(model.seal(kept), of: Self.group, at: now)
+            store.keep(model.flush(kept), of: Self.group, at: now)
             guard isAwaiting, kept == model.count else { return }
             (applied, written, isAwaiting) = (kept, kept, false)
             store.expect(nil, of: Self.group, at: now)
@@ -141,8 +141,8 @@ struct HistoryHost: Sendable {
             guard readings.removeValue(forKey: ticket) != bytes else { return }
             let what = isRefusal ? "is refused" : "differs from the model"
             violations.append(Violation("PagesAreRight", "a reading \(what)"))
-        case .sealed(_, let seal, _): written = max(written, seal.number)
-        case .arrived(_, let seal): keep(seal.number)
+        case .flushed(_, let flush, _): written = max(written, flush.number)
+        case .arrived(_, let flush): keep(flush.number)
         case .wantLogCheck: store.scrub(nil, at: now)
         case .announce, .offer, .outdated, .logChecked, .supply, .observe, .bucket: break
         }

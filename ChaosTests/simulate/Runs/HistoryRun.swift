@@ -46,10 +46,10 @@ public struct HistoryRun: Sendable {
         settings.blockBytes = random.choice(of: [64, 300])
         settings.pageBlocks = random.choice(of: [1, 3])
         settings.stepBytes = random.choice(of: [300, 2_000])
-        var model = SealedModel()
+        var model = FlushedModel()
         model.grow(to: random.within(4...10), random: &random)
         incident = Incident.allCases[Int(seed % UInt64(Incident.allCases.count))]
-        incidentAt = UInt64(random.within(1...model.sealings.count - 1))
+        incidentAt = UInt64(random.within(1...model.flushes.count - 1))
         // The disk may hold runs of an earlier replica, whose history has branched off.
         var branch = model.prefix(random.below(3))
         branch.grow(to: random.chance(0.5) ? 0 : random.within(2...6), random: &random)
@@ -59,11 +59,11 @@ public struct HistoryRun: Sendable {
     }
 
     private static func replica(
-        of model: SealedModel, _ settings: HistorySettings, known: inout SortedMap<FileName, Bytes>
+        of model: FlushedModel, _ settings: HistorySettings, known: inout SortedMap<FileName, Bytes>
     ) -> HistoryHost {
         var host = HistoryHost(model, settings, on: VirtualDisk())
         for count in 0..<model.count {
-            host.applySeal()
+            host.applyFlush()
             host.settle()
             for (name, bytes) in host.disk.contents { known[name] = bytes }
             host.keep(count + 1)
@@ -110,7 +110,7 @@ public struct HistoryRun: Sendable {
         if let outcome { disk.losePower(outcome, random: &random) }
         host = HistoryHost(host.model, host.settings, on: disk, kept: host.kept)
         if !isHarmed {
-            if let hole = host.store.missingSeals(of: HistoryHost.group).first {
+            if let hole = host.store.missingFlushes(of: HistoryHost.group).first {
                 return [Violation("RunsCoverSnapshot", "no run has the seals \(hole)")]
             }
             if let difference = difference() { return [difference] }
@@ -132,7 +132,7 @@ public struct HistoryRun: Sendable {
         case 5...6 where !host.works.isEmpty: host.performWork(random.below(host.works.count))
         case 7 where !host.outbox.isEmpty: host.ask(host.outbox.removeFirst(), of: &peer)
         case 8 where host.applied < host.model.count && host.readings.count < 2:
-            host.read(random.choice(of: SealedModel.chats))
+            host.read(random.choice(of: FlushedModel.chats))
         case 9: advanceReplica()
         case 10 where !host.isBusy:
             if host.kept == host.model.count, host.store.isIdle {
@@ -152,14 +152,14 @@ public struct HistoryRun: Sendable {
             return host.keep(host.written)
         }
         guard host.applied == host.written, host.applied < host.model.count else { return }
-        guard host.written >= incidentAt, incident != .nothing else { return host.applySeal() }
+        guard host.written >= incidentAt, incident != .nothing else { return host.applyFlush() }
         let runs = host.store.runs(of: HistoryHost.group)
         switch incident {
         case .snapshot:
             host.isAwaiting = true
             // It comes again after a crash.
             return host.store.expect(
-                host.model.seal(host.model.count), of: HistoryHost.group, at: host.now)
+                host.model.flush(host.model.count), of: HistoryHost.group, at: host.now)
         case .flippedBit: host.disk.flipBit(in: random.choice(of: runs).name.file, random: &random)
         case .lostFile: host.disk.perform(.remove(random.choice(of: runs).name.file))
         case .fullDisk: host.refusalsLeft = random.within(1...3)
@@ -175,7 +175,7 @@ public struct HistoryRun: Sendable {
         let contents = host.disk.contents
         for name in host.store.runs(of: HistoryHost.group).map(\.name) {
             guard name.last.number <= host.model.count,
-                name.last == host.model.seal(name.last.number)
+                name.last == host.model.flush(name.last.number)
             else { return Violation("RunsAreOwn", "\(name) is of another history") }
             if let bytes = known[name.file], contents[name.file] != bytes {
                 return Violation("RunsAreEqual", "\(name) has other bytes than on the peer")
@@ -199,7 +199,7 @@ public struct HistoryRun: Sendable {
         guard own == expected else {
             return [Violation("RunsAreEqual", "the files are \(own) instead of \(expected)")]
         }
-        for chat in SealedModel.chats { host.read(chat) }
+        for chat in FlushedModel.chats { host.read(chat) }
         host.settle()
         return host.readings.isEmpty
             ? host.violations : [Violation("PagesAreRight", "a reading needs the peer")]

@@ -5,11 +5,11 @@ public struct StorageStatus: AdminShape {
     /// The history of one replica.
     public struct Group: AdminShape {
         public var group: ReplicaGroupID
-        public var seals: UInt64 = 0
+        public var flushes: UInt64 = 0
         /// Seals whose run is still being written.
-        public var unwrittenSeals: UInt64 = 0
+        public var unwrittenFlushes: UInt64 = 0
         /// Seals that no intact run covers.
-        public var missingSeals: UInt64 = 0
+        public var missingFlushes: UInt64 = 0
         public var runs: UInt64 = 0
         public var runBytes: UInt64 = 0
         /// Entries in memory that are not sealed.
@@ -34,9 +34,9 @@ public struct StorageStatus: AdminShape {
 
         public func writeMembers(into json: inout JSONWriter) {
             json.member("group", numbered: group)
-            json.member("seals", seals)
-            json.member("unwritten_seals", unwrittenSeals)
-            json.member("missing_seals", missingSeals)
+            json.member("seals", flushes)
+            json.member("unwritten_seals", unwrittenFlushes)
+            json.member("missing_seals", missingFlushes)
             json.member("runs", runs)
             json.member("run_bytes", runBytes)
             json.member("open_bytes", openBytes)
@@ -53,9 +53,9 @@ public struct StorageStatus: AdminShape {
         public init(from value: JSONValue) throws(AdminFailure) {
             let fields = try AdminFields(value, of: "group")
             group = try fields.numbered("group")
-            seals = try fields.number("seals")
-            unwrittenSeals = try fields.number("unwritten_seals")
-            missingSeals = try fields.number("missing_seals")
+            flushes = try fields.number("seals")
+            unwrittenFlushes = try fields.number("unwritten_seals")
+            missingFlushes = try fields.number("missing_seals")
             runs = try fields.number("runs")
             runBytes = try fields.number("run_bytes")
             openBytes = try fields.number("open_bytes")
@@ -108,7 +108,7 @@ public struct StorageStatus: AdminShape {
     public var cacheHits: UInt64 = 0
     public var cacheMisses: UInt64 = 0
     /// Written since the start: by seals, by merges, and for runs fetched from other replicas.
-    public var sealedBytes: UInt64 = 0
+    public var flushedBytes: UInt64 = 0
     public var mergedBytes: UInt64 = 0
     public var fetchedBytes: UInt64 = 0
     /// How much the present scrub has checked, and how much it checks in all. Both are 0 between
@@ -139,7 +139,7 @@ public struct StorageStatus: AdminShape {
         json.member("total_bytes", totalBytes)
         json.member("cache_hits", cacheHits)
         json.member("cache_misses", cacheMisses)
-        json.member("sealed_bytes", sealedBytes)
+        json.member("sealed_bytes", flushedBytes)
         json.member("merged_bytes", mergedBytes)
         json.member("fetched_bytes", fetchedBytes)
         json.member("scrubbed_bytes", scrubbedBytes)
@@ -161,7 +161,7 @@ public struct StorageStatus: AdminShape {
         totalBytes = try fields.number("total_bytes")
         cacheHits = try fields.number("cache_hits")
         cacheMisses = try fields.number("cache_misses")
-        sealedBytes = try fields.number("sealed_bytes")
+        flushedBytes = try fields.number("sealed_bytes")
         mergedBytes = try fields.number("merged_bytes")
         fetchedBytes = try fields.number("fetched_bytes")
         scrubbedBytes = try fields.number("scrubbed_bytes")

@@ -10,7 +10,7 @@ struct ChatPosition: Hashable, Sendable {
     /// The last entry that is no message.
     var lastOther = SequenceNumber.zero
     /// The last seal with entries of the chat; 0 before the first.
-    var seal: UInt64 = 0
+    var flush: UInt64 = 0
     var amendments = AmendmentPosition()
 
     /// The `ord` at an earlier position, if only messages lie in between.
@@ -26,7 +26,7 @@ extension ChatPosition: ByteCodable {
         writer.write(digest)
         writer.writeVarint(signed: time.milliseconds)
         writer.writeVarint(head.rawValue - lastOther.rawValue)
-        writer.writeVarint(seal)
+        writer.writeVarint(flush)
         amendments.encode(upTo: head, into: &writer)
     }
 
@@ -36,7 +36,7 @@ extension ChatPosition: ByteCodable {
         digest = try reader.read()
         time = WallTime(milliseconds: try reader.readSignedVarint())
         lastOther = SequenceNumber(head.rawValue - (try reader.readVarint(upTo: ord)))
-        seal = try reader.readVarint()
+        flush = try reader.readVarint()
         amendments = try AmendmentPosition(upTo: head, from: &reader)
     }
 }

@@ -33,9 +33,9 @@ extension ChatState {
         guard !edit.editedFields.isDisjoint(with: .anyMentions), let body = edit.body else {
             return
         }
-        let (target, sealed) = (amending.amendment.target, amending.sealed.index)
-        let all = openBody(at: state.mentionsAllEdit ?? target)?.mentionsAll ?? sealed?.mentionsAll
-        let users = openBody(at: state.mentionsEdit ?? target)?.mentions ?? sealed?.mentions
+        let (target, flushed) = (amending.amendment.target, amending.flushed.index)
+        let all = openBody(at: state.mentionsAllEdit ?? target)?.mentionsAll ?? flushed?.mentionsAll
+        let users = openBody(at: state.mentionsEdit ?? target)?.mentions ?? flushed?.mentions
         let message = message(amendedBy: amending)
         if all != true {
             if let message { noteEndOfMentions(in: message, except: users ?? [], under: rules) }

@@ -108,13 +108,13 @@ struct ChatState: Sendable {
 
     /// All entries so far are sealed.
     mutating func reopen() {
-        for member in members.indices { members[member].newestSealedID = members[member].newestID }
+        for member in members.indices { members[member].newestFlushedID = members[member].newestID }
     }
 
     /// No sealed message of the user has an id with a later time.
-    func newestSealedID(of user: UserID, isOpen: Bool) -> WallTime {
+    func newestFlushedID(of user: UserID, isOpen: Bool) -> WallTime {
         guard let member = memberIndex(of: user) else { return newestFormerID }
         return max(
-            newestFormerID, isOpen ? members[member].newestSealedID : members[member].newestID)
+            newestFormerID, isOpen ? members[member].newestFlushedID : members[member].newestID)
     }
 }

@@ -14,7 +14,7 @@ struct DryRun: EntryReading {
 
     var isQuick: Bool { lookup.searches.isEmpty }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         let findings = try lookup.allFindings(load)
         return .dryRun(
             post.extras?.amendment == nil

@@ -136,23 +136,23 @@ struct EntryLog: Sendable {
 
     /// Notes what the last amendment has made of its message.
     mutating func index(
-        _ summary: AmendmentSummary, of target: SequenceNumber, knowing sealed: SealedAmendments?
+        _ summary: AmendmentSummary, of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {
         if boxedTree == nil { boxedTree = Boxed(root ?? AmendmentTree(number: 0)) }
         let place = NodePlace(number: end.amendments.count, level: AmendmentTree.rootLevel)
         treeBytes +=
-            boxedTree?.call { $0.set(summary, of: target, at: place, knowing: sealed) } ?? 0
+            boxedTree?.call { $0.set(summary, of: target, at: place, knowing: flushed) } ?? 0
     }
 
     /// Notes what the last entry has made of a thread. That gets a number like an amendment, since
     /// each number names one path of the tree.
     mutating func indexThread(
-        _ summary: AmendmentSummary, of first: SequenceNumber, knowing sealed: SealedAmendments?
+        _ summary: AmendmentSummary, of first: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {
         beginTree()
         end.amendments.count += 1
         end.amendments.last = end.head
-        index(summary, of: first, knowing: sealed)
+        index(summary, of: first, knowing: flushed)
     }
 
     /// Whether these entries add to the chat's index.

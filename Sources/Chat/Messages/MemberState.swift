@@ -34,7 +34,7 @@ struct MemberState: Sendable {
     /// The newest time in the ids of own messages since the join.
     var newestID = WallTime.zero
     /// At least that of the sealed ones. It only saves lookups, so it is no replicated state.
-    var newestSealedID = WallTime.zero
+    var newestFlushedID = WallTime.zero
 
     /// A new member, for whom everything up to the join at `seq` counts as read.
     init(_ member: ChatMember, joined seq: SequenceNumber, ord: UInt64, at index: LogIndex) {
@@ -180,7 +180,7 @@ extension MemberState {
         if distance != 0 {
             newestID = end.time.advanced(byMilliseconds: distance < 0 ? distance : distance - 1)
         }
-        newestSealedID = newestID
+        newestFlushedID = newestID
         try reader.expect(joined > .zero, "positions of \(user)")
         let count = Int(try reader.readVarint(upTo: UInt64(Self.ownMessagesMaximum)))
         if count > 0 { own.reserveCapacity(count + 1) }

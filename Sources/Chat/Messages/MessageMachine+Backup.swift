@@ -9,8 +9,8 @@ extension MessageMachine {
 
     /// The entries of all seals without a run, the oldest first. Only the first of them can pack
     /// its rows, because each seal's rows build on those of the seal before.
-    public var unwrittenSeals: [any MachineSealing] {
-        chats.unwritten.map { MessageSealing($0, over: chats.sheets) }
+    public var unwrittenFlushes: [any PendingFlush] {
+        chats.unwritten.map { PendingMessageFlush($0, over: chats.sheets) }
     }
 
     /// Nil unless the part is in memory, because it is no file yet.

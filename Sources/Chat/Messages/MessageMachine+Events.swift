@@ -165,7 +165,7 @@ extension MessageMachine {
     private func presentEntry(at seq: SequenceNumber, in history: ChatHistory) -> ChatEntry {
         var (cursor, present) = (EntryCursor(history), PresentEntries(history))
         present.isMemoryOnly = true
-        do throws(SealedPlace) {
+        do throws(FlushedPlace) {
             let stored = try cursor.entry(at: seq, ChatHistory.loadNothing)
             return try present.show(stored, ChatHistory.loadNothing)
         } catch {

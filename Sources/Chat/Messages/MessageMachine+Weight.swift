@@ -12,17 +12,17 @@ extension MessageMachine {
 
     /// It encodes the state of these partitions, so call it on a worker.
     public func weight(of partitions: PartitionRange) -> Weight {
-        let seal = lastSeal.next(stamp: 0)
+        let flush = lastFlush.next(stamp: 0)
         var (sheets, entriesCount) = (chats.sheets, 0)
         for partition in partitions.map(Int.init) {
             let changes = chats.unwritten.map { $0.partitions[partition] } + [chats.open[partition]]
-            let sheet = changes.reduce(sheets[partition]) { $0.updated(with: $1, by: seal.number) }
+            let sheet = changes.reduce(sheets[partition]) { $0.updated(with: $1, by: flush.number) }
             for chat in sheet.ids { entriesCount += Int(sheet.chat(chat)?.head.rawValue ?? 0) }
             sheets[partition] = sheet
         }
-        let sealed = MessageSnapshot(
-            applied: applied, hooks: hooks, appendix: appendix, lastSeal: seal, sheets: sheets)
-        let state = SuccessorSnapshot(parent: sealed, partitions: partitions, rules: rules)
+        let flushed = MessageSnapshot(
+            applied: applied, hooks: hooks, appendix: appendix, lastFlush: flush, sheets: sheets)
+        let state = SuccessorSnapshot(parent: flushed, partitions: partitions, rules: rules)
         let files = attachments.keeping(partitions)
         return Weight(
             stateBytes: state.encode().count, entriesCount: entriesCount,

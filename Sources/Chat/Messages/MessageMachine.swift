@@ -26,7 +26,7 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     /// A command that begins with it is a seal, and has the seal's stamp.
-    static let sealTag: UInt8 = 5
+    static let flushTag: UInt8 = 5
 
     public let group: ReplicaGroupID
     private(set) var rules = MessageRules()
@@ -40,7 +40,7 @@ public struct MessageMachine: ReplicatedMachine {
     var chats = ChatTable()
     var attachments = AttachmentTable()
     var uses = AttachmentUses()
-    public private(set) var stamps = SealStamps()
+    public private(set) var stamps = FlushStamps()
     private(set) var userChats = UserChats()
     private(set) var departures = Departures()
     private(set) var hooks = HookPositions()
@@ -50,7 +50,7 @@ public struct MessageMachine: ReplicatedMachine {
     private(set) var recentIDs: RecentClientIDs = RecentClientIDs()
     /// At least the newest time in the ids of all sealed messages. It only saves lookups, so it is
     /// no replicated state.
-    private(set) var newestSealedID = WallTime.zero
+    private(set) var newestFlushedID = WallTime.zero
     /// Of all chats.
     private(set) var newestEntryTime = WallTime.distantPast
     /// Since the last seal. Only leaders count, so it is no replicated state.
@@ -74,11 +74,11 @@ public struct MessageMachine: ReplicatedMachine {
         applied = snapshot.applied
         hooks = snapshot.hooks
         chats = ChatTable(
-            open: snapshot.open ?? [], sheets: snapshot.sheets, lastSeal: snapshot.lastSeal)
+            open: snapshot.open ?? [], sheets: snapshot.sheets, lastFlush: snapshot.lastFlush)
         (attachments, uses) = (snapshot.appendix.attachments, snapshot.appendix.uses)
         (chats.erasures, stamps) = (snapshot.appendix.erasures, snapshot.appendix.stamps)
         rules.erased = chats.erasures.users
-        newestSealedID = recentIDs.newestID
+        newestFlushedID = recentIDs.newestID
     }
 
     /// Collects what follows from a restored chat.
@@ -151,7 +151,7 @@ public struct MessageMachine: ReplicatedMachine {
 
     private var currentSnapshot: MessageSnapshot {
         MessageSnapshot(
-            applied: applied, hooks: hooks, appendix: appendix, lastSeal: chats.lastSeal,
+            applied: applied, hooks: hooks, appendix: appendix, lastFlush: chats.lastFlush,
             sheets: chats.sheets, unwritten: chats.unwritten, open: chats.open)
     }
 
@@ -163,22 +163,22 @@ public struct MessageMachine: ReplicatedMachine {
 
     public static var keepsHistory: Bool { true }
 
-    public var lastSeal: Seal { chats.lastSeal }
+    public var lastFlush: HistoryFlush { chats.lastFlush }
 
     /// Chats count a quarter: a seal that frees little but rows costs as much as any other.
     public var openBytes: Int {
         max(totals.openBytes + attachments.openBytes, chats.openChatsBytes / 4)
     }
 
-    public var wantsSeal: Bool {
+    public var wantsFlush: Bool {
         // A leader makes no lookups before the first seal.
-        chats.erasures.wantsSeal || isRemovalDue(at: applied.time)
-            || lastSeal.number == 0 && needsDates || openScans.justifySeal
-            || attachments.bucket?.isSealOrdered == true
+        chats.erasures.wantsFlush || isRemovalDue(at: applied.time)
+            || lastFlush.number == 0 && needsDates || openScans.justifyFlush
+            || attachments.bucket?.isFlushOrdered == true
     }
 
-    public var sealedContents: SealedContents {
-        var contents = SealedContents()
+    public var flushedContents: FlushedContents {
+        var contents = FlushedContents()
         contents.descent = descent
         (contents.purge, contents.stamps) = (purge, stamps)
         listParts(in: &contents)
@@ -193,48 +193,48 @@ public struct MessageMachine: ReplicatedMachine {
     /// About the memory of the chat lists that `serve` has kept.
     public var keptListBytes: Int { chats.lists.bytesCount }
 
-    public func sealCommand(stamp: UInt64) -> Bytes {
+    public func flushCommand(stamp: UInt64) -> Bytes {
         var writer = ByteWriter(reserving: 9)
-        writer.write(Self.sealTag)
+        writer.write(Self.flushTag)
         writer.write(stamp)
         return writer.take()
     }
 
-    public var sealing: (any MachineSealing)? {
-        chats.unwritten.first.map { MessageSealing($0, over: chats.sheets) }
+    public var pendingFlush: (any PendingFlush)? {
+        chats.unwritten.first.map { PendingMessageFlush($0, over: chats.sheets) }
     }
 
-    public mutating func adopt(rows: any Sendable) -> AdoptedSeal {
-        guard let rows = rows as? MessageSealing.Rows else {
+    public mutating func adopt(rows: any Sendable) -> AdoptedFlush {
+        guard let rows = rows as? PendingMessageFlush.Rows else {
             unreachable("\(group) got the rows of another machine")
         }
         let (table, released) = chats.adopt(rows)
-        attachments.sealWasWritten(table.seal.number)
+        attachments.flushWasWritten(table.flush.number)
         let snapshot = MessageSnapshot(
             applied: table.applied, hooks: table.hooks, appendix: table.appendix,
-            lastSeal: table.seal, sheets: rows.sheets)
-        var adopted = AdoptedSeal(
+            lastFlush: table.flush, sheets: rows.sheets)
+        var adopted = AdoptedFlush(
             snapshot: snapshot, rowBytes: rows.bytesCount + table.appendix.bytesEstimate,
             released: released)
         adopted.wantsSnapshot =
             !table.changes.removedParts.isEmpty || !table.changes.cooledParts.isEmpty
-            || table.appendix.attachments.bucket?.returnSeal == table.seal.number
-            || table.changes.purge?.generation == table.seal.number
+            || table.appendix.attachments.bucket?.returnFlush == table.flush.number
+            || table.changes.purge?.generation == table.flush.number
         return adopted
     }
 
-    private mutating func seal(stamp: UInt64) -> MessageOutcome {
-        let seal = lastSeal.next(stamp: stamp)
-        let expired = expire(bySeal: seal.number)
-        chats.erasures.seal(seal.number, expiringFrom: expired)
-        var changes = attachments.seal(seal.number)
+    private mutating func flush(stamp: UInt64) -> MessageOutcome {
+        let flush = lastFlush.next(stamp: stamp)
+        let expired = expire(byFlush: flush.number)
+        chats.erasures.flush(flush.number, expiringFrom: expired)
+        var changes = attachments.flush(flush.number)
         changes.removedParts = takeRemovedPartsIfDue()
-        if rules.has(.recordedStamps) || !stamps.isEmpty { stamps.append(seal) }
+        if rules.has(.recordedStamps) || !stamps.isEmpty { stamps.append(flush) }
         (changes.purge, changes.stamps) = (purge, stamps)
-        sealBucket(seal.number, into: &changes)
-        chats.seal(seal, at: applied, hooks: hooks, appendix, changes)
+        flushBucketLedger(flush.number, into: &changes)
+        chats.flush(flush, at: applied, hooks: hooks, appendix, changes)
         (totals.openMessages, totals.openBytes, openScans) = (0, 0, OpenScans())
-        newestSealedID = recentIDs.newestID
+        newestFlushedID = recentIDs.newestID
         return MessageOutcome(.marked)
     }
 
@@ -283,18 +283,18 @@ public struct MessageMachine: ReplicatedMachine {
         do throws(DecodeFailure) {
             var reader = ByteReader(command)
             switch command.isEmpty ? nil : command[0] {
-            case Self.sealTag:
+            case Self.flushTag:
                 try reader.skip(1)
                 let stamp: UInt64 = try reader.read()
                 try reader.expectEnd()
-                return seal(stamp: stamp)
+                return flush(stamp: stamp)
             case Findings.commandTag:
                 try reader.skip(1)
                 findings = try reader.read()
             case Findings.amendmentsTag:
                 try reader.skip(1)
                 findings = try reader.read()
-                findings.amendments = try SealedAmendments(from: &reader)
+                findings.amendments = try FlushedAmendments(from: &reader)
             default: break
             }
             decoded = try reader.read()

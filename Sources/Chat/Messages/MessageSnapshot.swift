@@ -5,7 +5,7 @@ struct Appendix: Sendable {
     var attachments = AttachmentTable()
     var uses = AttachmentUses()
     var erasures = Erasures()
-    var stamps = SealStamps()
+    var stamps = FlushStamps()
 
     /// The stamps do not count, because a snapshot has them in a place of their own.
     var isEmpty: Bool { attachments.isEmpty && uses.isEmpty && erasures.isEmpty }
@@ -31,9 +31,9 @@ struct Appendix: Sendable {
 /// follow it.
 struct MessageSnapshot: MachineSnapshot {
     private enum Version: UInt8, ByteCodable {
-        case whole = 1, hooks = 2, sealed = 3, rows = 4
+        case whole = 1, hooks = 2, flushed = 3, rows = 4
 
-        var hasRows: Bool { self == .sealed || self == .rows }
+        var hasRows: Bool { self == .flushed || self == .rows }
     }
 
     private static let appendixBit: UInt8 = 0x80
@@ -42,7 +42,7 @@ struct MessageSnapshot: MachineSnapshot {
     let applied: AppliedPosition
     let hooks: HookPositions
     let appendix: Appendix
-    let lastSeal: Seal
+    let lastFlush: HistoryFlush
     let sheets: [Sheet]
     /// Tables that the sheets do not contain yet. The bytes are the same as if they did.
     var unwritten: ArraySlice<HeldTable> = []
@@ -50,7 +50,7 @@ struct MessageSnapshot: MachineSnapshot {
 
     /// Before the first seal it looks at all chats.
     private func version() -> Version {
-        if lastSeal.number > 0 { return .sealed }
+        if lastFlush.number > 0 { return .flushed }
         if open?.contains(where: { $0.chats.contains(where: \.needsRow) }) == true { return .rows }
         return hooks.isEmpty ? .whole : .hooks
     }
@@ -87,12 +87,12 @@ struct MessageSnapshot: MachineSnapshot {
         switch version {
         case .whole: break
         case .hooks: writer.write(hooks)
-        case .sealed, .rows:
-            writer.write(lastSeal)
+        case .flushed, .rows:
+            writer.write(lastFlush)
             writer.write(optional: hooks.isEmpty ? nil : hooks)
         }
         if !appendix.isEmpty {
-            appendix.attachments.encode(sealedThrough: lastSeal.number, into: &writer)
+            appendix.attachments.encode(flushedThrough: lastFlush.number, into: &writer)
             writer.write(appendix.uses, appendix.erasures)
         }
         if !appendix.stamps.isEmpty { writer.writeList(appendix.stamps.values) { $0.write($1) } }
@@ -112,7 +112,7 @@ struct MessageSnapshot: MachineSnapshot {
             return writer.writeList(chats.sortedSlots) { chats.chats[$1].encode(into: &$0) }
         }
         let sheet = unwritten.reduce(sheets[partition]) {
-            $0.updated(with: $1.partitions[partition], by: $1.seal.number)
+            $0.updated(with: $1.partitions[partition], by: $1.flush.number)
         }
         writer.writeVarint(count: sheet.bytes.count)
         writer.writeRaw(sheet.bytes)
@@ -130,28 +130,28 @@ extension MessageSnapshot {
             throw .invalid(what: "snapshot format \(number)", offset: reader.offset)
         }
         applied = AppliedPosition(index: try reader.read(), time: try reader.read())
-        lastSeal = version.hasRows ? try reader.read() : .none
+        lastFlush = version.hasRows ? try reader.read() : .none
         try reader.expect(
-            (lastSeal.number > 0) == (version == .sealed), "a snapshot without a seal")
+            (lastFlush.number > 0) == (version == .flushed), "a snapshot without a seal")
         switch version {
         case .whole: hooks = HookPositions()
         case .hooks: hooks = try reader.read()
-        case .sealed, .rows: hooks = try reader.readOptional() ?? HookPositions()
+        case .flushed, .rows: hooks = try reader.readOptional() ?? HookPositions()
         }
         var appendix =
             number & Self.appendixBit == 0
             ? Appendix()
             : Appendix(
-                attachments: try AttachmentTable(sealedThrough: lastSeal.number, from: &reader),
+                attachments: try AttachmentTable(flushedThrough: lastFlush.number, from: &reader),
                 uses: try reader.read(), erasures: try reader.read())
         if number & Self.stampsBit != 0 {
             let values = try reader.readList { (reader) throws(DecodeFailure) in
                 try reader.read(UInt64.self)
             }
             try reader.expect(
-                values.last == lastSeal.stamp && values.count <= lastSeal.number,
-                "the stamps of \(lastSeal.number) seals")
-            appendix.stamps = SealStamps(values, through: lastSeal.number)
+                values.last == lastFlush.stamp && values.count <= lastFlush.number,
+                "the stamps of \(lastFlush.number) seals")
+            appendix.stamps = FlushStamps(values, through: lastFlush.number)
         }
         self.appendix = appendix
         var (sheets, open) = ([Sheet](), [MessagePartition]())

@@ -24,7 +24,7 @@ struct SuccessorSnapshot: MachineSnapshot {
             stamps: parent.appendix.stamps)
         MessageSnapshot(
             applied: parent.applied, hooks: parent.hooks.keeping(partitions), appendix: appendix,
-            lastSeal: parent.lastSeal, sheets: sheets, open: open
+            lastFlush: parent.lastFlush, sheets: sheets, open: open
         ).encode(into: &writer)
     }
 }

@@ -4,11 +4,11 @@ public import Base
 public struct HistoryMessage: Hashable, Sendable {
     public enum Content: Hashable, Sendable {
         /// Which run covers this seal?
-        case wantRun(seal: UInt64)
+        case wantRun(flush: UInt64)
         case run(Run)
         case wantPiece(RunName, offset: Int, count: Int)
         case piece(RunName, offset: Int, Bytes)
-        case wantChunks(SealedPlace)
+        case wantChunks(FlushedPlace)
         /// A list of `EntryChunk`.
         case chunks(Bytes)
         /// The replica does not have it, or not intact.
@@ -25,12 +25,12 @@ public struct HistoryMessage: Hashable, Sendable {
         case offer([HistoryFile])
         case offerReply(OfferReply)
         /// At this seal the part is cold or removed. Unlike `gone`, a later seal can return it.
-        case unneeded(atSeal: UInt64)
+        case unneeded(atFlush: UInt64)
 
         // Only with the feature `damagedRunsLent`:
 
         /// Like `wantRun`, but a damaged run will do if no intact one covers the seal.
-        case wantAnyRun(seal: UInt64)
+        case wantAnyRun(flush: UInt64)
         /// Like `wantPiece`, but also of a damaged run. The replica that asks checks each block.
         case wantAnyPiece(RunName, offset: Int, count: Int)
 
@@ -58,9 +58,9 @@ extension HistoryMessage: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(job.rawValue)
         switch content {
-        case .wantRun(let seal), .wantAnyRun(let seal):
+        case .wantRun(let flush), .wantAnyRun(let flush):
             writer.write(UInt8(content.acceptsDamage ? 15 : 0))
-            writer.write(seal)
+            writer.write(flush)
         case .run(let run):
             writer.write(UInt8(1))
             writer.write(run.name)
@@ -81,20 +81,20 @@ extension HistoryMessage: ByteCodable {
             writer.write(UInt8(4))
             writer.write(place.chat)
             writer.write(place.seq)
-            writer.write(place.seal)
+            writer.write(place.flush)
         case .chunks(let bytes):
             writer.write(UInt8(5))
             writer.writeCounted(bytes)
         case .nothing: writer.write(UInt8(6))
         case .gone: writer.write(UInt8(8))
         case .searched: writer.write(UInt8(9))
-        case .lost(let seals): writer.write(tag: 10, seals.lowerBound, seals.upperBound)
+        case .lost(let flushes): writer.write(tag: 10, flushes.lowerBound, flushes.upperBound)
         case .suspect(let name): writer.write(tag: 11, name)
         case .offer(let files):
             writer.write(UInt8(12))
             writer.writeList(files) { $0.write($1) }
         case .offerReply(let reply): writer.write(tag: 13, reply)
-        case .unneeded(let seal): writer.write(tag: 14, seal)
+        case .unneeded(let flush): writer.write(tag: 14, flush)
         }
     }
 
@@ -102,7 +102,7 @@ extension HistoryMessage: ByteCodable {
         job = HistoryJob(try reader.read())
         content =
             switch try reader.read(UInt8.self) {
-            case 0: .wantRun(seal: try reader.read())
+            case 0: .wantRun(flush: try reader.read())
             case 1: .run(Run(try reader.read(), bytes: try reader.readSize()))
             case 2:
                 .wantPiece(
@@ -112,19 +112,19 @@ extension HistoryMessage: ByteCodable {
                 .piece(try reader.read(), offset: try reader.readSize(), try reader.readCounted())
             case 4:
                 .wantChunks(
-                    SealedPlace(
-                        chat: try reader.read(), seq: try reader.read(), seal: try reader.read()))
+                    FlushedPlace(
+                        chat: try reader.read(), seq: try reader.read(), flush: try reader.read()))
             case 5: .chunks(try reader.readCounted())
             case 6: .nothing
-            case 7: .wantChunks(SealedPlace(try reader.read(AttachmentPart.self)))
+            case 7: .wantChunks(FlushedPlace(try reader.read(AttachmentPart.self)))
             case 8: .gone
             case 9: .searched
-            case 10: .lost(try reader.readSeals())
+            case 10: .lost(try reader.readFlushRange())
             case 11: .suspect(try reader.read())
             case 12: .offer(try reader.readOfferedFiles())
             case 13: .offerReply(try reader.read())
-            case 14: .unneeded(atSeal: try reader.read())
-            case 15: .wantAnyRun(seal: try reader.read())
+            case 14: .unneeded(atFlush: try reader.read())
+            case 15: .wantAnyRun(flush: try reader.read())
             case 16:
                 .wantAnyPiece(
                     try reader.read(), offset: try reader.readSize(),
@@ -135,7 +135,7 @@ extension HistoryMessage: ByteCodable {
 }
 
 extension ByteReader {
-    fileprivate mutating func readSeals() throws(DecodeFailure) -> ClosedRange<UInt64> {
+    fileprivate mutating func readFlushRange() throws(DecodeFailure) -> ClosedRange<UInt64> {
         let (first, last): (UInt64, UInt64) = try readFields()
         try expect(first <= last && last < 1 << 62, "seals \(first) to \(last)")
         return first...last
@@ -151,18 +151,18 @@ extension ByteReader {
 extension AttachmentPart {
     /// The part's bytes in another replica's answer; nil unless they are intact.
     func bytes(inChunks answer: Bytes) -> Bytes? {
-        let bytes = ChunkReading(place: SealedPlace(self)).chunks(in: answer)?.first?.bytes
+        let bytes = ChunkReading(place: FlushedPlace(self)).chunks(in: answer)?.first?.bytes
         return bytes.flatMap { matches($0) ? $0 : nil }
     }
 }
 
 /// Reads a block for another replica.
 struct ChunkReading: HistoryReading {
-    let place: SealedPlace
+    let place: FlushedPlace
 
     var refusal: Bytes { Bytes() }
 
-    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
+    func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {
         var writer = ByteWriter()
         writer.writeList(try load(place)) { writer, chunk in
             writer.write(chunk.chat)
@@ -180,7 +180,7 @@ struct ChunkReading: HistoryReading {
             let chunks = try reader.readList { (reader) throws(DecodeFailure) in
                 EntryChunk(
                     chat: try reader.read(), first: try reader.read(),
-                    count: try reader.readChunkCount(), previousSeal: 0,
+                    count: try reader.readChunkCount(), previousFlush: 0,
                     bytes: try reader.readCounted())
             }
             return chunks.contains { $0.chat == place.chat && $0.contains(place.seq) }

@@ -11,7 +11,7 @@ public enum HistoryObservation: Hashable, Sendable {
     /// A file in the data directory is not used, such as a copy from another history's backup.
     case refused(FileName, reason: String)
     /// No replica could read an entry, so a request was refused.
-    case unreadable(ReplicaGroupID, SealedPlace)
+    case unreadable(ReplicaGroupID, FlushedPlace)
     /// The bucket has not supplied a cold part.
     case coldReadFailed(FileName, what: String)
     case outOfSpace(RunName)

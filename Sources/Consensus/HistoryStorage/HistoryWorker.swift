@@ -9,17 +9,17 @@ public struct HistoryWork: Sendable {
         /// A client or another replica.
         case reading
         /// Memory, which a seal sets free, or searches that lack an index.
-        case sealing
+        case flushing
         /// Nobody.
         case upkeep
     }
 
     enum Step: Sendable {
-        case read(SealedReading, in: [Run], cluster: UInt64)
+        case read(FlushedReading, in: [Run], cluster: UInt64)
         case copy(RunFile, Range<Int>)
         case readPart(AttachmentPart)
         case probe(FileName, offset: Int)
-        case seal(RunSealer)
+        case flush(RunFlusher)
         case merge(RunMerger)
         case index(IndexWriter)
         case assemble(RunAssembler, fetched: Bytes)
@@ -36,9 +36,9 @@ public struct HistoryWork: Sendable {
 public struct HistoryResult: Sendable {
     enum Outcome: Sendable {
         case bytes(Bytes)
-        case unreadable(SealedPlace, RunDamage?)
+        case unreadable(FlushedPlace, RunDamage?)
         /// The last piece comes with the packed rows.
-        case sealed(RunSealer, piece: Bytes, rows: (any Sendable)?)
+        case flushed(RunFlusher, piece: Bytes, rows: (any Sendable)?)
         case merged(RunMerger, piece: Bytes)
         case indexed(IndexWriter, piece: Bytes)
         case assembled(RunAssembler, piece: Bytes)
@@ -55,13 +55,13 @@ public struct HistoryResult: Sendable {
 }
 
 /// A reading, with the chunks that other replicas have lent it.
-struct SealedReading: Sendable {
+struct FlushedReading: Sendable {
     let reading: any HistoryReading
     var borrowed: [[EntryChunk]] = []
     /// The runs that have an index, each with the size of that.
     var indexes: [Run] = []
 
-    func borrowedChunks(at place: SealedPlace) -> [EntryChunk]? {
+    func borrowedChunks(at place: FlushedPlace) -> [EntryChunk]? {
         borrowed.first { $0.contains { $0.chat == place.chat && $0.contains(place.seq) } }
     }
 }
@@ -100,7 +100,7 @@ public struct HistoryWorker: Sendable {
         case .read(let reading, let runs, let cluster): return read(reading, runs, cluster, files)
         case .copy(let file, let range): return .bytes(try file.read(range, from: files))
         case .readPart(let part):
-            return part.read(from: files).map { .bytes($0) } ?? .unreadable(SealedPlace(part), nil)
+            return part.read(from: files).map { .bytes($0) } ?? .unreadable(FlushedPlace(part), nil)
         case .probe(let file, let offset):
             do throws(UnreadableFile) {
                 return .bytes(try files.read(file, offset..<offset + 1))
@@ -108,11 +108,11 @@ public struct HistoryWorker: Sendable {
                 // A merge may have removed the file. To find damage is the scrub's job.
                 return .bytes(Bytes())
             }
-        case .seal(var sealer):
-            let piece = sealer.nextPiece()
-            return .sealed(
-                sealer, piece: piece,
-                rows: sealer.writer.isFinished ? sealer.sealing.packRows() : nil)
+        case .flush(var flusher):
+            let piece = flusher.nextPiece()
+            return .flushed(
+                flusher, piece: piece,
+                rows: flusher.writer.isFinished ? flusher.pendingFlush.packRows() : nil)
         case .merge(var merger):
             let piece = try merger.nextPiece(from: files)
             return .merged(merger, piece: piece)
@@ -156,28 +156,28 @@ public struct HistoryWorker: Sendable {
     }
 
     private mutating func read(
-        _ sealed: SealedReading, _ runs: [Run], _ cluster: UInt64, _ files: some RunFiles
+        _ flushed: FlushedReading, _ runs: [Run], _ cluster: UInt64, _ files: some RunFiles
     ) -> HistoryResult.Outcome {
-        var reading = sealed.reading
-        if let last = sealed.indexes.map(\.name.last.number).max(),
+        var reading = flushed.reading
+        if let last = flushed.indexes.map(\.name.last.number).max(),
             let version = reading.indexer?.version
         {
             reading.narrow(through: last) {
                 indexes.answer(
-                    $0, in: sealed.indexes, cluster: cluster, version: version, from: files)
+                    $0, in: flushed.indexes, cluster: cluster, version: version, from: files)
             }
         }
         var damage: RunDamage?
-        var last: SealedPlace?
-        do throws(SealedPlace) {
+        var last: FlushedPlace?
+        do throws(FlushedPlace) {
             return .bytes(
-                try reading.run { (place) throws(SealedPlace) in
-                    if let chunks = sealed.borrowedChunks(at: place) { return chunks }
+                try reading.run { (place) throws(FlushedPlace) in
+                    if let chunks = flushed.borrowedChunks(at: place) { return chunks }
                     if let part = place.part {
                         guard let bytes = part.read(from: files) else { throw place }
                         return [
                             EntryChunk(
-                                chat: place.chat, first: place.seq, count: 1, previousSeal: 0,
+                                chat: place.chat, first: place.seq, count: 1, previousFlush: 0,
                                 bytes: bytes)
                         ]
                     }

@@ -3,7 +3,7 @@ public import Base
 /// References to a replica's state at one log index, for a backup. A worker encodes it.
 public struct CapturedState: MachineSnapshot {
     public let index: LogIndex
-    public let seal: Seal
+    public let flush: HistoryFlush
     private let time: WallTime
     private let rules: MachineRules
     private let state: any MachineSnapshot
@@ -14,7 +14,7 @@ public struct CapturedState: MachineSnapshot {
         self.index = index
         self.time = time
         self.rules = rules
-        seal = machine.lastSeal
+        flush = machine.lastFlush
         state = machine.snapshot
     }
 

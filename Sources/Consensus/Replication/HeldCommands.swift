@@ -8,9 +8,9 @@ import Base
 struct HeldCommands: Sendable {
     enum Lookup: Sendable {
         case unneeded
-        case running(seal: UInt64)
+        case running(flush: UInt64)
         /// The command with its findings, which hold until the next seal.
-        case done(Bytes, seal: UInt64)
+        case done(Bytes, flush: UInt64)
     }
 
     struct Command: Sendable {
@@ -68,7 +68,7 @@ struct HeldCommands: Sendable {
 
     /// - Parameter completed: nil if the lookup has failed. Then the command is returned.
     mutating func finish(_ number: RequestID, with completed: Bytes?) -> Command? {
-        guard let command = commands[number], case .running(let seal) = command.lookup else {
+        guard let command = commands[number], case .running(let flush) = command.lookup else {
             return nil
         }
         if let chat = command.chat {
@@ -78,7 +78,7 @@ struct HeldCommands: Sendable {
         }
         // The number of a failed command stays in its queue, where `take` skips it.
         guard let completed else { return commands.removeValue(forKey: number) }
-        commands.update(number) { $0.lookup = .done(completed, seal: seal) }
+        commands.update(number) { $0.lookup = .done(completed, flush: flush) }
         return nil
     }
 }

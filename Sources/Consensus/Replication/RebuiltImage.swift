@@ -8,7 +8,7 @@ public struct RebuiltImage: Sendable {
     fileprivate let image: SuccessorImage
     /// The era of the state's last timeline. The group must go on in a later one.
     public let era: Era
-    public let seal: Seal
+    public let flush: HistoryFlush
     public let parts: [AttachmentPart]
     public let descent: Descent?
 
@@ -124,7 +124,7 @@ public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration
             image: SuccessorImage(
                 material: material, restored: StoredRestoration<Machine>.Outcome.success(machine),
                 term: position.term),
-            era: state.rules.timelines.current?.era ?? .first, seal: machine.lastSeal,
-            parts: machine.sealedContents.parts, descent: state.rules.descent)
+            era: state.rules.timelines.current?.era ?? .first, flush: machine.lastFlush,
+            parts: machine.flushedContents.parts, descent: state.rules.descent)
     }
 }

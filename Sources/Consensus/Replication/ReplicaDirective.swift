@@ -23,13 +23,13 @@ public enum ReplicaDirective: Sendable {
     indirect case read(any HistoryReading, for: Requester)
     /// A worker completes a command; report with `lookedUp`.
     indirect case lookUp(RequestID, any HistoryReading)
-    /// Write the run of a seal; report with `sealWritten`.
-    indirect case seal(any MachineSealing)
+    /// Write the run of a seal; report with `historyFlushWritten`.
+    indirect case flushHistory(any PendingFlush)
     /// The durable snapshot reaches this seal.
-    case keepRuns(through: Seal)
+    case keepRuns(through: HistoryFlush)
     /// A received snapshot needs the runs up to this seal; report with `runsArrived` or
     /// `runsOutdated`. Nil: no snapshot waits any more.
-    indirect case awaitRuns(through: Seal?, SealedContents = SealedContents())
+    indirect case awaitRuns(through: HistoryFlush?, FlushedContents = FlushedContents())
     /// A worker encodes the state; the bytes come back with `snapshotEncoded`.
     indirect case encode(SnapshotPurpose, any MachineSnapshot)
     /// A worker restores a received state; it comes back with `snapshotRestored`.

@@ -26,8 +26,8 @@ public enum ReplicaEvent: Sendable {
     case snapshotDamaged
     /// The result of a `lookUp`; if `isRefusal`, the reply to its command.
     case lookedUp(RequestID, Bytes, isRefusal: Bool)
-    case sealWritten(Seal, rows: any Sendable)
-    case runsArrived(through: Seal)
+    case historyFlushWritten(HistoryFlush, rows: any Sendable)
+    case runsArrived(through: HistoryFlush)
     /// The runs of the received snapshot have been merged with later ones.
     case runsOutdated
     case peerUnreachable(NodeID)
@@ -86,8 +86,9 @@ extension ReplicaInstance {
         case .snapshotDamaged: replaceDamagedSnapshot(into: &directives)
         case .lookedUp(let lookup, let bytes, let isRefusal):
             lookupEnded(lookup, with: bytes, isRefusal: isRefusal, into: &directives)
-        case .sealWritten(let seal, let rows): sealWritten(seal, rows: rows, into: &directives)
-        case .runsArrived(let seal): runsArrived(through: seal, into: &directives)
+        case .historyFlushWritten(let flush, let rows):
+            historyFlushWritten(flush, rows: rows, into: &directives)
+        case .runsArrived(let flush): runsArrived(through: flush, into: &directives)
         case .runsOutdated: dropStalledArrival(into: &directives)
         case .peerUnreachable(let node): peerBecameUnreachable(node, at: now, into: &directives)
         case .peerRefused(let node): peerRefusedConnection(node, at: now, into: &directives)

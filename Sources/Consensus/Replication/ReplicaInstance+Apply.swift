@@ -19,7 +19,7 @@ extension ReplicaInstance {
         reportEndIfDue(into: &directives)
         keepSnapshotIfDue(into: &directives)
         proposeRulesIfDue(at: now, into: &directives)
-        proposeSealIfDue(at: now, into: &directives)
+        proposeFlushIfDue(at: now, into: &directives)
     }
 
     private mutating func translate(
@@ -59,7 +59,7 @@ extension ReplicaInstance {
                 guard adoptRules(of: entry, into: &directives) else { return }
                 (position, afterEnd) = (presentPosition(), resultOfEnd())
             }
-            let lastSeal = machine.lastSeal.number
+            let lastFlush = machine.lastFlush.number
             let effectsCount = effects.count
             let reply: Machine.Reply? =
                 if entry.kind == .command, case nil = afterEnd {
@@ -68,7 +68,7 @@ extension ReplicaInstance {
                     nil
                 }
             applied = index
-            if machine.lastSeal.number != lastSeal { noteSeal(of: entry, into: &directives) }
+            if machine.lastFlush.number != lastFlush { noteFlush(of: entry, into: &directives) }
             snapshots.bytesSince += entry.payload.count
             // A short entry can be much work after a crash: a new chat changes each member.
             snapshots.entriesSince += max(1, effects.count - effectsCount)
@@ -160,7 +160,7 @@ extension ReplicaInstance {
         switch observation {
         case .becameLeader:
             stamped = lastTimeInLog()
-            (seals.barrier, seals.proposedEnd, hasWantedRules) = (raft.lastIndex, .zero, false)
+            (flushes.barrier, flushes.proposedEnd, hasWantedRules) = (raft.lastIndex, .zero, false)
         case .becameFollower:
             forgetTransfers(into: &directives)
             refuseHeld(into: &directives)

@@ -19,7 +19,7 @@ extension ReplicaInstance {
         _ queued: inout [QueuedRequest], at time: WallTime,
         into directives: inout [ReplicaDirective]
     ) {
-        guard Machine.keepsHistory, isLeader, machine.lastSeal.number > 0 else { return }
+        guard Machine.keepsHistory, isLeader, machine.lastFlush.number > 0 else { return }
         if held.isEmpty, !Self.needsLookup(queued, in: &machine, at: time) { return }
         let arrived = queued.map {
             HeldCommands.Command(
@@ -72,17 +72,17 @@ extension ReplicaInstance {
         for command: inout HeldCommands.Command, at time: WallTime,
         into directives: inout [ReplicaDirective]
     ) -> Bool {
-        let seal = machine.lastSeal.number
+        let flush = machine.lastFlush.number
         switch command.lookup {
-        case .running, .done(_, seal): return true
+        case .running, .done(_, flush): return true
         case .unneeded, .done: break
         }
         switch machine.lookUp(before: command.request.payload, at: time) {
         case nil: command.lookup = .unneeded
-        case .now(let bytes): command.lookup = .done(bytes, seal: seal)
+        case .now(let bytes): command.lookup = .done(bytes, flush: flush)
         case .reading(let reading):
             guard command.lookupsCount < Self.lookupsMaximum else { return false }
-            command.lookup = .running(seal: seal)
+            command.lookup = .running(flush: flush)
             command.lookupsCount += 1
             directives.append(.lookUp(command.number, reading))
         }

@@ -121,12 +121,12 @@ extension ReplicaInstance {
             guard let whole = snapshots.arrival.take() else { return }
             if let older = snapshots.stalled { directives.append(.release(older)) }
             snapshots.stalled = (whole, body)
-            let seal = restored.machine.lastSeal
+            let flush = restored.machine.lastFlush
             if isPlanted(.installedWithoutRuns) {
-                return runsArrived(through: seal, into: &directives)
+                return runsArrived(through: flush, into: &directives)
             }
-            guard seal.number > 0 else { return runsArrived(through: seal, into: &directives) }
-            directives.append(.awaitRuns(through: seal, awaited(of: restored)))
+            guard flush.number > 0 else { return runsArrived(through: flush, into: &directives) }
+            directives.append(.awaitRuns(through: flush, awaited(of: restored)))
         case .failure(let failure):
             snapshots.arrival = nil
             refuse(arrival, failure, into: &directives)
@@ -134,18 +134,20 @@ extension ReplicaInstance {
         }
     }
 
-    private func awaited(of restored: SnapshotState<Machine>.Restored) -> SealedContents {
-        if isPlanted(.installedWithoutParts) { return SealedContents() }
+    private func awaited(of restored: SnapshotState<Machine>.Restored) -> FlushedContents {
+        if isPlanted(.installedWithoutParts) { return FlushedContents() }
         return restored.contents.value
     }
 
     /// A replica counts for a majority only with all its history, so the runs come first.
-    mutating func runsArrived(through seal: Seal, into directives: inout [ReplicaDirective]) {
+    mutating func runsArrived(
+        through flush: HistoryFlush, into directives: inout [ReplicaDirective]
+    ) {
         // A newer snapshot that is being restored takes the place of this one.
         guard let (arrival, body) = snapshots.stalled, let restored = arrival.restored,
-            restored.machine.lastSeal == seal, snapshots.arrival?.isWhole != true
+            restored.machine.lastFlush == flush, snapshots.arrival?.isWhole != true
         else { return }
-        guard seal.number == 0 || arrival.position.index > raft.commitIndex else {
+        guard flush.number == 0 || arrival.position.index > raft.commitIndex else {
             return dropStalledArrival(into: &directives)
         }
         snapshots.dropArrival(into: &directives)
@@ -191,15 +193,17 @@ extension ReplicaInstance {
             let restored = arrival.restored
         else { return }
         snapshots.arrival = nil
-        if restored.machine.lastSeal.number > 0 {
-            directives += [.keepRuns(through: restored.machine.lastSeal), .awaitRuns(through: nil)]
+        if restored.machine.lastFlush.number > 0 {
+            directives += [
+                .keepRuns(through: restored.machine.lastFlush), .awaitRuns(through: nil),
+            ]
         }
         if raft.installSnapshot(
             position, configuration: restored.configuration, at: now, into: &raftDirectives)
         {
             directives.append(.release(machine))
             machine = restored.machine
-            seals.unwritten = []
+            flushes.unwritten = []
             applied = position.index
             installationsCount += 1
             logTime = restored.logTime

@@ -16,7 +16,7 @@ extension ReplicaInstance {
     ) {
         if let offer = snapshots.offer {
             // A follower refuses a snapshot whose runs have been merged with later ones.
-            let isOutdated = offer.isRefused && machine.lastSeal.number > 0
+            let isOutdated = offer.isRefused && machine.lastFlush.number > 0
             if leadsOn(from: offer.position), !isOutdated {
                 return begin(offer.position, to: member, at: now, into: &directives)
             }

@@ -33,7 +33,7 @@ extension ReplicaInstance {
     /// Whether a snapshot is being encoded or written, or waits for a run or for committed entries.
     public var isKeepingSnapshot: Bool {
         snapshots.isKeeping
-            || snapshots.isWanted && (!seals.unwritten.isEmpty || applied < raft.commitIndex)
+            || snapshots.isWanted && (!flushes.unwritten.isEmpty || applied < raft.commitIndex)
     }
 
     /// Whether the log with which the replica started still has entries to apply.
@@ -48,13 +48,13 @@ extension ReplicaInstance {
     /// them.
     mutating func keepSnapshot(into directives: inout [ReplicaDirective]) {
         guard canKeepSnapshot(at: applied) else { return }
-        var hasAllRuns = seals.unwritten.isEmpty
+        var hasAllRuns = flushes.unwritten.isEmpty
         if isPlanted(.snapshotBeforeRun) { hasAllRuns = true }
         guard hasAllRuns else {
             snapshots.isWanted = true
             return
         }
-        keep(encodingOfState, at: appliedPosition, seal: machine.lastSeal, into: &directives)
+        keep(encodingOfState, at: appliedPosition, flush: machine.lastFlush, into: &directives)
     }
 
     /// A damaged snapshot is replaced even during the replay, which may wait long for a majority.
@@ -65,10 +65,10 @@ extension ReplicaInstance {
     }
 
     mutating func keep(
-        _ encoding: SnapshotEncoding, at position: SnapshotPosition, seal: Seal,
+        _ encoding: SnapshotEncoding, at position: SnapshotPosition, flush: HistoryFlush,
         into directives: inout [ReplicaDirective]
     ) {
-        snapshots.keeping = seal
+        snapshots.keeping = flush
         (snapshots.isWanted, snapshots.isDamaged) = (false, false)
         let loggedBytes = snapshots.bytesSince
         snapshots.offer?.logBytesLeft -= loggedBytes
@@ -148,8 +148,8 @@ extension ReplicaInstance {
     mutating func snapshotIsKept(
         _ position: SnapshotPosition, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
-        if let seal = snapshots.keeping.take(), seal.number > 0 {
-            directives.append(.keepRuns(through: seal))
+        if let flush = snapshots.keeping.take(), flush.number > 0 {
+            directives.append(.keepRuns(through: flush))
         }
         guard position.index > (raft.snapshotPosition?.index ?? .zero) else { return }
         raft.snapshotDidSave(position, at: now, into: &raftDirectives)

@@ -20,7 +20,7 @@ extension ReplicaInstance {
         of parent: GroupShare, for successors: [GroupShare], clock: GroupClock, at now: Instant,
         into directives: inout [ReplicaDirective]
     ) {
-        guard isLeader, hasAppliedOwnTerm, applied >= seals.barrier, var next = loggedRules,
+        guard isLeader, hasAppliedOwnTerm, applied >= flushes.barrier, var next = loggedRules,
             next.end == nil, next.has(.splits), !raft.configuration.isJoint,
             raft.configurationIndex <= raft.commitIndex
         else { return }
@@ -34,7 +34,7 @@ extension ReplicaInstance {
             index: index, term: term)
         guard propose(RulesEntry(next), at: now) else { return }
         // Commands wait behind the end, as they do behind a seal.
-        (seals.barrier, seals.proposedEnd) = (index, index)
+        (flushes.barrier, flushes.proposedEnd) = (index, index)
         translate(at: now, into: &directives)
     }
 
@@ -52,7 +52,7 @@ extension ReplicaInstance {
     /// Reports the end once, and has a voter make its successors. It waits until all runs are
     /// written, because the successors' snapshots leave out the entries of those runs.
     mutating func reportEndIfDue(into directives: inout [ReplicaDirective]) {
-        guard !hasReportedEnd, loggedRules?.end?.index != nil, seals.unwritten.isEmpty,
+        guard !hasReportedEnd, loggedRules?.end?.index != nil, flushes.unwritten.isEmpty,
             var rules = loggedRules, let end = rules.end.take()
         else { return }
         hasReportedEnd = true
@@ -62,7 +62,7 @@ extension ReplicaInstance {
         guard voters.contains(raft.identity.member) else { return }
         let ancestors =
             (rules.descent?.ancestors ?? [])
-            + [Ancestor(end.parent, lastIndex: end.index, lastSeal: machine.lastSeal)]
+            + [Ancestor(end.parent, lastIndex: end.index, lastFlush: machine.lastFlush)]
         var index = end.index
         if isPlanted(.successorCountsAnew) { index = LogIndex(1) }
         for successor in end.successors {

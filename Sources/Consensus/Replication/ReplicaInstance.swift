@@ -60,7 +60,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// For replies and small messages, which leave in the same turn.
     var arena = ByteArena()
     var held = HeldCommands()
-    var seals = SealState()
+    var flushes = FlushState()
     var pending = PendingProposals()
     var reads = PendingReads()
     var snapshots = SnapshotState<Machine>()
@@ -173,7 +173,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             return rejectExcess(into: &directives)
         }
         if awaitsServedRules { return rejectExcess(into: &directives) }
-        if awaitsFirstRules || awaitsSeal {
+        if awaitsFirstRules || awaitsFlush {
             rejectExcess(into: &directives)
         } else if !queuedCommands.isEmpty || held.hasNews {
             isDeferring =

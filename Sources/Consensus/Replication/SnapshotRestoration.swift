@@ -18,7 +18,7 @@ struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
             var machine = try Machine(group: group, restoring: body.machine)
             if let rules = body.rules { machine.follow(rules) }
             let restored = SnapshotState<Machine>.Restored(
-                machine: machine, contents: .boxed(machine.sealedContents), logTime: body.time,
+                machine: machine, contents: .boxed(machine.flushedContents), logTime: body.time,
                 rules: body.rules, configuration: stream.configuration, bytes: stream.body.count,
                 bodyChecksum: stream.bodyChecksum)
             return Outcome.success((restored, body: stream.body))

@@ -14,7 +14,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     /// One is due whatever has been applied since the last.
     var isWanted = false
     /// One is being encoded or saved, whose last seal this is.
-    var keeping: Seal?
+    var keeping: HistoryFlush?
     /// The file of the last one is damaged, so the next may have the same index.
     var isDamaged = false
     /// Of a leader; the next leader starts again.
@@ -81,9 +81,9 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     /// Indirect, because the contents have an existential. With one among its fields, the compiler
     /// copies a whole replica to read any of them.
     indirect enum RestoredContents: Sendable {
-        case boxed(SealedContents)
+        case boxed(FlushedContents)
 
-        var value: SealedContents {
+        var value: FlushedContents {
             switch self {
             case .boxed(let contents): contents
             }

@@ -23,12 +23,12 @@ public struct IndexQuestion: Sendable {
     /// Ascending.
     public let chats: [ChatID]
     /// The entries are in the runs up to here.
-    public let lastSeal: UInt64
+    public let lastFlush: UInt64
 
-    public init(words: [ClosedRange<IndexKey>], chats: [ChatID], lastSeal: UInt64) {
+    public init(words: [ClosedRange<IndexKey>], chats: [ChatID], lastFlush: UInt64) {
         self.words = words
         self.chats = chats
-        self.lastSeal = lastSeal
+        self.lastFlush = lastFlush
     }
 }
 

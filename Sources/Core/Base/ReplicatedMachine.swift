@@ -61,18 +61,18 @@ public protocol ReplicatedMachine: Sendable {
     /// Whether entries leave the state at seals. Other state machines need nothing below.
     static var keepsHistory: Bool { get }
 
-    var lastSeal: Seal { get }
+    var lastFlush: HistoryFlush { get }
 
     /// How much memory a seal would set free.
     var openBytes: Int { get }
 
     /// Whether a seal is due however little it sets free.
-    var wantsSeal: Bool { get }
+    var wantsFlush: Bool { get }
 
-    func sealCommand(stamp: UInt64) -> Bytes
+    func flushCommand(stamp: UInt64) -> Bytes
 
     /// Takes time for each attachment.
-    var sealedContents: SealedContents { get }
+    var flushedContents: FlushedContents { get }
 
     /// Detaches a backup's state from its cluster's bucket, and returns whether that changed it.
     ///
@@ -88,10 +88,10 @@ public protocol ReplicatedMachine: Sendable {
     func chat(keepingOrderOf command: Bytes) -> ChatID?
 
     /// The entries of the oldest seal that is not adopted yet.
-    var sealing: (any MachineSealing)? { get }
+    var pendingFlush: (any PendingFlush)? { get }
 
-    /// The run of `sealing` is durable, and `rows` are what it has packed.
-    mutating func adopt(rows: any Sendable) -> AdoptedSeal
+    /// The run of `pendingFlush` is durable, and `rows` are what it has packed.
+    mutating func adopt(rows: any Sendable) -> AdoptedFlush
 }
 
 extension ReplicatedMachine {
@@ -110,16 +110,16 @@ extension ReplicatedMachine {
     }
 
     public static var keepsHistory: Bool { false }
-    public var lastSeal: Seal { .none }
+    public var lastFlush: HistoryFlush { .none }
     public var openBytes: Int { 0 }
-    public var wantsSeal: Bool { false }
-    public var sealedContents: SealedContents { SealedContents() }
+    public var wantsFlush: Bool { false }
+    public var flushedContents: FlushedContents { FlushedContents() }
     public mutating func replaceBucket(with address: String?) -> Bool { false }
-    public func sealCommand(stamp: UInt64) -> Bytes { unreachable("\(Self.self) has no history") }
+    public func flushCommand(stamp: UInt64) -> Bytes { unreachable("\(Self.self) has no history") }
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? { nil }
     public func chat(keepingOrderOf command: Bytes) -> ChatID? { nil }
-    public var sealing: (any MachineSealing)? { nil }
-    public mutating func adopt(rows: any Sendable) -> AdoptedSeal {
+    public var pendingFlush: (any PendingFlush)? { nil }
+    public mutating func adopt(rows: any Sendable) -> AdoptedFlush {
         unreachable("\(Self.self) has no history")
     }
 }

@@ -147,20 +147,20 @@ public struct Ancestor: Hashable, Sendable {
     public let lastIndex: LogIndex
     /// The ancestor's last seal. The runs up to here are named after this ancestor or an earlier
     /// one.
-    public let lastSeal: Seal
+    public let lastFlush: HistoryFlush
 
-    public init(_ share: GroupShare, lastIndex: LogIndex, lastSeal: Seal) {
+    public init(_ share: GroupShare, lastIndex: LogIndex, lastFlush: HistoryFlush) {
         self.share = share
         self.lastIndex = lastIndex
-        self.lastSeal = lastSeal
+        self.lastFlush = lastFlush
     }
 }
 
 extension Ancestor: ByteCodable {
-    public func encode(into writer: inout ByteWriter) { writer.write(share, lastIndex, lastSeal) }
+    public func encode(into writer: inout ByteWriter) { writer.write(share, lastIndex, lastFlush) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        self.init(try reader.read(), lastIndex: try reader.read(), lastSeal: try reader.read())
+        self.init(try reader.read(), lastIndex: try reader.read(), lastFlush: try reader.read())
     }
 }
 

@@ -94,13 +94,13 @@ extension NodeInstance {
     public func runs(of group: ReplicaGroupID) -> [Run] { history.runs(of: group) }
 
     /// The seals of the group that have no intact run here.
-    public func missingSeals(of group: ReplicaGroupID) -> [ClosedRange<UInt64>] {
-        history.missingSeals(of: group)
+    public func missingFlushes(of group: ReplicaGroupID) -> [ClosedRange<UInt64>] {
+        history.missingFlushes(of: group)
     }
 
     /// The sealed parts that the replica needs on its disk. Slow.
     public func parts(of group: ReplicaGroupID) -> [AttachmentPart] {
-        replicas.withMachine(of: group) { $0.sealedContents.parts } ?? []
+        replicas.withMachine(of: group) { $0.flushedContents.parts } ?? []
     }
 
     /// Nil if the replica's state has no bucket.

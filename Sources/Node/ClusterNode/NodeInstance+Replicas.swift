@@ -116,10 +116,11 @@ extension NodeInstance {
         case .lookUp(let lookup, let reading):
             guard let replica = replicas.replicaID(of: group) else { return }
             read(reading, of: group, for: .lookup(group, replica, lookup, reading), at: moment)
-        case .seal(let sealing): history.write(sealing, of: group, at: moment.monotonic)
-        case .keepRuns(let seal): history.keep(seal, of: group, at: moment.monotonic)
-        case .awaitRuns(let seal, let contents):
-            history.expect(seal, contents, of: group, at: moment.monotonic)
+        case .flushHistory(let pendingFlush):
+            history.write(pendingFlush, of: group, at: moment.monotonic)
+        case .keepRuns(let flush): history.keep(flush, of: group, at: moment.monotonic)
+        case .awaitRuns(let flush, let contents):
+            history.expect(flush, contents, of: group, at: moment.monotonic)
         case .encode(let purpose, let snapshot):
             guard let replica = replicas.replicaID(of: group) else { return }
             startWork(

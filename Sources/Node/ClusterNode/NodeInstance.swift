@@ -247,7 +247,7 @@ public struct NodeInstance: Sendable {
         if storage.flush() { storage.syncs.value.batchBegan(at: moment.monotonic) }
         storage.maintain()
         if !repairs.pending.isEmpty { finishRepairs() }
-        storage.areSealsRefused =
+        storage.areHistoryFlushesRefused =
             history.isOutOfSpace && replicas.groups.contains(where: replicas.isBackedUp)
         if let change = storage.takeNewLevel() { observations.append(change) }
         if storage.hasDirectives || history.hasDirectives || !observations.isEmpty {

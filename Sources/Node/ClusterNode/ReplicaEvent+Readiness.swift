@@ -6,7 +6,7 @@ extension ReplicaEvent {
         switch self {
         case .recordsPersisted, .snapshotEncoded, .snapshotRestored, .snapshotSaved,
             .snapshotPossible, .arrivalDropped, .leadershipAllowed, .snapshotDamaged, .lookedUp,
-            .sealWritten, .runsArrived, .runsOutdated, .succeeded:
+            .historyFlushWritten, .runsArrived, .runsOutdated, .succeeded:
             true
         case .received, .receivedPiece, .receivedPieceResult, .pieceAllowed, .timeAdvanced,
             .turnEnded, .peerUnreachable, .peerRefused, .bulkLinkLost, .snapshotWanted,

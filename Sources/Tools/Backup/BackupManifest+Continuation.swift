@@ -16,7 +16,7 @@ extension BackupManifest {
         let known = groups.first { $0.id == group }
         if known == nil, GroupNumbers.isSuccessor(group) { return }
         guard let known, known.index <= index,
-            known.seal.number == 0 || known.seal.lineage == lineage
+            known.flush.number == 0 || known.flush.lineage == lineage
         else { throw .otherHistory(group) }
     }
 
@@ -30,7 +30,7 @@ extension BackupManifest {
         return try groups.allSatisfy { group in
             let image = try group.image(in: readState(group))
             let messages =
-                group.seal.number > 0 ? try group.machine(MessageMachine.self, in: image) : nil
+                group.flush.number > 0 ? try group.machine(MessageMachine.self, in: image) : nil
             return earlier.allSatisfy {
                 $0.group(
                     continuedBy: group, timelines: image.rules.timelines, stamps: messages?.stamps)
@@ -43,17 +43,17 @@ extension BackupManifest {
     /// lead through it; nil if the state has another history.
     ///
     /// A return to copied data directories begins no timeline, so only the seals show it.
-    func group(continuedBy group: Group, timelines: Timelines, stamps: SealStamps?) -> Group? {
-        let history = KnownHistory(in: group.scope, through: group.seal, stamps: stamps)
-        let own = Ancestor(group.share, lastIndex: group.index, lastSeal: group.seal)
+    func group(continuedBy group: Group, timelines: Timelines, stamps: FlushStamps?) -> Group? {
+        let history = KnownHistory(in: group.scope, through: group.flush, stamps: stamps)
+        let own = Ancestor(group.share, lastIndex: group.index, lastFlush: group.flush)
         let line = (group.descent?.ancestors ?? []) + [own]
         return groups.first { known in
             guard line.contains(where: { $0.share == known.share && known.index <= $0.lastIndex }),
-                known.seal.number == 0 || known.seal.lineage == group.seal.lineage
+                known.flush.number == 0 || known.flush.lineage == group.flush.lineage
             else { return false }
             if isPlanted(.otherTimelineOverwritten) { return true }
             return timelines.contain(known.index, of: known.timeline, at: group.index)
-                && (known.seal.number == 0 || history.includes(known.seal))
+                && (known.flush.number == 0 || history.includes(known.flush))
         }
     }
 }

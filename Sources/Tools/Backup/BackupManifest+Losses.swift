@@ -6,7 +6,7 @@ public import LogStorage
 /// so a restored cluster reports them as lost, and takes a copy if one turns up.
 extension BackupManifest {
     public var hasLosses: Bool {
-        groups.contains { !$0.lostSeals.isEmpty || !$0.lostParts.isEmpty }
+        groups.contains { !$0.lostFlushes.isEmpty || !$0.lostParts.isEmpty }
     }
 
     public var losses: [String] { groups.flatMap(\.losses) }
@@ -16,8 +16,8 @@ extension BackupManifest {
         guard hasLosses else { return true }
         let runs = older.runs.map(\.name)
         let lacksRun = groups.contains { group in
-            group.lostSeals.contains { lost in
-                runs.contains { group.scope.includes($0) && $0.seals.overlaps(lost) }
+            group.lostFlushes.contains { lost in
+                runs.contains { group.scope.includes($0) && $0.flushes.overlaps(lost) }
             }
         }
         return older.hasLosses && !lacksRun
@@ -33,7 +33,9 @@ extension BackupManifest {
 extension BackupManifest.Group {
     /// Names each lost part, and each range of lost seals.
     public var losses: [String] {
-        lostSeals.map { "the messages of \(id) in the seals \($0.lowerBound) to \($0.upperBound)" }
+        lostFlushes.map {
+            "the messages of \(id) in the seals \($0.lowerBound) to \($0.upperBound)"
+        }
             + lostParts.map { "\($0.name) of the attachment \($0.attachment.text)" }
     }
 
@@ -44,10 +46,10 @@ extension BackupManifest.Group {
         group.lostParts += parts.filter(lost.contains)
         group.parts.removeAll(where: lost.contains)
         group.runs.removeAll { files.contains($0.name.file) }
-        guard let holes = group.runs.holes(through: seal, in: scope) else {
+        guard let holes = group.runs.holes(through: flush, in: scope) else {
             unreachable("the runs of \(id) do not fit its state")
         }
-        group.lostSeals = holes
+        group.lostFlushes = holes
         return group
     }
 }

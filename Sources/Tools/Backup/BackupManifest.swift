@@ -16,14 +16,14 @@ public struct BackupManifest: Hashable, Sendable {
     public struct Group: Hashable, Sendable {
         public let id: ReplicaGroupID
         public let index: LogIndex
-        public let seal: Seal
+        public let flush: HistoryFlush
         /// XXH64 of the state's file.
         let stateHash: UInt64
         public let stateBytes: Int
         public var runs: [Run] = []
         public internal(set) var parts: [AttachmentPart] = []
         /// The seals that `runs` lack, ascending.
-        public internal(set) var lostSeals: [ClosedRange<UInt64>] = []
+        public internal(set) var lostFlushes: [ClosedRange<UInt64>] = []
         /// The state needs them too, and they are not among `parts`.
         public internal(set) var lostParts: [AttachmentPart] = []
         /// The one that `index` is of.
@@ -35,10 +35,10 @@ public struct BackupManifest: Hashable, Sendable {
 
         var share: GroupShare { GroupShare(id, partitions: partitions) }
 
-        init(_ share: GroupShare, at index: LogIndex, seal: Seal, state: Bytes) {
+        init(_ share: GroupShare, at index: LogIndex, flush: HistoryFlush, state: Bytes) {
             (id, partitions) = (share.group, share.partitions)
             self.index = index
-            self.seal = seal
+            self.flush = flush
             stateHash = XXH64.hash(state)
             stateBytes = state.count
         }
@@ -176,7 +176,7 @@ public struct BackupManifest: Hashable, Sendable {
                 writer.write(group.share, group.descent)
             }
             if version > 4 {
-                writer.writeList(group.lostSeals) { $0.write($1.lowerBound, $1.upperBound) }
+                writer.writeList(group.lostFlushes) { $0.write($1.lowerBound, $1.upperBound) }
                 writer.write(list: group.lostParts)
             }
         }
@@ -236,15 +236,15 @@ public struct BackupManifest: Hashable, Sendable {
                     "the partitions of \(group.id)")
             }
             if version > 4 {
-                group.lostSeals = try reader.readList { (reader) throws(DecodeFailure) in
+                group.lostFlushes = try reader.readList { (reader) throws(DecodeFailure) in
                     let (first, last): (UInt64, UInt64) = try reader.readFields()
                     try reader.expect(first <= last, "the lost seals \(first) to \(last)")
                     return first...last
                 }
                 group.lostParts = try reader.readList()
             }
-            let holes = group.runs.holes(through: group.seal, in: group.scope)
-            try reader.expect(holes == group.lostSeals, "the runs of \(group.id)")
+            let holes = group.runs.holes(through: group.flush, in: group.scope)
+            try reader.expect(holes == group.lostFlushes, "the runs of \(group.id)")
             groups[index] = group
         }
         return groups
@@ -255,7 +255,7 @@ extension BackupManifest.Group: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(id.rawValue)
         writer.write(index)
-        writer.write(seal)
+        writer.write(flush)
         writer.write(stateHash)
         writer.write(UInt64(stateBytes))
         writer.writeList(runs) { writer, run in
@@ -268,7 +268,7 @@ extension BackupManifest.Group: ByteCodable {
         let id = ReplicaGroupID(try reader.read())
         self.id = id
         index = try reader.read()
-        seal = try reader.read()
+        flush = try reader.read()
         stateHash = try reader.read()
         stateBytes = Int(clamping: try reader.read(UInt64.self))
         runs = try reader.readList { (reader) throws(DecodeFailure) in

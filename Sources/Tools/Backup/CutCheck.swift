@@ -28,7 +28,7 @@ public struct CutCheck: Sendable {
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
     private var cuts: [(group: ReplicaGroupID, notes: NoteCut)] = []
     private var histories: [(group: BackupManifest.Group, timelines: Timelines)] = []
-    private var stamps: SortedMap<ReplicaGroupID, SealStamps> = SortedMap()
+    private var stamps: SortedMap<ReplicaGroupID, FlushStamps> = SortedMap()
     public private(set) var mismatches: [Mismatch] = []
     public private(set) var noteMismatches: [NoteMismatch] = []
     public private(set) var attachments = AttachmentCut()
@@ -56,12 +56,12 @@ public struct CutCheck: Sendable {
         _ id: ReplicaGroupID, at index: LogIndex, state: Bytes
     ) throws(BackupFailure) -> BackupManifest.Group {
         let share = groups.share(of: id)
-        let group = BackupManifest.Group(share, at: index, seal: .none, state: state)
+        let group = BackupManifest.Group(share, at: index, flush: .none, state: state)
         let image = try group.image(in: state)
         let messages = try messages(of: group, in: image)
         var added = BackupManifest.Group(
-            share, at: index, seal: messages?.lastSeal ?? .none, state: state)
-        added.parts = messages?.sealedParts ?? []
+            share, at: index, flush: messages?.lastFlush ?? .none, state: state)
+        added.parts = messages?.flushedParts ?? []
         added.timeline = image.rules.timelines.current?.id ?? .unnamed
         added.descent = image.rules.descent
         let timelines = image.rules.timelines
@@ -78,7 +78,7 @@ public struct CutCheck: Sendable {
     /// What the added states know of their seals, in their order.
     public var knownHistories: [KnownHistory] {
         histories.map { group, _ in
-            KnownHistory(in: group.scope, through: group.seal, stamps: stamps[group.id])
+            KnownHistory(in: group.scope, through: group.flush, stamps: stamps[group.id])
         }
     }
 
@@ -104,8 +104,8 @@ public struct CutCheck: Sendable {
     @discardableResult
     public mutating func open(
         _ group: BackupManifest.Group, state: Bytes
-    ) throws(BackupFailure) -> Seal {
-        try messages(of: group, in: try group.image(in: state))?.lastSeal ?? .none
+    ) throws(BackupFailure) -> HistoryFlush {
+        try messages(of: group, in: try group.image(in: state))?.lastFlush ?? .none
     }
 
     /// The prefix for attachments that is this address or contains it.

@@ -86,7 +86,7 @@ public struct RestorePlan: Sendable {
             // The new cluster must not know the original's bucket, or it could delete there.
             var machine = try group.machine(MessageMachine.self, in: image)
             if machine.replaceBucket(with: files) { image.machine = machine.snapshot.encode() }
-            local[group.id] = machine.sealedContents.parts
+            local[group.id] = machine.flushedContents.parts
             coldParts += machine.coldParts
         }
         // A restored group needs timelines. Its leader proposes the newest rules later.

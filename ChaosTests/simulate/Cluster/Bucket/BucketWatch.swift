@@ -150,16 +150,16 @@ extension SimulatedCluster {
             guard let parts = groups.first(where: { $0.has(part) }) else { continue }
             tally.count("LastCopyStays")
             guard !bucket[parts.bucket?.address ?? ""].hasIntact(part), holders(of: part) == [node],
-                isSealWritten(of: part)
+                isFlushWritten(of: part)
             else { continue }
             violations.append(Violation("LastCopyStays", text + ", which the bucket lacks"))
         }
     }
 
     /// Until a replica has written the run of the part's seal, the logs have the part's bytes.
-    private func isSealWritten(of part: AttachmentPart) -> Bool {
+    private func isFlushWritten(of part: AttachmentPart) -> Bool {
         nodes.indices.flatMap { history(on: $0) }.compactMap(RunName.init).contains {
-            $0.group == part.group && $0.seals.contains(part.seal)
+            $0.group == part.group && $0.flushes.contains(part.flush)
         }
     }
 
@@ -204,6 +204,6 @@ extension SnapshotFile {
         writer.writeRaw(body[0])
         writer.write(CRC32C.checksum(of: body[0]))
         let image = try StateImage(captured: writer.take())
-        return try MessageMachine(group: group, restoring: image.machine).sealedContents.parts
+        return try MessageMachine(group: group, restoring: image.machine).flushedContents.parts
     }
 }

@@ -101,7 +101,7 @@ extension SimulatedCluster {
         for group in process.groups where node != runs.victim {
             tally.count("PartsCoverSnapshot", process.parts(of: group).count)
             tally.count("RunsCoverSnapshot", process.runs(of: group).count)
-            guard let hole = process.missingSeals(of: group).first else { continue }
+            guard let hole = process.missingFlushes(of: group).first else { continue }
             violations.append(
                 Violation("RunsCoverSnapshot", "n\(node + 1) starts \(group) without seals \(hole)")
             )
@@ -113,7 +113,7 @@ extension SimulatedCluster {
         guard let process = nodes[node].process.first, missingPart(of: process, on: node) == nil
         else { return false }
         return process.groups.allSatisfy { group in
-            process.missingSeals(of: group).isEmpty
+            process.missingFlushes(of: group).isEmpty
                 && process.runs(of: group).map(\.name.file).allSatisfy { name in
                     node != runs.victim || !runs.harmed.contains(name)
                         || nodes[node].disk.contents[name].map { XXH64.hash($0) }

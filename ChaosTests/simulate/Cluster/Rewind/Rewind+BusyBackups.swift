@@ -49,19 +49,21 @@ extension Rewind {
             cluster.note("all disks are full")
             limitDisks(to: 1)
             for _ in 0..<8 { try writeWithFile() }
-            let seals: [Seal] = cluster.growth.messageGroups.compactMap { group in
+            let flushes: [HistoryFlush] = cluster.growth.messageGroups.compactMap { group in
                 cluster.leaders(of: group).first.flatMap {
-                    cluster.nodes[$0.node].process.first?.captured(group)?.seal
+                    cluster.nodes[$0.node].process.first?.captured(group)?.flush
                 }
             }
-            if seals.contains(where: isUnwritten) { return }
+            if flushes.contains(where: isUnwritten) { return }
         }
     }
 
-    private func isUnwritten(_ seal: Seal) -> Bool {
+    private func isUnwritten(_ flush: HistoryFlush) -> Bool {
         let runs = cluster.nodes.indices.flatMap(cluster.history).compactMap(RunName.init)
-        return seal.number > 0
-            && !runs.contains { $0.last.lineage == seal.lineage && $0.seals.contains(seal.number) }
+        return flush.number > 0
+            && !runs.contains {
+                $0.last.lineage == flush.lineage && $0.flushes.contains(flush.number)
+            }
     }
 
     private mutating func limitDisks(to bytes: Int?) {
@@ -135,7 +137,7 @@ extension Rewind {
             let bare: SimulatedBackup = try backup(of: layout, from: captures)
             var (groups, files) = (bare.manifest.groups, SortedMap<FileName, Bytes>())
             for (place, group) in groups.enumerated() {
-                if isUnwritten(group.seal) { cluster.count(.unwrittenRuns) }
+                if isUnwritten(group.flush) { cluster.count(.unwrittenRuns) }
                 let runs: [Run] = try listRuns(of: group)
                 groups[place].runs = runs
                 for file in runs.map(\.name.file) + group.parts.map(\.file) {
@@ -199,7 +201,7 @@ extension Rewind {
                     guard let name = FileName(file.name).flatMap(RunName.init) else {
                         throw Violation("AnswersAreWellFormed", "\(file.name) is called a run")
                     }
-                    if name.last.number <= group.seal.number {
+                    if name.last.number <= group.flush.number {
                         named.append(Run(name, bytes: file.bytes))
                     }
                 }
@@ -211,12 +213,12 @@ extension Rewind {
                 runs.append(run)
                 reached = run.name.last.number
             }
-            if reached == group.seal.number { return runs }
+            if reached == group.flush.number { return runs }
             pass(nanoseconds: 500 * Nanoseconds.millisecond)
         }
         throw Violation(
             "BackupsAreWhole",
-            "\(group.id) is at seal \(group.seal.number), and no node lists seal \(reached + 1)")
+            "\(group.id) is at seal \(group.flush.number), and no node lists seal \(reached + 1)")
     }
 
     /// All pieces of a state or a file, from the first node that supplies them.

@@ -26,10 +26,10 @@ extension Rewind {
         cluster.isRestored = true
         try live(steps: 0)
         for _ in 0..<2 { chats.append(try createChat()) }
-        try write(untilSeal: lastSeal + 2)
+        try write(untilFlush: lastFlush + 2)
         let (saved, monday) = (messages, try backUp())
-        let fork: UInt64 = monday.manifest.messageGroups[0].seal.number
-        try write(untilSeal: fork + UInt64(2 + random.below(10)))
+        let fork: UInt64 = monday.manifest.messageGroups[0].flush.number
+        try write(untilFlush: fork + UInt64(2 + random.below(10)))
         let tuesday: SimulatedBackup = try backUp()
         let abandoned: [RunName] = tuesday.manifest.runs.map(\.name).filter {
             $0.last.number > fork
@@ -42,9 +42,9 @@ extension Rewind {
             ? try restoreWithLoss(monday)
             : try loseRun(afterRestoring: monday, in: random.choice(of: abandoned))
         let suppliesAll: Bool = random.chance(0.5)
-        let wrong = abandoned.filter { suppliesAll || $0.seals.overlaps(lost) }
+        let wrong = abandoned.filter { suppliesAll || $0.flushes.overlaps(lost) }
         try supply(wrong.isEmpty ? abandoned : wrong, from: tuesday)
-        put(rightful.manifest.runs.map(\.name).filter { $0.seals.overlaps(lost) }, from: rightful)
+        put(rightful.manifest.runs.map(\.name).filter { $0.flushes.overlaps(lost) }, from: rightful)
         try awaitRepair("the supplied runs are not used")
         stop(Array(cluster.nodes.indices))
         try startAll()
@@ -57,13 +57,13 @@ extension Rewind {
     }
 
     /// The newest of any replica.
-    private var lastSeal: UInt64 {
+    private var lastFlush: UInt64 {
         cluster.nodes.flatMap { $0.process.first?.runs(of: Self.group) ?? [] }
             .map(\.name.last.number).max() ?? 0
     }
 
-    private mutating func write(untilSeal seal: UInt64) throws(Violation) {
-        for _ in 0..<200 where lastSeal < seal { try write(to: random.choice(of: chats)) }
+    private mutating func write(untilFlush flush: UInt64) throws(Violation) {
+        for _ in 0..<200 where lastFlush < flush { try write(to: random.choice(of: chats)) }
     }
 
     // MARK: Losses
@@ -78,7 +78,7 @@ extension Rewind {
         let manifest: BackupManifest = backup.manifest.without([lost.file])
         try putBack(SimulatedBackup(manifest: manifest, states: backup.states, files: backup.files))
         try startWithLoss()
-        return (backup, lost.seals)
+        return (backup, lost.flushes)
     }
 
     /// The restored cluster is backed up, and then loses all runs with one seal that the abandoned
@@ -88,15 +88,15 @@ extension Rewind {
     {
         try putBack(backup)
         try startWithLoss()
-        let seal: UInt64 = abandoned.last.number
-        try write(untilSeal: seal + UInt64(1 + random.below(4)))
+        let flush: UInt64 = abandoned.last.number
+        try write(untilFlush: flush + UInt64(1 + random.below(4)))
         let wednesday: SimulatedBackup = try backUp()
-        let saved: UInt64 = wednesday.manifest.messageGroups[0].seal.number
-        var lost: ClosedRange<UInt64> = seal...seal
+        let saved: UInt64 = wednesday.manifest.messageGroups[0].flush.number
+        var lost: ClosedRange<UInt64> = flush...flush
         stop(Array(cluster.nodes.indices))
         for node in cluster.nodes.indices {
             for run in cluster.history(on: node).compactMap(RunName.init)
-            where run.seals.contains(seal) && run.last.number <= saved {
+            where run.flushes.contains(flush) && run.last.number <= saved {
                 cluster.note("n\(node + 1): \(run) is lost")
                 cluster.nodes[node].disk.perform(.remove(run.file))
                 lost = min(lost.lowerBound, run.first)...max(lost.upperBound, run.last.number)
@@ -121,13 +121,13 @@ extension Rewind {
     private mutating func supply(_ runs: [RunName], from backup: SimulatedBackup) throws(Violation)
     {
         let end: UInt64 = (runs.map(\.last.number).max() ?? 0) + UInt64(1 + random.below(8))
-        if random.chance(0.5) { try write(untilSeal: end) }
+        if random.chance(0.5) { try write(untilFlush: end) }
         let node: Int = put(runs, from: backup)
         cluster.tally.count(.abandonedRunsSupplied, runs.count)
         // A node looks for supplied files every 5 s.
         pass(seconds: random.choice(of: [0, 7]))
         if random.chance(0.5) { try restart(random.choice(of: cluster.members)) }
-        try write(untilSeal: end)
+        try write(untilFlush: end)
         try restart(node)
     }
 

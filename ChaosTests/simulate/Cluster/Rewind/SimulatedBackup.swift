@@ -153,7 +153,7 @@ extension Rewind {
             if let leader = cluster.nodes.first(where: { cluster.leads($0.index, id) }),
                 let process = leader.process.first, let captured = process.captured(id),
                 process.consensus(of: id).map({ $0.commitIndex == $0.lastIndex }) == true,
-                process.runs(of: id).map(\.name.last.number).max() ?? 0 >= captured.seal.number
+                process.runs(of: id).map(\.name.last.number).max() ?? 0 >= captured.flush.number
             {
                 return Capture(
                     index: captured.index, state: captured.encode(), runs: process.runs(of: id),

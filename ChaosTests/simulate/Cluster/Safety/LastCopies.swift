@@ -212,7 +212,7 @@ struct LastCopies: Caller {
             process.runs(of: $0).map(\.name.file) + process.parts(of: $0).map(\.file)
         }
         let intact = cluster.intactHistory(on: node)
-        guard groups.allSatisfy({ process.missingSeals(of: $0).isEmpty }),
+        guard groups.allSatisfy({ process.missingFlushes(of: $0).isEmpty }),
             needed.allSatisfy(intact.contains)
         else { return "n\(node + 1) lacks files" }
         // The runs within a fetched one stay until the replica's next snapshot covers that.
@@ -220,7 +220,8 @@ struct LastCopies: Caller {
         func isWithinLargerRun(_ file: FileName) -> Bool {
             guard let run = RunName(file) else { return false }
             return read.contains {
-                $0.group == run.group && $0.partitions == run.partitions && $0.seals != run.seals
+                $0.group == run.group && $0.partitions == run.partitions
+                    && $0.flushes != run.flushes
                     && $0.first <= run.first && run.last.number <= $0.last.number
             }
         }

@@ -70,10 +70,10 @@ extension SimulatedCluster {
         guard let run = RunName(file) else { return false }
         let related = files.compactMap(RunName.init).filter { $0.group == run.group }
         let partitions = run.partitions ?? .allPartitions
-        return run.seals.allSatisfy { seal in
+        return run.flushes.allSatisfy { flush in
             [partitions.lowerBound, partitions.upperBound - 1].allSatisfy { partition in
                 related.contains {
-                    $0.seals.contains(seal) && $0.partitions?.contains(partition) != false
+                    $0.flushes.contains(flush) && $0.partitions?.contains(partition) != false
                 }
             }
         }

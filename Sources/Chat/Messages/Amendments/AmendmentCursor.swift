@@ -24,7 +24,7 @@ struct AmendmentCursor {
     ///   loaded.
     mutating func state(
         of target: SequenceNumber, after seq: SequenceNumber? = nil, _ load: ChunkLoader
-    ) throws(SealedPlace) -> AmendedState {
+    ) throws(FlushedPlace) -> AmendedState {
         let seq = seq ?? target
         guard hasAmendments(after: seq) else { return AmendedState() }
         if let summary = try summary(of: target, after: seq, load) { return summary.state }
@@ -35,7 +35,7 @@ struct AmendmentCursor {
     /// The reactions that `reader` is shown.
     mutating func reactions(
         of target: SequenceNumber, to reader: UserID, _ load: ChunkLoader
-    ) throws(SealedPlace) -> [Reaction] {
+    ) throws(FlushedPlace) -> [Reaction] {
         guard hasAmendments(after: target) else { return [] }
         if let summary = try summary(of: target, after: target, load) {
             return summary.reactions.shown(to: reader)
@@ -43,14 +43,14 @@ struct AmendmentCursor {
         return try records.summary(of: target, load).reactions.shown(to: reader)
     }
 
-    mutating func thread(of first: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+    mutating func thread(of first: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace)
         -> MessageThread?
     {
         hasAmendments(after: first) ? try summary(of: first, after: first, load)?.thread : nil
     }
 
     /// Whether the index has nothing about the message.
-    mutating func isUntouched(_ target: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+    mutating func isUntouched(_ target: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace)
         -> Bool
     {
         guard hasAmendments(after: target) else { return true }
@@ -72,7 +72,7 @@ struct AmendmentCursor {
     /// Nil if the tree does not have the message, and perhaps if nothing follows `seq`.
     private mutating func summary(
         of target: SequenceNumber, after seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> AmendmentSummary? {
+    ) throws(FlushedPlace) -> AmendmentSummary? {
         let earlier = history.amendmentsCount(beforeLogWith: seq)
         return try descend(to: 0, toward: target, newerThan: earlier, load)?.summary
     }
@@ -82,7 +82,7 @@ struct AmendmentCursor {
     @inline(never) private mutating func descend(
         to lowest: Int, toward target: SequenceNumber, newerThan earlier: UInt64,
         _ load: ChunkLoader
-    ) throws(SealedPlace) -> AmendmentTree? {
+    ) throws(FlushedPlace) -> AmendmentTree? {
         var next = history.newest.root
         for level in (0...AmendmentTree.rootLevel).reversed() {
             guard var node = next, node.number > earlier else { break }
@@ -99,7 +99,7 @@ struct AmendmentCursor {
     /// A node on the path to `target`, from the log that has made it or from a run.
     mutating func node(
         at place: NodePlace, toward target: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> AmendmentTree {
+    ) throws(FlushedPlace) -> AmendmentTree {
         if let known = nodes[place] { return known }
         let log = history.log(withAmendment: place.number)
         if let held = log?.tree?.node(at: place.level, toward: target) { return held }
@@ -113,14 +113,15 @@ struct AmendmentCursor {
     }
 
     /// The copies of those replies that only runs have, and of their neighbours. Both ascend.
-    mutating func copies(of replies: [MessageThread.Reply], _ load: ChunkLoader) throws(SealedPlace)
+    mutating func copies(of replies: [MessageThread.Reply], _ load: ChunkLoader)
+        throws(FlushedPlace)
         -> [EncodedEntry]
     {
         var (copies, last) = ([EncodedEntry](), UInt64(0))
-        let sealedHead = history.sealedEnd.head
+        let flushedHead = history.flushedEnd.head
         copies.reserveCapacity(replies.count)
         // The newest first, since each run names only the one before.
-        for reply in replies.reversed() where reply.seq <= sealedHead && reply.bundle != last {
+        for reply in replies.reversed() where reply.seq <= flushedHead && reply.bundle != last {
             last = reply.bundle
             let place = NodePlace(number: last, level: ReplyCopies.level)
             copies += (try read(at: place, load, as: ReplyCopies.unpack) ?? []).reversed()
@@ -132,14 +133,14 @@ struct AmendmentCursor {
     /// Nil if the run has no item there.
     private mutating func read<Value>(
         at place: NodePlace, _ load: ChunkLoader, as decode: (Bytes) throws(DecodeFailure) -> Value
-    ) throws(SealedPlace) -> Value? {
-        let sealed = history.place(ofAmendment: place.number)
-        if !block.contains(where: { $0.contains(sealed.seq) }) { block = try load(sealed) }
-        guard let chunk = block.first(where: { $0.contains(sealed.seq) }) else { throw sealed }
+    ) throws(FlushedPlace) -> Value? {
+        let flushed = history.place(ofAmendment: place.number)
+        if !block.contains(where: { $0.contains(flushed.seq) }) { block = try load(flushed) }
+        guard let chunk = block.first(where: { $0.contains(flushed.seq) }) else { throw flushed }
         do throws(DecodeFailure) {
             return try chunk.item(at: place).map(decode)
         } catch {
-            throw sealed
+            throw flushed
         }
     }
 }
@@ -151,9 +152,10 @@ extension ChatHistory {
             ? newest : older.first { $0.base.amendments.count < number }
     }
 
-    func place(ofAmendment number: UInt64) -> SealedPlace {
-        SealedPlace(
-            chat: chat.amendmentIndex, seq: SequenceNumber(number), seal: sealedEnd.amendments.seal)
+    func place(ofAmendment number: UInt64) -> FlushedPlace {
+        FlushedPlace(
+            chat: chat.amendmentIndex, seq: SequenceNumber(number),
+            flush: flushedEnd.amendments.flush)
     }
 
     /// 0 if only runs have the entry.

@@ -32,7 +32,7 @@ struct AmendmentPosition: Hashable, Sendable {
     /// The entry of the last one.
     var last = SequenceNumber.zero
     /// The last seal with some of them; 0 before the first.
-    var seal: UInt64 = 0
+    var flush: UInt64 = 0
     /// The number from which they go into an `AmendmentTree`; 0 while the index has only records.
     private var firstInTree: UInt64 = 0
     /// The entry of the one before that.
@@ -62,7 +62,7 @@ extension AmendmentPosition {
         writer.writeVarint(hasTree ? head.rawValue + count : count)
         guard count > 0 else { return }
         writer.writeVarint(head.rawValue - last.rawValue)
-        writer.writeVarint(seal)
+        writer.writeVarint(flush)
         guard hasTree else { return }
         writer.writeVarint(recordedCount)
         writer.writeVarint(lastBeforeTree.rawValue)
@@ -73,7 +73,7 @@ extension AmendmentPosition {
         count = try reader.readVarint(upTo: 3 * head.rawValue)
         guard count > 0 else { return }
         last = SequenceNumber(head.rawValue - (try reader.readVarint(upTo: head.rawValue)))
-        seal = try reader.readVarint()
+        flush = try reader.readVarint()
         guard count > head.rawValue else { return }
         count -= head.rawValue
         firstInTree = try reader.readVarint(upTo: count - 1) + 1

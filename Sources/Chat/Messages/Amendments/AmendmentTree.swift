@@ -74,13 +74,13 @@ struct AmendmentTree: Hashable, Sendable {
 
     /// Follows the path from this root. Nil if the tree does not have the message.
     func summary(
-        of target: SequenceNumber, knowing sealed: SealedAmendments?
+        of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) throws(NodePlace) -> AmendmentSummary? {
         var node = self
         for level in (0...Self.rootLevel).reversed() {
             if !node.isLoaded {
                 let place = NodePlace(number: node.number, level: level)
-                guard let found = sealed?.nodes[place] else { throw place }
+                guard let found = flushed?.nodes[place] else { throw place }
                 node = found
             }
             guard level > 0, let child = node.child(toward: target, at: level) else { break }
@@ -95,11 +95,11 @@ struct AmendmentTree: Hashable, Sendable {
     /// - Returns: about how much memory the nodes take that it has loaded.
     mutating func set(
         _ new: AmendmentSummary, of target: SequenceNumber, at place: NodePlace,
-        knowing sealed: SealedAmendments?
+        knowing flushed: FlushedAmendments?
     ) -> Int {
         var bytes = 0
         if !isLoaded {
-            let found = sealed?.nodes[NodePlace(number: number, level: place.level)]
+            let found = flushed?.nodes[NodePlace(number: number, level: place.level)]
             children = found?.children ?? []
             bytes = found?.bytesEstimate ?? MemoryLayout<Self>.stride
         }
@@ -114,7 +114,7 @@ struct AmendmentTree: Hashable, Sendable {
             children[index].key = key
         }
         let below = NodePlace(number: place.number, level: place.level - 1)
-        return bytes + children[index].set(new, of: target, at: below, knowing: sealed)
+        return bytes + children[index].set(new, of: target, at: below, knowing: flushed)
     }
 
     /// This root and the loaded nodes below it, ascending by place.

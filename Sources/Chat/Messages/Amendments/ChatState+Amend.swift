@@ -16,7 +16,7 @@ struct Amending {
     /// Whether it goes into the tree, and follows the rules of `Feature.amendmentTrees`.
     let usesTree: Bool
     /// What the leader has looked up.
-    let sealed: (target: TargetState?, index: SealedAmendments?)
+    let flushed: (target: TargetState?, index: FlushedAmendments?)
 
     /// Of the message, once the amendment is checked. There is no summary before format 3.
     fileprivate(set) var checked: (author: UserID, summary: AmendmentSummary?)?
@@ -76,7 +76,7 @@ extension ChatState {
             amendment: amendment, user: post.reactor ?? post.sender, lowest: lowest,
             isAdmin: isAdmin || isByKey,
             usesTree: usesTree(under: rules) || extras.hasExtendedFields,
-            sealed: (findings.target, findings.amendments))
+            flushed: (findings.target, findings.amendments))
     }
 
     func usesTree(under rules: MessageRules) -> Bool {
@@ -116,14 +116,14 @@ extension ChatState {
     func check(_ amending: inout Amending, under rules: MessageRules) -> MessageReply? {
         let seq = amending.amendment.target
         guard seq >= amending.lowest, seq <= head else { return .refused(.targetMissing) }
-        guard var target = openTarget(at: seq) ?? amending.sealed.target else {
+        guard var target = openTarget(at: seq) ?? amending.flushed.target else {
             return .refused(.unreadable)
         }
         guard let author = target.author else { return .refused(.targetMissing) }
         guard target.facts?.isHandshake != true else { return .refused(.invalidField("seq")) }
         var summary: AmendmentSummary?
         if amending.usesTree {
-            guard let found = self.summary(of: seq, knowing: amending.sealed.index) else {
+            guard let found = self.summary(of: seq, knowing: amending.flushed.index) else {
                 return .refused(.unreadable)
             }
             if case .react(let emoji, let isOn) = amending.amendment.action {
@@ -199,7 +199,7 @@ extension ChatState {
     private func keptPins(for amending: Amending, _ expiry: Expiry) -> [SequenceNumber] {
         guard pins.count >= Amendment.pinsMaximum, expiry.isUsed else { return pins }
         return pins.filter { seq in
-            amending.sealed.index?.expiredPins.contains(seq) != true
+            amending.flushed.index?.expiredPins.contains(seq) != true
                 && !expiry.hasEnded(openTarget(at: seq)?.facts?.lifetime)
         }
     }
@@ -212,16 +212,16 @@ extension ChatState {
 
     /// Nil only if the leader has failed to look it up.
     func summary(
-        of target: SequenceNumber, knowing sealed: SealedAmendments?
+        of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) -> AmendmentSummary? {
         do throws(NodePlace) {
-            if let known = try entries.root?.summary(of: target, knowing: sealed) { return known }
+            if let known = try entries.root?.summary(of: target, knowing: flushed) { return known }
         } catch {
             return nil
         }
         var summary: AmendmentSummary? = AmendmentSummary()
         if entries.base.amendments.lastRecorded > target {
-            summary = sealed?.recorded.first { $0.target == target }?.summary
+            summary = flushed?.recorded.first { $0.target == target }?.summary
         }
         visitOpenRecords(of: target) { summary?.follow($0) }
         return summary
@@ -260,8 +260,8 @@ extension ChatState {
         entries.beginTree()
         append(entry)
         if let record = entries.amendments.last { summary.follow(record) }
-        let (target, sealed) = (amending.amendment.target, amending.sealed.index)
-        entries.index(summary, of: target, knowing: sealed)
+        let (target, flushed) = (amending.amendment.target, amending.flushed.index)
+        entries.index(summary, of: target, knowing: flushed)
         switch amending.amendment.action {
         case .edit:
             followMentions(
@@ -273,7 +273,7 @@ extension ChatState {
             }
             forgetMentions(at: target)
             if let first = amending.facts?.thread {
-                removeReply(target, from: first, knowing: sealed)
+                removeReply(target, from: first, knowing: flushed)
             }
         case .pin(isOn: true): authors.note(target, by: author)
         case .pin, .react: break

@@ -35,7 +35,7 @@ extension EntryChunk {
             chunks.append(
                 EntryChunk(
                     chat: chat.amendmentIndex, first: SequenceNumber(first),
-                    count: Int(last - first) + 1, previousSeal: base.seal, bytes: bytes))
+                    count: Int(last - first) + 1, previousFlush: base.flush, bytes: bytes))
             first = last + 1
         }
         while first <= recorded {
@@ -136,7 +136,8 @@ extension EntryChunk {
             item.encode(from: first.rawValue, into: &writer)
         }
         return EntryChunk(
-            chat: chat, first: first, count: count, previousSeal: previousSeal, bytes: writer.take()
+            chat: chat, first: first, count: count, previousFlush: previousFlush,
+            bytes: writer.take()
         )
     }
 
@@ -144,7 +145,7 @@ extension EntryChunk {
     /// and nothing reads it.
     var withoutIndexItems: EntryChunk {
         EntryChunk(
-            chat: chat, first: first, count: count, previousSeal: previousSeal, bytes: Bytes([0]))
+            chat: chat, first: first, count: count, previousFlush: previousFlush, bytes: Bytes([0]))
     }
 
     private func readItem(from reader: inout ByteReader) throws(DecodeFailure) -> IndexItem {

@@ -32,7 +32,7 @@ struct PresentEntries {
     /// Without a reader and with `isMemoryOnly`, it loads nothing for an entry that is in memory.
     ///
     /// - Parameter entry: from an `EntryCursor`, which withholds erased and expired texts.
-    mutating func show(_ entry: ChatEntry, _ load: ChunkLoader) throws(SealedPlace) -> ChatEntry {
+    mutating func show(_ entry: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace) -> ChatEntry {
         guard entry.seq <= lastAmendment else { return entry }
         var shown = try content(of: entry.kind == .edit ? try dated(entry, load) : entry, load)
         guard entry.kind == .message, reader != nil,
@@ -45,7 +45,7 @@ struct PresentEntries {
     }
 
     /// The edit with the end of its message, if that has one.
-    private mutating func dated(_ edit: ChatEntry, _ load: ChunkLoader) throws(SealedPlace)
+    private mutating func dated(_ edit: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> ChatEntry
     {
         var (dated, lifetime) = (edit, edit.storedLifetime)
@@ -58,7 +58,7 @@ struct PresentEntries {
         return dated
     }
 
-    private mutating func content(of entry: ChatEntry, _ load: ChunkLoader) throws(SealedPlace)
+    private mutating func content(of entry: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> ChatEntry
     {
         guard entry.body != nil else { return entry }
@@ -75,7 +75,7 @@ struct PresentEntries {
 
     /// Decodes only an entry that amendments have changed.
     @inline(__always)
-    mutating func show(_ entry: EncodedEntry, _ load: ChunkLoader) throws(SealedPlace)
+    mutating func show(_ entry: EncodedEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> EncodedEntry
     {
         guard entry.seq <= lastAmendment, let kind = entry.kind, kind.hasBody else { return entry }
@@ -88,7 +88,7 @@ struct PresentEntries {
     /// A message or an edit with everything that later edits have replaced.
     mutating func edited(
         _ entry: ChatEntry, by state: AmendedState, _ load: ChunkLoader
-    ) throws(SealedPlace) -> ChatEntry {
+    ) throws(FlushedPlace) -> ChatEntry {
         guard let newest = try edit(at: state.edit, after: entry, load) else { return entry }
         var (shown, data, fields) = (entry, entry.data, entry.editedFields)
         shown.body?.text = newest.body?.text ?? Bytes()
@@ -116,7 +116,7 @@ struct PresentEntries {
 
     private mutating func edit(
         at seq: SequenceNumber?, after entry: ChatEntry, _ load: ChunkLoader
-    ) throws(SealedPlace) -> ChatEntry? {
+    ) throws(FlushedPlace) -> ChatEntry? {
         guard let seq, seq > entry.seq else { return nil }
         return try edits.entry(at: seq, load)
     }

@@ -30,7 +30,7 @@ struct RecordCursor {
     /// The amendments of `target` that lie after `seq`, and perhaps earlier ones; the newest first.
     mutating func records(
         of target: SequenceNumber, after seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> [AmendmentRecord] {
+    ) throws(FlushedPlace) -> [AmendmentRecord] {
         guard end.lastRecorded > seq else { return [] }
         if target > highest {
             highest = SequenceNumber(seq.rawValue + Self.reach)
@@ -42,12 +42,12 @@ struct RecordCursor {
 
     mutating func summary(
         of target: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> AmendmentSummary {
+    ) throws(FlushedPlace) -> AmendmentSummary {
         try records(of: target, after: target, load).reversed()
             .reduce(into: AmendmentSummary()) { $0.follow($1) }
     }
 
-    private mutating func readNext(_ load: ChunkLoader) throws(SealedPlace) {
+    private mutating func readNext(_ load: ChunkLoader) throws(FlushedPlace) {
         if let log = history.log(withAmendment: unread) {
             note(log.amendments[Int(unread - log.base.amendments.count) - 1])
             unread -= 1

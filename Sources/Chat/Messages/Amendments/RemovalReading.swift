@@ -16,7 +16,7 @@ struct RemovalReading: EntryReading {
 
     var isQuick: Bool { false }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var (cursor, remaining) = (
             EntryCursor(history), RemainingEntries(of: wanted.author, in: history)
         )
@@ -52,7 +52,7 @@ private struct RemainingEntries {
     }
 
     /// Nil if the entry is no message or reaction, or if that is gone already.
-    mutating func removal(of entry: ChatEntry, _ load: ChunkLoader) throws(SealedPlace)
+    mutating func removal(of entry: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> Amendment?
     {
         if entry.kind == .message {
@@ -72,7 +72,7 @@ private struct RemainingEntries {
     }
 
     private mutating func reactions(to target: SequenceNumber, _ load: ChunkLoader)
-        throws(SealedPlace) -> [Bytes]
+        throws(FlushedPlace) -> [Bytes]
     {
         guard try !index.state(of: target, load).isDeleted else { return [] }
         return try index.reactions(of: target, to: author, load)

@@ -52,7 +52,7 @@ extension TargetState: ByteCodable {
 }
 
 /// A sealed entry that a user wants to amend.
-struct SealedTarget: Sendable {
+struct FlushedTarget: Sendable {
     let seq: SequenceNumber
     let user: UserID
     let history: ChatHistory
@@ -61,7 +61,7 @@ struct SealedTarget: Sendable {
     /// Whether all nodes can read `isImported`.
     var tellsImports = false
 
-    func state(_ load: ChunkLoader) throws(SealedPlace) -> TargetState {
+    func state(_ load: ChunkLoader) throws(FlushedPlace) -> TargetState {
         var entries = EntryCursor(history)
         var state = TargetState(try entries.stored(at: seq, load).decoded)
         if !tellsImports { state.facts?.isImported = false }

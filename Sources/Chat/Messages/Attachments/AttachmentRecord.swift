@@ -101,7 +101,7 @@ struct AttachmentRecord: Sendable {
         for hold in holds { writer.write(hold.ticket, hold.place, hold.time) }
         for part in parts {
             writer.writeVarint(UInt64(part.group.rawValue))
-            writer.writeVarint(part.seal)
+            writer.writeVarint(part.flush)
             writer.write(part.bytesCount, part.hash)
         }
         return writer.take()
@@ -128,7 +128,7 @@ struct AttachmentRecord: Sendable {
         while !reader.isAtEnd {
             let part = AttachmentPart(
                 group: ReplicaGroupID(UInt32(try reader.readVarint())),
-                seal: try reader.readVarint(), attachment: id, offset: UInt32(storedBytes),
+                flush: try reader.readVarint(), attachment: id, offset: UInt32(storedBytes),
                 bytesCount: try reader.read(), hash: try reader.read())
             parts.append(part)
         }

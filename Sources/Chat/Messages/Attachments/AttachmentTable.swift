@@ -74,10 +74,10 @@ struct AttachmentTable: Sendable {
         return .marked
     }
 
-    /// - Parameter seal: the group and its next seal.
+    /// - Parameter flush: the group and its next seal.
     mutating func append(
         _ bytes: Bytes, to id: AttachmentID, by user: UserID, chunk: (offset: UInt64, end: UInt64),
-        seal: (group: ReplicaGroupID, number: UInt64), at time: WallTime
+        flush: (group: ReplicaGroupID, number: UInt64), at time: WallTime
     ) -> MessageReply {
         guard let record = records[id], record.upload.owner == user else {
             return .refused(.attachmentMissing)
@@ -89,7 +89,7 @@ struct AttachmentTable: Sendable {
             return .refused(refusal)
         }
         let part = AttachmentPart(
-            group: seal.group, seal: seal.number, attachment: id, offset: UInt32(chunk.offset),
+            group: flush.group, flush: flush.number, attachment: id, offset: UInt32(chunk.offset),
             bytesCount: UInt32(bytes.count), hash: XXH64.hash(bytes))
         add(part, bytes, at: time)
         if bucket != nil { bucket?.local.insert(part, at: record.created ?? .zero) }
@@ -117,20 +117,20 @@ struct AttachmentTable: Sendable {
         records.update(hold.claim.attachment) { $0.withdraw(hold.ticket) }
     }
 
-    /// - Parameter seal: the next one.
-    mutating func release(_ claims: [AttachmentClaim], madeBefore end: WallTime, seal: UInt64) {
+    /// - Parameter flush: the next one.
+    mutating func release(_ claims: [AttachmentClaim], madeBefore end: WallTime, flush: UInt64) {
         for claim in claims {
             let isUnclaimed = records.update(claim.attachment) { record in
                 record.release(claim.place, madeBefore: end)
                 return record.claims.isEmpty
             }
-            if isUnclaimed == true { remove(claim.attachment, seal: seal) }
+            if isUnclaimed == true { remove(claim.attachment, flush: flush) }
         }
     }
 
     /// Also ends the claim of the upload, which would keep a file for a day. A place with a young
     /// hold stays: a message may be on its way there.
-    mutating func release(_ files: ExpiredFiles, seal: UInt64) {
+    mutating func release(_ files: ExpiredFiles, flush: UInt64) {
         let end = files.order.through
         for claim in files.claims {
             records.update(claim.attachment) {
@@ -138,7 +138,7 @@ struct AttachmentTable: Sendable {
             }
             guard records[claim.attachment]?.isHeld(claim.place) == false else { continue }
             let upload = AttachmentClaim(claim.attachment, for: .upload)
-            release([claim, upload], madeBefore: end, seal: seal)
+            release([claim, upload], madeBefore: end, flush: flush)
         }
     }
 
@@ -202,8 +202,8 @@ struct AttachmentTable: Sendable {
         openBytes += bytes.count + Self.partOverheadBytes
     }
 
-    /// - Parameter seal: the next one.
-    mutating func remove(_ id: AttachmentID, seal: UInt64) {
+    /// - Parameter flush: the next one.
+    mutating func remove(_ id: AttachmentID, flush: UInt64) {
         guard let record = records[id] else { return }
         records[id] = nil
         let wasLast = owners.update(record.upload.owner) { owner in
@@ -214,8 +214,8 @@ struct AttachmentTable: Sendable {
         if wasLast == true { owners[record.upload.owner] = nil }
         storedBytes -= record.storedBytes
         for part in record.parts {
-            if bucket != nil { bucket?.noteEnd(of: part, nextSeal: seal) }
-            if part.seal < seal {
+            if bucket != nil { bucket?.noteEnd(of: part, nextFlush: flush) }
+            if part.flush < flush {
                 removed.append(part)
             } else {
                 unwritten[part] = nil
@@ -224,10 +224,10 @@ struct AttachmentTable: Sendable {
         }
     }
 
-    mutating func removeAll(of owner: UserID, seal: UInt64) {
+    mutating func removeAll(of owner: UserID, flush: UInt64) {
         guard let own = owners[owner]?.uploads.map(\.attachment) else { return }
         owners[owner] = nil
-        for id in own.sorted(by: { $0.sortKey < $1.sortKey }) { remove(id, seal: seal) }
+        for id in own.sorted(by: { $0.sortKey < $1.sortKey }) { remove(id, flush: flush) }
     }
 
     /// The attachments of these partitions. The others are not removed: their files stay.
@@ -261,9 +261,9 @@ struct AttachmentTable: Sendable {
     // MARK: Seals
 
     /// Returns the parts that the seal adds.
-    mutating func seal(_ number: UInt64) -> SealChanges {
-        var changes = SealChanges()
-        changes.addedParts = unwritten.filter { $0.key.seal == number }.map { ($0.key, $0.value) }
+    mutating func flush(_ number: UInt64) -> FlushChanges {
+        var changes = FlushChanges()
+        changes.addedParts = unwritten.filter { $0.key.flush == number }.map { ($0.key, $0.value) }
         openBytes = 0
         return changes
     }
@@ -273,8 +273,8 @@ struct AttachmentTable: Sendable {
         return removed
     }
 
-    mutating func sealWasWritten(_ number: UInt64) {
-        unwritten.removePrefix { part, _ in part.seal <= number }
+    mutating func flushWasWritten(_ number: UInt64) {
+        unwritten.removePrefix { part, _ in part.flush <= number }
     }
 
     /// Ascending.
@@ -288,14 +288,14 @@ struct AttachmentTable: Sendable {
 
     // MARK: Bytes
 
-    /// Only parts after `seal` are written with their bytes.
-    func encode(sealedThrough seal: UInt64, into writer: inout ByteWriter) {
+    /// Only parts after `flush` are written with their bytes.
+    func encode(flushedThrough flush: UInt64, into writer: inout ByteWriter) {
         writer.writeVarint(count: records.count)
         records.visitAll { id, record in
             writer.write(id)
             record.encodeHead(into: &writer)
             writer.write(list: record.parts)
-            for part in record.parts where part.seal > seal {
+            for part in record.parts where part.flush > flush {
                 guard let bytes = unwritten[part] else { unreachable("\(part) has no bytes") }
                 writer.writeRaw(bytes)
             }
@@ -305,7 +305,7 @@ struct AttachmentTable: Sendable {
         if let bucket { writer.write(bucket) }
     }
 
-    init(sealedThrough seal: UInt64, from reader: inout ByteReader) throws(DecodeFailure) {
+    init(flushedThrough flush: UInt64, from reader: inout ByteReader) throws(DecodeFailure) {
         var places: [UploadPlace] = []
         for _ in 0..<(try reader.readVarintCount()) {
             let id: AttachmentID = try reader.read()
@@ -314,9 +314,9 @@ struct AttachmentTable: Sendable {
                 try reader.expect(
                     part.attachment == id && part.offset == record.storedBytes
                         && part.range.upperBound <= record.upload.bytesCount
-                        && part.seal <= seal + 1, "the parts of \(id)")
+                        && part.flush <= flush + 1, "the parts of \(id)")
                 record.parts.append(part)
-                guard part.seal > seal else { continue }
+                guard part.flush > flush else { continue }
                 let bytes = try reader.readRaw(part.range.count)
                 try reader.expect(part.matches(bytes), "the bytes of \(id)")
                 hold(bytes, of: part)

@@ -15,11 +15,12 @@ struct PartReading: EntryReading {
 
     var isQuick: Bool { bytes != nil }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         if let bytes { return .attachment(.bytes(bytes.slice(range))) }
-        do throws(SealedPlace) {
-            guard let read = try load(SealedPlace(part)).first?.bytes, read.count == part.bytesCount
-            else { throw SealedPlace(part) }
+        do throws(FlushedPlace) {
+            guard let read = try load(FlushedPlace(part)).first?.bytes,
+                read.count == part.bytesCount
+            else { throw FlushedPlace(part) }
             return .attachment(.bytes(read.slice(range)))
         } catch {
             guard let cold else { throw error }
@@ -60,23 +61,24 @@ extension MessageMachine {
         guard command.attachment.map({ isHere($0.route) }) ?? true else {
             return .refused(.notHere)
         }
-        let (seal, time) = (lastSeal.number + 1, applied.time)
+        let (flush, time) = (lastFlush.number + 1, applied.time)
         switch command {
         case .create(let id, let upload, let quotaBytes):
             return attachments.create(
                 id, upload, quotaBytes: quotaBytes, at: time, isDated: rules.has(.attachmentTimes))
         case .append(let id, let user, let offset, let bytes, let chunkEnd):
             return attachments.append(
-                bytes, to: id, by: user, chunk: (offset, chunkEnd), seal: (group, seal), at: time)
+                bytes, to: id, by: user, chunk: (offset, chunkEnd), flush: (group, flush), at: time)
         case .claim(let claim): return attachments.claim(claim, at: time)
         case .hold(let hold): return attachments.add(hold, at: time)
         case .bucket(let command): return changeBucket(by: command)
         case .withdraw(let hold): attachments.withdraw(hold)
-        case .release(let claims, let end): attachments.release(claims, madeBefore: end, seal: seal)
+        case .release(let claims, let end):
+            attachments.release(claims, madeBefore: end, flush: flush)
         case .delete(let id, let user):
             guard let owner = attachments.records[id]?.upload.owner else { break }
             guard owner == user else { return .refused(.attachmentMissing) }
-            attachments.remove(id, seal: seal)
+            attachments.remove(id, flush: flush)
             // The files of the log may still have the bytes, and only a purge replaces those.
             chats.erasures.noteRemoval(at: time, under: rules)
         }

@@ -21,10 +21,10 @@ public struct BucketLedger: Sendable {
     public internal(set) var deleted = TimedParts()
     /// Whether the next seal cools the copied parts. While the group leaves the bucket, the first
     /// ordered seal returns the cold parts instead, and the second one ends the ledger.
-    public internal(set) var isSealOrdered = false
+    public internal(set) var isFlushOrdered = false
     public internal(set) var isLeaving = false
     /// The seal from which the disks need the cold parts again.
-    public internal(set) var returnSeal: UInt64?
+    public internal(set) var returnFlush: UInt64?
     /// The replicas that have fetched the cold parts.
     public internal(set) var returned: [ReplicaID] = []
 
@@ -35,7 +35,7 @@ public struct BucketLedger: Sendable {
             position.index.rawValue, seed: UInt64(bitPattern: position.time.milliseconds))
     }
 
-    var isReturning: Bool { returnSeal != nil }
+    var isReturning: Bool { returnFlush != nil }
     var localBytes: Int { local.bytesCount + copied.bytesCount }
 
     /// About its size in a snapshot.
@@ -52,10 +52,10 @@ public struct BucketLedger: Sendable {
     }
 
     /// A local part is doomed too, because a leader may be copying it.
-    mutating func noteEnd(of part: AttachmentPart, nextSeal: UInt64) {
+    mutating func noteEnd(of part: AttachmentPart, nextFlush: UInt64) {
         local.remove(part)
         copied.remove(part)
-        if part.seal < nextSeal { doomed.insert(part, at: .zero) }
+        if part.flush < nextFlush { doomed.insert(part, at: .zero) }
     }
 
     mutating func distrustCopies() {
@@ -75,12 +75,13 @@ public struct BucketLedger: Sendable {
 
 extension BucketLedger: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        writer.write(address, epoch, isClaimed, isSealOrdered, isLeaving, returnSeal)
+        writer.write(address, epoch, isClaimed, isFlushOrdered, isLeaving, returnFlush)
         writer.write(local, copied, doomed, deleted, returned.map(\.rawValue))
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (address, epoch, isClaimed, isSealOrdered, isLeaving, returnSeal) = try reader.readFields()
+        (address, epoch, isClaimed, isFlushOrdered, isLeaving, returnFlush) =
+            try reader.readFields()
         (local, copied, doomed, deleted) = try reader.readFields()
         returned = try reader.readList(of: UInt64.self).map(ReplicaID.init(rawValue:))
     }

@@ -20,7 +20,7 @@ extension MessageMachine {
     public var coldBytes: Int { attachments.coldBytes }
 
     /// All living parts that are sealed, cold or not. Ascending and slow, like the next two.
-    public var sealedParts: [AttachmentPart] { attachments.parts { $0.seal <= lastSeal.number } }
+    public var flushedParts: [AttachmentPart] { attachments.parts { $0.flush <= lastFlush.number } }
 
     public var coldParts: [AttachmentPart] {
         attachments.bucket.map { attachments.parts(where: $0.isCold) } ?? []
@@ -41,7 +41,7 @@ extension MessageMachine {
         if !ledger.isCold(part) { return .local }
         if ledger.doomed.contains(part) || ledger.deleted.contains(part) { return .doomed }
         if attachments.records[part.attachment]?.parts.contains(part) == true { return .cold }
-        return part.seal <= lastSeal.number ? .stray : .unknown
+        return part.flush <= lastFlush.number ? .stray : .unknown
     }
 
     /// The cold ones among the next parts, and where to go on; nil after the last.
@@ -90,7 +90,7 @@ extension MessageMachine {
         case .turnOff:
             guard attachments.bucket?.isLeaving == false else { break }
             attachments.bucket?.isLeaving = true
-            attachments.bucket?.isSealOrdered = true
+            attachments.bucket?.isFlushOrdered = true
         case .step(let step, let epoch):
             guard attachments.bucket?.epoch == epoch else { return .refused(.notAllowed) }
             take(step)
@@ -99,17 +99,17 @@ extension MessageMachine {
     }
 
     private mutating func take(_ step: BucketCommand.Step) {
-        let (seal, time) = (lastSeal.number, applied.time)
+        let (flush, time) = (lastFlush.number, applied.time)
         switch step {
         case .claimed: attachments.bucket?.isClaimed = true
         case .copied(let parts):
-            for part in parts where part.seal <= seal {
+            for part in parts where part.flush <= flush {
                 guard let created = attachments.bucket?.local.remove(part) else { continue }
                 attachments.bucket?.copied.insert(part, at: created)
             }
         case .recopy: attachments.bucket?.distrustCopies()
         case .cool:
-            if attachments.bucket?.isLeaving == false { attachments.bucket?.isSealOrdered = true }
+            if attachments.bucket?.isLeaving == false { attachments.bucket?.isFlushOrdered = true }
         case .deleted(let parts):
             for part in parts where attachments.bucket?.doomed.remove(part) != nil {
                 attachments.bucket?.deleted.insert(part, at: time)
@@ -119,10 +119,10 @@ extension MessageMachine {
             guard let ledger = attachments.bucket, ledger.isReturning else { return }
             attachments.bucket?.returned = ledger.returned.filter { $0 != replica } + [replica]
         case .finish:
-            if attachments.bucket?.isReturning == true { attachments.bucket?.isSealOrdered = true }
+            if attachments.bucket?.isReturning == true { attachments.bucket?.isFlushOrdered = true }
         case .lose(let parts):
             for part in parts where standing(of: part) == .cold {
-                attachments.remove(part.attachment, seal: seal + 1)
+                attachments.remove(part.attachment, flush: flush + 1)
             }
         case .doom(let parts):
             for part in parts where standing(of: part) == .stray {
@@ -157,15 +157,15 @@ extension MessageMachine {
     // MARK: Seals
 
     /// Call it for each seal.
-    mutating func sealBucket(_ seal: UInt64, into changes: inout SealChanges) {
+    mutating func flushBucketLedger(_ flush: UInt64, into changes: inout FlushChanges) {
         guard var ledger = attachments.bucket else { return }
-        if ledger.isSealOrdered {
-            ledger.isSealOrdered = false
+        if ledger.isFlushOrdered {
+            ledger.isFlushOrdered = false
             if ledger.isReturning {
                 attachments.bucket = nil
                 return
             } else if ledger.isLeaving {
-                (changes.returnedParts, ledger.returnSeal) = (coldParts, seal)
+                (changes.returnedParts, ledger.returnFlush) = (coldParts, flush)
             } else {
                 (changes.cooledParts, ledger.copied) = (ledger.copied.all, TimedParts())
             }
@@ -175,15 +175,15 @@ extension MessageMachine {
     }
 
     /// Fills in the parts that the disks need.
-    func listParts(in contents: inout SealedContents) {
+    func listParts(in contents: inout FlushedContents) {
         contents.bucket = attachments.bucket?.address
         guard let ledger = attachments.bucket, !ledger.isReturning else {
-            contents.parts = sealedParts
+            contents.parts = flushedParts
             contents.returnedParts = contents.parts.filter(isCold)
             return
         }
         let parts = ledger.local.all + ledger.copied.all
-        contents.parts = parts.filter { $0.seal <= lastSeal.number }.sorted()
+        contents.parts = parts.filter { $0.flush <= lastFlush.number }.sorted()
     }
 
     /// Stops the process unless the ledger agrees with the records.
@@ -193,7 +193,7 @@ extension MessageMachine {
         invariant(listed == attachments.parts { !isCold($0) }, "a local part has no record")
         let wrong = attachments.parts { part in
             ledger.doomed.contains(part) || ledger.deleted.contains(part)
-                || part.seal > lastSeal.number && !ledger.local.contains(part)
+                || part.flush > lastFlush.number && !ledger.local.contains(part)
         }
         invariant(wrong.isEmpty, "\(wrong) are doomed while they live, or copied before their seal")
     }

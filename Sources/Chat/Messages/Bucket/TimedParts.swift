@@ -2,18 +2,18 @@ public import Base
 
 /// A sorted set of parts, each with a time. It is divided by seals, so no change moves many parts.
 public struct TimedParts: Equatable, Sendable {
-    private var seals = SortedMap<UInt64, SortedMap<AttachmentPart, WallTime>>()
+    private var flushes = SortedMap<UInt64, SortedMap<AttachmentPart, WallTime>>()
     public private(set) var count = 0
     public private(set) var bytesCount = 0
 
     public var isEmpty: Bool { count == 0 }
-    var all: [AttachmentPart] { seals.values.flatMap(\.keys) }
+    var all: [AttachmentPart] { flushes.values.flatMap(\.keys) }
 
-    public func contains(_ part: AttachmentPart) -> Bool { seals[part.seal]?[part] != nil }
+    public func contains(_ part: AttachmentPart) -> Bool { flushes[part.flush]?[part] != nil }
 
     /// Visits the parts after `last` in ascending order, until `body` returns false.
     public func visit(after last: AttachmentPart?, while body: (AttachmentPart, WallTime) -> Bool) {
-        for parts in seals.values[seals.lowerBound(of: last?.seal ?? 0)...] {
+        for parts in flushes.values[flushes.lowerBound(of: last?.flush ?? 0)...] {
             for index in (last.map(parts.lowerBound(of:)) ?? 0)..<parts.count
             where parts.keys[index] != last {
                 guard body(parts.keys[index], parts.values[index]) else { return }
@@ -22,15 +22,15 @@ public struct TimedParts: Equatable, Sendable {
     }
 
     func visitAll(_ body: (AttachmentPart, WallTime) -> Void) {
-        for parts in seals.values {
+        for parts in flushes.values {
             for (part, time) in parts { body(part, time) }
         }
     }
 
     /// The size of the parts from this seal on whose time is at most `end`.
-    public func bytesCount(dueBy end: WallTime, fromSeal seal: UInt64 = 0) -> Int {
+    public func bytesCount(dueBy end: WallTime, fromFlush flush: UInt64 = 0) -> Int {
         var bytes = 0
-        for parts in seals.values[seals.lowerBound(of: seal)...] {
+        for parts in flushes.values[flushes.lowerBound(of: flush)...] {
             for (part, time) in parts where time <= end { bytes += part.range.count }
         }
         return bytes
@@ -39,9 +39,9 @@ public struct TimedParts: Equatable, Sendable {
     /// The order of parts ignores their groups and sizes. Of two with the same rank, which only
     /// stray objects can have, the first one stays.
     mutating func insert(_ part: AttachmentPart, at time: WallTime) {
-        let next = seals[part.seal].flatMap { $0.keys.dropFirst($0.lowerBound(of: part)).first }
+        let next = flushes[part.flush].flatMap { $0.keys.dropFirst($0.lowerBound(of: part)).first }
         if let next, next <= part { return }
-        seals[part.seal, default: SortedMap()][part] = time
+        flushes[part.flush, default: SortedMap()][part] = time
         count += 1
         bytesCount += part.range.count
     }
@@ -49,10 +49,10 @@ public struct TimedParts: Equatable, Sendable {
     /// Returns the part's time; nil if it was not there.
     @discardableResult
     mutating func remove(_ part: AttachmentPart) -> WallTime? {
-        guard case let time?? = seals.update(part.seal, { $0.removeValue(forKey: part) }) else {
+        guard case let time?? = flushes.update(part.flush, { $0.removeValue(forKey: part) }) else {
             return nil
         }
-        if seals[part.seal]?.isEmpty == true { seals[part.seal] = nil }
+        if flushes[part.flush]?.isEmpty == true { flushes[part.flush] = nil }
         count -= 1
         bytesCount -= part.range.count
         return time

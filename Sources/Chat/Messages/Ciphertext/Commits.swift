@@ -183,7 +183,7 @@ struct WelcomesReading: EntryReading {
 
     var isQuick: Bool { true }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var (cursor, found) = (EntryCursor(history), [ReceivedWelcome]())
         for seq in commits {
             let entry = try cursor.entry(at: seq, load)

@@ -12,7 +12,7 @@ struct Erasures: Sendable {
     /// With the first seal after their erasure.
     private(set) var users = SortedMap<UserID, UInt64>()
     /// By seal, the chat and the position of each deleted message as varints.
-    private var sealed = SortedMap<UInt64, Bytes>()
+    private var flushed = SortedMap<UInt64, Bytes>()
     private var open: [UInt8] = []
     private var replaced = ReplacedTexts()
     /// When the first text was deleted or replaced that may still be on the disks.
@@ -35,7 +35,7 @@ struct Erasures: Sendable {
     init() {}
 
     var isEmpty: Bool {
-        users.isEmpty && sealed.isEmpty && open.isEmpty && replaced.isEmpty && pendingSince == nil
+        users.isEmpty && flushed.isEmpty && open.isEmpty && replaced.isEmpty && pendingSince == nil
             && generation == 0 && schedule.isEmpty && removalPause == nil
     }
 
@@ -44,22 +44,22 @@ struct Erasures: Sendable {
     var generation: UInt64 { extents.generation }
 
     /// Whether the next seal is that of any purge.
-    var wantsSeal: Bool { isPurgeOrdered || schedule.isOrdered }
+    var wantsFlush: Bool { isPurgeOrdered || schedule.isOrdered }
 
     var purge: (any HistoryPurge)? {
         guard generation > 0 else { return nil }
         return MessagePurge(
-            extents: extents, users: users, deleted: sealed, edited: replaced.sealed,
+            extents: extents, users: users, deleted: flushed, edited: replaced.flushed,
             expiry: Expiry(horizons: schedule.horizons))
     }
 
     /// The notes of all deleted messages in their order. They only grow at the end.
-    var deletionNotes: [Bytes] { sealed.values + [Bytes(open)] }
+    var deletionNotes: [Bytes] { flushed.values + [Bytes(open)] }
 
     /// Whether the message was deleted, and no purge covers that yet.
     func awaitsPurge(deletionOf seq: SequenceNumber, in chat: ChatID) throws(DecodeFailure) -> Bool
     {
-        for notes in sealed.filter({ $0.key > generation }).map(\.value) + [Bytes(open)] {
+        for notes in flushed.filter({ $0.key > generation }).map(\.value) + [Bytes(open)] {
             var reader = ByteReader(notes)
             while !reader.isAtEnd {
                 let note = (try reader.readVarint(), try reader.readVarint())
@@ -100,9 +100,9 @@ struct Erasures: Sendable {
         noteText(at: time)
     }
 
-    /// - Parameter seal: the next one.
-    mutating func erase(_ user: UserID, seal: UInt64, at time: WallTime) {
-        users[user] = users[user] ?? seal
+    /// - Parameter flush: the next one.
+    mutating func erase(_ user: UserID, flush: UInt64, at time: WallTime) {
+        users[user] = users[user] ?? flush
         noteText(at: time)
     }
 
@@ -149,15 +149,15 @@ struct Erasures: Sendable {
 
     /// - Parameter expired: the lowest seal with messages that this seal's horizon covers, if it
     ///   has a horizon.
-    mutating func seal(_ number: UInt64, expiringFrom expired: UInt64?) {
-        if !open.isEmpty { sealed[number] = Bytes(open) }
+    mutating func flush(_ number: UInt64, expiringFrom expired: UInt64?) {
+        if !open.isEmpty { flushed[number] = Bytes(open) }
         open = []
-        replaced.seal(number)
+        replaced.flush(number)
         guard isPurgeOrdered || expired != nil else { return }
-        let lowestSeal = isPurgeOrdered && !isOnlyLogPending ? 0 : expired ?? number
-        extents.add(generation: number, from: lowestSeal)
+        let lowestFlush = isPurgeOrdered && !isOnlyLogPending ? 0 : expired ?? number
+        extents.add(generation: number, from: lowestFlush)
         removalPause = nil
-        guard lowestSeal == 0 || isOnlyLogPending else { return }
+        guard lowestFlush == 0 || isOnlyLogPending else { return }
         (pendingSince, isOnlyLogPending, isPurgeOrdered) = (nil, false, false)
         (hasPurgedChats, hasDeletedChats) = (hasPurgedChats || hasDeletedChats, false)
     }
@@ -170,10 +170,10 @@ extension Erasures {
     func keeping(_ partitions: PartitionRange) -> Erasures {
         var kept = self
         do throws(DecodeFailure) {
-            kept.sealed = SortedMap()
-            for (seal, notes) in sealed {
+            kept.flushed = SortedMap()
+            for (flush, notes) in flushed {
                 let own = try Self.deletions(among: notes, in: partitions)
-                if !own.isEmpty { kept.sealed[seal] = own }
+                if !own.isEmpty { kept.flushed[flush] = own }
             }
             kept.open = try Self.deletions(among: Bytes(open), in: partitions).array
             kept.replaced = try replaced.keeping(partitions)
@@ -205,12 +205,12 @@ extension Erasures: ByteCodable {
     /// Only format 5 sets this bit and the higher ones.
     private static let onlyLogBit: UInt8 = 16
     private static let extentsBit: UInt8 = 32
-    private static let lowestSealsBit: UInt8 = 64
+    private static let lowestFlushesBit: UInt8 = 64
     private static let pauseBit: UInt8 = 128
 
     func encode(into writer: inout ByteWriter) {
         writer.writeList(Array(users)) { $0.write($1.key, $1.value) }
-        writer.writeList(Array(sealed)) { $0.write($1.key, $1.value) }
+        writer.writeList(Array(flushed)) { $0.write($1.key, $1.value) }
         writer.writeCounted(Bytes(open))
         if !schedule.isEmpty || expiredFiles != nil {
             writer.write(tag: ByteWriter.additionTag, schedule, expiredFiles)
@@ -220,23 +220,23 @@ extension Erasures: ByteCodable {
         if hasPurgedChats { flags |= Self.purgedChatsBit }
         if isOnlyLogPending { flags |= Self.onlyLogBit }
         if extents.isNewestPartial { flags |= Self.extentsBit }
-        if schedule.hasLowestSeals { flags |= Self.lowestSealsBit }
+        if schedule.hasLowestFlushes { flags |= Self.lowestFlushesBit }
         if removalPause != nil { flags |= Self.pauseBit }
         writer.write(pendingSince, flags, generation)
         if !replaced.isEmpty { writer.write(replaced) }
         if extents.isNewestPartial { writer.write(extents) }
-        if schedule.hasLowestSeals { schedule.encodeLowestSeals(into: &writer) }
+        if schedule.hasLowestFlushes { schedule.encodeLowestFlushes(into: &writer) }
         if let removalPause { writer.write(removalPause.lowerBound, removalPause.upperBound) }
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
         for _ in 0..<(try reader.read(UInt32.self)) {
-            let (user, seal): (UserID, UInt64) = (try reader.read(), try reader.read())
-            users[user] = seal
+            let (user, flush): (UserID, UInt64) = (try reader.read(), try reader.read())
+            users[user] = flush
         }
         for _ in 0..<(try reader.read(UInt32.self)) {
-            let (seal, bytes): (UInt64, Bytes) = (try reader.read(), try reader.readCounted())
-            sealed[seal] = bytes.detached()
+            let (flush, bytes): (UInt64, Bytes) = (try reader.read(), try reader.readCounted())
+            flushed[flush] = bytes.detached()
         }
         open = try reader.readCounted().array
         if try reader.skipAdditionTag() { (schedule, expiredFiles) = try reader.readFields() }
@@ -249,7 +249,7 @@ extension Erasures: ByteCodable {
         if newest > 0 { extents.add(generation: newest, from: 0) }
         if flags & Self.extentsBit != 0 { extents = try reader.read() }
         try reader.expect(generation == newest, "the generation of the last purge")
-        if flags & Self.lowestSealsBit != 0 { try schedule.readLowestSeals(from: &reader) }
+        if flags & Self.lowestFlushesBit != 0 { try schedule.readLowestFlushes(from: &reader) }
         guard flags & Self.pauseBit != 0 else { return }
         let (start, end): (WallTime, WallTime) = try reader.readFields()
         try reader.expect(start < end, "a pause between removals")

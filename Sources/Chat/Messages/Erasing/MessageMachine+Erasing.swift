@@ -54,11 +54,11 @@ extension MessageMachine {
     }
 
     mutating func erase(_ user: UserID) {
-        let seal = lastSeal.number + 1
+        let flush = lastFlush.number + 1
         chats.erase(user, at: applied.time)
         uses.removeAll(of: user)
         let before = attachments.removed.count
-        attachments.removeAll(of: user, seal: seal)
+        attachments.removeAll(of: user, flush: flush)
         if attachments.removed.count > before { chats.erasures.removalPause = nil }
     }
 

@@ -17,14 +17,14 @@ struct MessagePurge: HistoryPurge {
 
     var generation: UInt64 { extents.generation }
 
-    func lowestSeal(ofPurgesAfter seal: UInt64) -> UInt64 {
-        extents.lowestSeal(ofPurgesAfter: seal)
+    func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 {
+        extents.lowestFlush(ofPurgesAfter: flush)
     }
 
     mutating func purged(
-        _ chunk: EntryChunk, cleanThrough seal: UInt64
+        _ chunk: EntryChunk, cleanThrough flush: UInt64
     ) throws(DecodeFailure) -> EntryChunk {
-        if targets == nil { targets = try unpack(after: seal) }
+        if targets == nil { targets = try unpack(after: flush) }
         let own = targets?[chunk.chat.storedChat] ?? [:]
         guard !own.isEmpty || !users.isEmpty || !expiry.horizons.isEmpty else { return chunk }
         if own[Erasures.wholeChat] != nil {
@@ -51,11 +51,11 @@ struct MessagePurge: HistoryPurge {
         after clean: UInt64
     ) throws(DecodeFailure) -> [ChatID: [SequenceNumber: AmendedState]] {
         var targets: [ChatID: [SequenceNumber: AmendedState]] = [:]
-        for (seal, notes) in edited where seal > clean && seal <= generation {
+        for (flush, notes) in edited where flush > clean && flush <= generation {
             try ReplacedTexts.visit(notes) { targets[$0, default: [:]][$1] = $2 }
         }
         let gone = AmendedState(isDeleted: true)
-        for (seal, bytes) in deleted where seal > clean && seal <= generation {
+        for (flush, bytes) in deleted where flush > clean && flush <= generation {
             var reader = ByteReader(bytes)
             while !reader.isAtEnd {
                 let chat = ChatID(try reader.readVarint())

@@ -7,33 +7,33 @@ internal import Base
 /// dropped only when a later one reaches at least as far, and both keys and values ascend.
 struct PurgeExtents: Sendable {
     /// The lowest seal by generation.
-    private var lowestSeals = SortedMap<UInt64, UInt64>()
+    private var lowestFlushes = SortedMap<UInt64, UInt64>()
 
     init() {}
 
     /// The seal of the newest purge; 0 if there was none.
-    var generation: UInt64 { lowestSeals.last?.key ?? 0 }
-    var isNewestPartial: Bool { lowestSeals.last?.value ?? 0 > 0 }
+    var generation: UInt64 { lowestFlushes.last?.key ?? 0 }
+    var isNewestPartial: Bool { lowestFlushes.last?.value ?? 0 > 0 }
 
-    mutating func add(generation: UInt64, from lowestSeal: UInt64) {
-        while let last = lowestSeals.last, last.value >= lowestSeal {
-            lowestSeals[last.key] = nil
+    mutating func add(generation: UInt64, from lowestFlush: UInt64) {
+        while let last = lowestFlushes.last, last.value >= lowestFlush {
+            lowestFlushes[last.key] = nil
         }
-        lowestSeals[generation] = lowestSeal
+        lowestFlushes[generation] = lowestFlush
     }
 
-    /// - Precondition: `seal < generation`.
-    func lowestSeal(ofPurgesAfter seal: UInt64) -> UInt64 {
-        lowestSeals.values[lowestSeals.lowerBound(of: seal + 1)]
+    /// - Precondition: `flush < generation`.
+    func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 {
+        lowestFlushes.values[lowestFlushes.lowerBound(of: flush + 1)]
     }
 }
 
 extension PurgeExtents: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.writeVarint(count: lowestSeals.count)
-        for (generation, lowestSeal) in lowestSeals {
+        writer.writeVarint(count: lowestFlushes.count)
+        for (generation, lowestFlush) in lowestFlushes {
             writer.writeVarint(generation)
-            writer.writeVarint(lowestSeal)
+            writer.writeVarint(lowestFlush)
         }
     }
 

@@ -7,23 +7,23 @@ internal import MessageWire
 /// It keeps some 12 bytes for each seal in which a message was edited, however often that was.
 struct ReplacedTexts: Sendable {
     /// By seal, for each message: its chat, its position and its `AmendedState`.
-    private(set) var sealed = SortedMap<UInt64, Bytes>()
+    private(set) var flushed = SortedMap<UInt64, Bytes>()
     private var open = BucketedMap<ChatID, SortedMap<SequenceNumber, AmendedState>>()
 
     init() {}
 
-    var isEmpty: Bool { sealed.isEmpty && open.isEmpty }
+    var isEmpty: Bool { flushed.isEmpty && open.isEmpty }
 
     mutating func note(_ state: AmendedState, of seq: SequenceNumber, in chat: ChatID) {
         if open[chat] == nil { open[chat] = SortedMap() }
         open.update(chat) { $0[seq] = state }
     }
 
-    func hasNote(of seq: SequenceNumber, in chat: ChatID, after seal: UInt64) throws(DecodeFailure)
+    func hasNote(of seq: SequenceNumber, in chat: ChatID, after flush: UInt64) throws(DecodeFailure)
         -> Bool
     {
         var isFound = open[chat]?[seq] != nil
-        for (number, notes) in sealed where number > seal && !isFound {
+        for (number, notes) in flushed where number > flush && !isFound {
             try Self.visit(notes) { edited, message, _ in
                 if edited == chat, message == seq { isFound = true }
             }
@@ -31,9 +31,9 @@ struct ReplacedTexts: Sendable {
         return isFound
     }
 
-    mutating func seal(_ number: UInt64) {
+    mutating func flush(_ number: UInt64) {
         guard !open.isEmpty else { return }
-        sealed[number] = openNotes.detached()
+        flushed[number] = openNotes.detached()
         open = BucketedMap()
     }
 
@@ -42,9 +42,9 @@ struct ReplacedTexts: Sendable {
         func keep(_ chat: ChatID, _ seq: SequenceNumber, _ state: AmendedState) {
             if partitions.contains(.of(chat: chat)) { kept.note(state, of: seq, in: chat) }
         }
-        for (number, notes) in sealed {
+        for (number, notes) in flushed {
             try Self.visit(notes, keep)
-            kept.seal(number)
+            kept.flush(number)
         }
         try Self.visit(openNotes, keep)
         return kept
@@ -75,15 +75,15 @@ struct ReplacedTexts: Sendable {
 
 extension ReplacedTexts: ByteCodable {
     func encode(into writer: inout ByteWriter) {
-        writer.writeList(Array(sealed)) { $0.write($1.key, $1.value) }
+        writer.writeList(Array(flushed)) { $0.write($1.key, $1.value) }
         writer.writeCounted(openNotes)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init()
         for _ in 0..<(try reader.read(UInt32.self)) {
-            let (seal, bytes): (UInt64, Bytes) = (try reader.read(), try reader.readCounted())
-            sealed[seal] = bytes.detached()
+            let (flush, bytes): (UInt64, Bytes) = (try reader.read(), try reader.readCounted())
+            flushed[flush] = bytes.detached()
         }
         try Self.visit(try reader.readCounted()) { note($2, of: $1, in: $0) }
     }

@@ -5,23 +5,23 @@ internal import MessageWire
 /// destroy the same messages, whenever each rewrites its runs.
 struct ExpiryHorizon: Hashable, Sendable {
     /// The purge's generation.
-    let seal: UInt64
+    let flush: UInt64
     /// It covers the messages whose lifetime ends up to this time.
     let endedThrough: WallTime
     /// Under a retention it also covers those that were sent up to this time.
     let sentThrough: WallTime
 
     func covers(_ lifetime: Lifetime) -> Bool {
-        seal > lifetime.sparedThrough
+        flush > lifetime.sparedThrough
             && (lifetime.start <= sentThrough || lifetime.end.map { $0 <= endedThrough } == true)
     }
 }
 
 extension ExpiryHorizon: ByteCodable {
-    func encode(into writer: inout ByteWriter) { writer.write(seal, endedThrough, sentThrough) }
+    func encode(into writer: inout ByteWriter) { writer.write(flush, endedThrough, sentThrough) }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (seal, endedThrough, sentThrough) = try reader.readFields()
+        (flush, endedThrough, sentThrough) = try reader.readFields()
     }
 }
 
@@ -85,7 +85,7 @@ struct Expiry: Sendable {
         // The end counts from `now` then, so that the message still expires on time.
         let end = seconds.map { min(time, now).advanced(bySeconds: Int($0)) }
         var lifetime = Lifetime(start: time, end: end)
-        if isPurged(lifetime) { lifetime.sparedThrough = horizons.last?.seal ?? 0 }
+        if isPurged(lifetime) { lifetime.sparedThrough = horizons.last?.flush ?? 0 }
         return lifetime
     }
 

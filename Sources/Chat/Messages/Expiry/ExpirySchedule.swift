@@ -23,7 +23,7 @@ struct ExpirySchedule: Sendable {
         /// The first and the last time at which something expires.
         var ends: ClosedRange<WallTime>
         /// No earlier seal has one of these messages. It is 0 if one is from before format 5.
-        var lowestSeal: UInt64
+        var lowestFlush: UInt64
     }
 
     static let dayMilliseconds: Int64 = 86_400_000
@@ -62,12 +62,12 @@ struct ExpirySchedule: Sendable {
     mutating func acceptTime() { jumpedFrom = nil }
 
     /// Records that a message or a file needs a purge from this time on.
-    mutating func note(end: WallTime, inSeal seal: UInt64) {
+    mutating func note(end: WallTime, inFlush flush: UInt64) {
         let day = end.milliseconds / Self.dayMilliseconds
-        let known = days[day] ?? Day(ends: end...end, lowestSeal: seal)
+        let known = days[day] ?? Day(ends: end...end, lowestFlush: flush)
         days[day] = Day(
             ends: min(known.ends.lowerBound, end)...max(known.ends.upperBound, end),
-            lowestSeal: min(known.lowestSeal, seal))
+            lowestFlush: min(known.lowestFlush, flush))
     }
 
     /// No message that needs a purge expires before this time; nil if there is none.
@@ -91,8 +91,8 @@ struct ExpirySchedule: Sendable {
 
     /// Makes a horizon of the order, if there is one. Returns that order, and the lowest seal that
     /// may have messages which the horizon newly covers.
-    mutating func seal(_ number: UInt64, at now: WallTime) -> (
-        order: ExpiryOrder, lowestSeal: UInt64
+    mutating func flush(_ number: UInt64, at now: WallTime) -> (
+        order: ExpiryOrder, lowestFlush: UInt64
     )? {
         guard var order = order.take(), jumpedFrom == nil else { return nil }
         var latest = now
@@ -105,15 +105,15 @@ struct ExpirySchedule: Sendable {
             retentionSeconds > 0 && isSettled
             ? time.advanced(bySeconds: -retentionSeconds) : .distantPast
         horizons.removeAll { $0.endedThrough <= time && $0.sentThrough <= sent }
-        horizons.append(ExpiryHorizon(seal: number, endedThrough: time, sentThrough: sent))
+        horizons.append(ExpiryHorizon(flush: number, endedThrough: time, sentThrough: sent))
         let due = days.values.prefix { $0.ends.lowerBound <= time }
         // An import can put messages of any age into any seal, so a retention spares no run.
-        let lowestSeal = sent == .distantPast ? due.reduce(number) { min($0, $1.lowestSeal) } : 0
+        let lowestFlush = sent == .distantPast ? due.reduce(number) { min($0, $1.lowestFlush) } : 0
         days.removePrefix { _, day in day.ends.upperBound <= time }
         if let (key, day) = days.first, day.ends.lowerBound <= time {
             days[key]?.ends = time.advanced(byMilliseconds: 1)...day.ends.upperBound
         }
-        return (order, lowestSeal)
+        return (order, lowestFlush)
     }
 }
 
@@ -126,23 +126,23 @@ extension ExpirySchedule: ByteCodable {
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        for end in try reader.readList() as [WallTime] { note(end: end, inSeal: 0) }
+        for end in try reader.readList() as [WallTime] { note(end: end, inFlush: 0) }
         (horizons, jumpedFrom, order) = try reader.readFields()
         retentionSeconds = Int(try reader.readVarint(upTo: UInt64(Int.max)))
         if retentionSeconds > 0 { retentionSince = try reader.read() }
     }
 
     /// The lowest seals are stored apart, so that a schedule of format 4 keeps its bytes.
-    var hasLowestSeals: Bool { days.values.contains { $0.lowestSeal > 0 } }
+    var hasLowestFlushes: Bool { days.values.contains { $0.lowestFlush > 0 } }
 
-    func encodeLowestSeals(into writer: inout ByteWriter) {
-        for day in days.values { writer.writeVarint(day.lowestSeal) }
+    func encodeLowestFlushes(into writer: inout ByteWriter) {
+        for day in days.values { writer.writeVarint(day.lowestFlush) }
     }
 
-    mutating func readLowestSeals(from reader: inout ByteReader) throws(DecodeFailure) {
+    mutating func readLowestFlushes(from reader: inout ByteReader) throws(DecodeFailure) {
         for key in days.keys {
-            let seal = try reader.readVarint()
-            days[key]?.lowestSeal = seal
+            let flush = try reader.readVarint()
+            days[key]?.lowestFlush = flush
         }
     }
 }

@@ -19,7 +19,7 @@ extension MessageMachine {
     /// The earliest time at which a message expires that no ordered purge covers. Nil while such
     /// purges wait.
     public var firstUnpurgedExpiry: WallTime? {
-        guard timeBeforeJump == nil, !chats.erasures.wantsSeal else { return nil }
+        guard timeBeforeJump == nil, !chats.erasures.wantsFlush else { return nil }
         return chats.erasures.schedule.firstEnd(upTo: newestEntryTime)
     }
 
@@ -84,22 +84,22 @@ extension MessageMachine {
 
     /// Plans a purge for something that the next seal gets, or that no run has.
     mutating func planPurge(at end: WallTime) {
-        let seal = rules.has(.partialPurges) ? lastSeal.number + 1 : 0
-        chats.erasures.schedule.note(end: end, inSeal: seal)
+        let flush = rules.has(.partialPurges) ? lastFlush.number + 1 : 0
+        chats.erasures.schedule.note(end: end, inFlush: flush)
     }
 
     /// If a purge of expired messages was ordered, gives this seal its horizon, and lists the files
     /// whose last message the horizon covers. Returns the lowest seal that the purge must rewrite.
-    mutating func expire(bySeal number: UInt64) -> UInt64? {
-        guard let due = chats.erasures.schedule.seal(number, at: applied.time) else { return nil }
+    mutating func expire(byFlush number: UInt64) -> UInt64? {
+        guard let due = chats.erasures.schedule.flush(number, at: applied.time) else { return nil }
         let claims = uses.removeAll(purgedBy: chats.expiry)
         chats.erasures.noteExpired(ExpiredFiles(claims, by: due.order))
-        return due.lowestSeal
+        return due.lowestFlush
     }
 
     private mutating func release(_ files: ExpiredFiles) {
         let before = attachments.records.count
-        attachments.release(files, seal: lastSeal.number + 1)
+        attachments.release(files, flush: lastFlush.number + 1)
         guard attachments.records.count < before else { return }
         // The files of the log may still have the bytes, and only a purge replaces those.
         // The files of a deleted chat, unless they share a list with expired files, are purged like
@@ -132,7 +132,7 @@ private struct DateLookup: HistoryReading {
 
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
 
-    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
+    func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {
         var found: [EntryPlace] = []
         for (history, messages) in sources {
             var cursor = EntryCursor(history)

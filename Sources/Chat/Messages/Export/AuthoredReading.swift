@@ -27,7 +27,7 @@ struct AuthoredReading: EntryReading {
 
     var isQuick: Bool { sources.isEmpty }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var (found, bytes) = ([FoundEntry](), 0)
         for source in sources {
             let chat = source.history.chat
@@ -40,7 +40,7 @@ struct AuthoredReading: EntryReading {
                     seq.rawValue - source.after.rawValue < Self.entriesMaximum
                 else { return .authored(AuthoredPage(entries: found, next: place)) }
                 seq = seq.next
-                do throws(SealedPlace) {
+                do throws(FlushedPlace) {
                     var entry = try cursor.entry(at: seq, load)
                     let storedBytes = entry.encodedBytesEstimate
                     if entry.from == user {

@@ -17,10 +17,10 @@ struct ChatHistory: Sendable {
     var end: ChatPosition { newest.end }
     var head: SequenceNumber { newest.head }
     /// Of the entries that only runs have.
-    var sealedEnd: ChatPosition { older.last?.base ?? newest.base }
+    var flushedEnd: ChatPosition { older.last?.base ?? newest.base }
 
     /// For a first attempt on the node's thread, which reads no file.
-    static func loadNothing(_ place: SealedPlace) throws(SealedPlace) -> [EntryChunk] {
+    static func loadNothing(_ place: FlushedPlace) throws(FlushedPlace) -> [EntryChunk] {
         throw place
     }
 }
@@ -47,7 +47,7 @@ struct EntryCursor {
     /// - Precondition: `0 < seq <= history.head`.
     mutating func entry(
         at seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> ChatEntry {
+    ) throws(FlushedPlace) -> ChatEntry {
         var entry = try stored(at: seq, load).decoded
         if history.isDeleted { return entry.shownWithoutChat }
         if history.erased[entry.from] != nil { entry = entry.withoutContent }
@@ -57,7 +57,7 @@ struct EntryCursor {
     /// The same entry, not decoded.
     mutating func encoded(
         at seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> EncodedEntry {
+    ) throws(FlushedPlace) -> EncodedEntry {
         let entry = try stored(at: seq, load)
         if history.isDeleted { return EncodedEntry(entry.decoded.shownWithoutChat) }
         let isErased = !history.erased.isEmpty && history.erased[entry.from] != nil
@@ -69,7 +69,7 @@ struct EntryCursor {
     /// Also with a text that is erased or has expired.
     mutating func stored(
         at seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> EncodedEntry {
+    ) throws(FlushedPlace) -> EncodedEntry {
         if unpacked.contains(seq) { return unpacked.entry(at: seq) }
         if history.newest.contains(seq) { return history.newest.encoded(at: seq) }
         for log in history.older.indices where history.older[log].contains(seq) {
@@ -91,9 +91,9 @@ struct EntryCursor {
     }
 
     /// Unpacks no chunk, since a search needs many more timestamps than entries.
-    mutating func time(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace) -> WallTime
+    mutating func time(at seq: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace) -> WallTime
     {
-        guard seq <= history.sealedEnd.head, !unpacked.contains(seq) else {
+        guard seq <= history.flushedEnd.head, !unpacked.contains(seq) else {
             return try stored(at: seq, load).time
         }
         return try withChunk(at: seq, load) { (chunk) throws(DecodeFailure) in
@@ -105,7 +105,7 @@ struct EntryCursor {
     mutating func withChunk<Value>(
         at seq: SequenceNumber, _ load: ChunkLoader,
         _ body: (EntryChunk) throws(DecodeFailure) -> Value
-    ) throws(SealedPlace) -> Value {
+    ) throws(FlushedPlace) -> Value {
         let chunk = try chunk(with: seq, load)
         do throws(DecodeFailure) {
             return try body(chunk)
@@ -116,20 +116,20 @@ struct EntryCursor {
 
     private mutating func chunk(
         with seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> EntryChunk {
+    ) throws(FlushedPlace) -> EntryChunk {
         if !block.contains(where: { $0.contains(seq) }) { block = try load(place(of: seq)) }
         guard let chunk = block.first(where: { $0.contains(seq) }) else { throw place(of: seq) }
         return chunk
     }
 
-    private func place(of seq: SequenceNumber) -> SealedPlace {
-        SealedPlace(chat: history.chat, seq: seq, seal: history.sealedEnd.seal)
+    private func place(of seq: SequenceNumber) -> FlushedPlace {
+        FlushedPlace(chat: history.chat, seq: seq, flush: history.flushedEnd.flush)
     }
 
     /// The first position in `range` whose entry `isBefore` rejects, or the end of the range.
     mutating func lowerBound(
         in range: Range<UInt64>, _ load: ChunkLoader, where isBefore: (ChatEntry) -> Bool
-    ) throws(SealedPlace) -> UInt64 {
+    ) throws(FlushedPlace) -> UInt64 {
         var (low, high) = (range.lowerBound, range.upperBound)
         while low < high {
             let middle = low + (high - low) / 2
@@ -150,18 +150,18 @@ protocol EntryReading: HistoryReading {
     /// The size of the open entries that it scans, because they have no search index yet.
     var openBytes: Int { get }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer
 }
 
 extension EntryReading {
     var openBytes: Int { 0 }
     var refusal: Bytes { MessageAnswer.refused(.unreadable).encoded() }
 
-    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes { try answer(load).encoded() }
+    func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes { try answer(load).encoded() }
 
     /// The answer; nil if it needs a run.
     var answerFromMemory: MessageAnswer? {
-        do throws(SealedPlace) {
+        do throws(FlushedPlace) {
             return try answer(ChatHistory.loadNothing)
         } catch {
             return nil

@@ -8,7 +8,7 @@ extension EntryCursor {
     private static let longStep: UInt64 = 16
 
     /// The number of messages up to and including `seq`.
-    mutating func ord(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace) -> UInt64 {
+    mutating func ord(at seq: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace) -> UInt64 {
         if seq == .zero { return 0 }
         if let ord = history.end.ord(at: seq) ?? history.newest.base.ord(at: seq) { return ord }
         if history.newest.contains(seq) { return history.newest.ord(at: seq) }
@@ -18,7 +18,7 @@ extension EntryCursor {
     /// The newest message at or before `seq`.
     mutating func lastMessage(
         upTo seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> SequenceNumber? {
+    ) throws(FlushedPlace) -> SequenceNumber? {
         if seq > history.end.lastOther { return seq }
         let wanted = try ord(at: seq, load)
         guard wanted > 0 else { return nil }
@@ -37,7 +37,7 @@ extension EntryCursor {
     /// The oldest message after `seq`.
     mutating func firstMessage(
         after seq: SequenceNumber, _ load: ChunkLoader
-    ) throws(SealedPlace) -> SequenceNumber? {
+    ) throws(FlushedPlace) -> SequenceNumber? {
         let (wanted, head) = (try ord(at: seq, load) + 1, history.head.rawValue)
         guard wanted <= history.end.ord, seq.rawValue < head else { return nil }
         var (low, step) = (seq.rawValue, UInt64(1))
@@ -50,7 +50,7 @@ extension EntryCursor {
     /// - Precondition: the message with the `ord` `wanted` lies in `range`.
     private mutating func message(
         _ wanted: UInt64, in range: ClosedRange<UInt64>, _ load: ChunkLoader
-    ) throws(SealedPlace) -> SequenceNumber {
+    ) throws(FlushedPlace) -> SequenceNumber {
         var (low, high) = (range.lowerBound, range.upperBound)
         while low < high {
             let middle = low + (high - low) / 2

@@ -95,7 +95,7 @@ struct HeadsReading: EntryReading {
         return erasures.users[sender] != nil || head.details?.pins.isEmpty == false
     }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var (heads, sources) = (heads, sources[...])
         var bytes = 0
         for row in heads.indices {
@@ -117,7 +117,7 @@ struct HeadsReading: EntryReading {
 
     private func complete(
         _ row: inout ChatHead, from source: Source, _ load: ChunkLoader
-    ) throws(SealedPlace) {
+    ) throws(FlushedPlace) {
         var cursor = EntryCursor(source.history)
         var present = PresentEntries(source.history, from: source.first)
         let last = try present.show(try cursor.encoded(at: row.head, load), load)
@@ -146,7 +146,7 @@ struct HeadsReading: EntryReading {
     /// The counts, corrected by what only old entries can tell.
     private func unread(
         in source: Source, _ cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> Concerns.Tally {
+    ) throws(FlushedPlace) -> Concerns.Tally {
         var concerns = source.concerns
         try concerns.lookUpCleared(in: &cursor, load)
         var tally = concerns.unreadMessages
@@ -164,7 +164,7 @@ struct HeadsReading: EntryReading {
     private func preview(
         in source: Source, _ cursor: inout EntryCursor, _ present: inout PresentEntries,
         _ load: ChunkLoader
-    ) throws(SealedPlace) -> ChatEntry? {
+    ) throws(FlushedPlace) -> ChatEntry? {
         var end = source.history.head
         for step in 0..<2 * Self.previewMessagesMaximum {
             if step == Self.previewMessagesMaximum {

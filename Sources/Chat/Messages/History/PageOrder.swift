@@ -13,7 +13,7 @@ struct PageOrder {
     @inline(__always)
     func position(
         upTo seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> UInt64? {
+    ) throws(FlushedPlace) -> UInt64? {
         guard seq >= range.lowerBound else { return nil }
         if let listed { return listed[..<listed.indices.lowerBound { listed[$0] <= seq }].last }
         guard isOnlyMessages || skipsReplies else { return seq }
@@ -25,7 +25,7 @@ struct PageOrder {
     @inline(__always)
     func position(
         after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> UInt64? {
+    ) throws(FlushedPlace) -> UInt64? {
         guard seq < range.upperBound else { return nil }
         if let listed { return listed[listed.indices.lowerBound { listed[$0] <= seq }...].first }
         if skipsReplies { return try firstOutsideThreads(after: seq, &cursor, load) }
@@ -37,7 +37,7 @@ struct PageOrder {
     /// 0 if there is none. It ignores `range`.
     private func last(
         upTo seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> UInt64 {
+    ) throws(FlushedPlace) -> UInt64 {
         var found = SequenceNumber(seq)
         if isOnlyMessages { found = try cursor.lastMessage(upTo: found, load) ?? .zero }
         guard skipsReplies, found > .zero, let streak = try cursor.stored(at: found, load).streak
@@ -52,7 +52,7 @@ struct PageOrder {
     /// passes n replies in about 2 log n steps.
     private func firstOutsideThreads(
         after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> UInt64? {
+    ) throws(FlushedPlace) -> UInt64? {
         // No entry of the page lies after `seq` up to `low`.
         var (low, step, nearest): (UInt64, UInt64, UInt64?) = (seq, 1, nil)
         while low < nearest.map({ $0 - 1 }) ?? range.upperBound {

@@ -23,20 +23,20 @@ struct PageReading: EntryReading {
     /// entries is not tried from memory, since the worker would begin again.
     var isQuick: Bool {
         guard let (start, range) = bounds else { return true }
-        let sealedHead = history.sealedEnd.head.rawValue
-        guard start > sealedHead else { return false }
+        let flushedHead = history.flushedEnd.head.rawValue
+        guard start > flushedHead else { return false }
         // A thread may have too few replies to fill the page.
         if case .replies = threads { return true }
         let othersCount = UInt64(entriesMaximum - 1)
         let earlierCount = othersCount - min(othersCount / 2, range.upperBound - start)
-        return range.lowerBound > sealedHead || start - sealedHead > earlierCount
+        return range.lowerBound > flushedHead || start - flushedHead > earlierCount
     }
 
     private var entriesMaximum: Int { min(max(Int(limit), 1), Self.pageEntriesMaximum) }
 
     /// Entries around `anchor`, in ascending order, up to the limits of a page. A page has at least
     /// one entry if there is one to show.
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var cursor = EntryCursor(history)
         guard let (middle, range) = bounds else { return .page(entries: [], head: history.head) }
         var present = PresentEntries(history, to: user, from: first)
@@ -63,7 +63,7 @@ struct PageReading: EntryReading {
     private func entries(
         around middle: UInt64, limit: Int, in order: PageOrder, _ cursor: consuming EntryCursor,
         _ present: inout PresentEntries, _ load: ChunkLoader
-    ) throws(SealedPlace) -> MessageAnswer {
+    ) throws(FlushedPlace) -> MessageAnswer {
         // Each side has a cursor, so that neither makes the other one load its block again.
         var down = cursor
         var nearest = try order.position(upTo: middle, &down, load)
@@ -135,7 +135,7 @@ struct StartReading: EntryReading {
 
     var isQuick: Bool { true }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         let before = SequenceNumber(first.rawValue - 1)
         var cursor = EntryCursor(history)
         return .start(

@@ -11,7 +11,7 @@ struct SpanReading: EntryReading {
 
     var isQuick: Bool { false }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var found: [FoundEntry] = []
         var bytes = 0
         for (span, history) in sources {

@@ -10,7 +10,7 @@ struct PendingTotals: Sendable {
 
     mutating func add(_ unreadCount: UInt32) { known = known + UnreadTotals(ofChat: unreadCount) }
 
-    func sum(_ load: ChunkLoader) throws(SealedPlace) -> UnreadTotals {
+    func sum(_ load: ChunkLoader) throws(FlushedPlace) -> UnreadTotals {
         var totals = PendingTotals(known: known)
         for chat in cleared {
             var (concerns, cursor) = (chat.concerns, EntryCursor(chat.history))
@@ -27,7 +27,7 @@ struct TotalsReading: EntryReading {
 
     var isQuick: Bool { true }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var totals: [UnreadTotals] = []
         for user in users { totals.append(try user.sum(load)) }
         return .totals(totals)

@@ -15,7 +15,7 @@ struct NoticeReading: EntryReading {
 
         fileprivate func message(
             _ cursor: inout EntryCursor, _ load: ChunkLoader
-        ) throws(SealedPlace) -> ChatEntry? {
+        ) throws(FlushedPlace) -> ChatEntry? {
             if try request?.mayRing(for: concerns, &cursor, load) == false { return nil }
             var present = PresentEntries(history)
             var index = AmendmentCursor(history)
@@ -46,7 +46,7 @@ struct NoticeReading: EntryReading {
 
         fileprivate func join(
             _ cursor: inout EntryCursor, _ load: ChunkLoader
-        ) throws(SealedPlace) -> ChatEntry? {
+        ) throws(FlushedPlace) -> ChatEntry? {
             guard wanted.wantsJoin else { return nil }
             var join = try cursor.entry(at: concerns.member.joined, load)
             guard join.from != wanted.user, concerns.hears(join.from) else { return nil }
@@ -75,7 +75,7 @@ struct NoticeReading: EntryReading {
         }
     }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var (found, bytes) = ([NoticeMessage?](), 0)
         // Members of one chat follow each other, and share the block that a cursor has loaded.
         var kept: EntryCursor?

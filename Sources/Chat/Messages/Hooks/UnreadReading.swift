@@ -46,7 +46,7 @@ struct UnreadReading: EntryReading {
         }
 
         /// Reads the entries of a chat that has had no command in format 4.
-        fileprivate func found(_ load: ChunkLoader) throws(SealedPlace) -> [UnreadMessage] {
+        fileprivate func found(_ load: ChunkLoader) throws(FlushedPlace) -> [UnreadMessage] {
             var (all, cursor) = ([UnreadMessage](), EntryCursor(history))
             let last = try cursor.lastMessage(upTo: min(span.through, history.head), load)
             let newest = try cursor.lastMessage(upTo: history.head, load)
@@ -73,7 +73,7 @@ struct UnreadReading: EntryReading {
 
     var isQuick: Bool { true }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var found: [UnreadMessage] = []
         for source in sources {
             if let recent = source.recent {
@@ -97,7 +97,7 @@ extension EntryCursor {
     /// Goes back from a message past the member's own ones, as far as they lie after `read`.
     fileprivate mutating func message(
         notOf member: MemberState, upTo last: SequenceNumber?, _ load: ChunkLoader
-    ) throws(SealedPlace) -> SequenceNumber? {
+    ) throws(FlushedPlace) -> SequenceNumber? {
         var found = last
         for own in member.own.reversed() where own.seq == found {
             found = try lastMessage(upTo: SequenceNumber(own.seq.rawValue - 1), load)

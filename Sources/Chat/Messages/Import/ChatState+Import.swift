@@ -30,7 +30,7 @@ extension ChatState {
 
     private mutating func add(
         _ imported: ImportedEntry, admitting former: [UserID], at now: WallTime,
-        under rules: MessageRules, knowing found: Findings.Imported, _ sealed: SealedAmendments?
+        under rules: MessageRules, knowing found: Findings.Imported, _ flushed: FlushedAmendments?
     ) -> ImportResult {
         guard imported.time >= .zero else { return .refused(.invalidField("time")) }
         let key = imported.key
@@ -62,7 +62,7 @@ extension ChatState {
             var amending = Amending(
                 amendment: amendment, user: imported.from, lowest: lowest,
                 isAdmin: true, usesTree: usesTree(under: rules),
-                sealed: (found.target, sealed))
+                flushed: (found.target, flushed))
             switch check(&amending, under: rules) {
             case nil: append(entry, as: amending, unmentioning: [], under: rules)
             case .refused(let refusal)?: return .refused(refusal)
@@ -72,7 +72,7 @@ extension ChatState {
             do throws(MessageRefusal) {
                 if let refusal = refusalOfContent(in: post, under: rules) { throw refusal }
                 let thread = try openThread(
-                    of: imported.extras.thread, from: lowest, knowing: (found.target, sealed),
+                    of: imported.extras.thread, from: lowest, knowing: (found.target, flushed),
                     under: rules)
                 append(message: entry, to: thread, rules.expiry)
                 if thread == nil { recent?.activity.note(at: entry.time, by: entry.from) }

@@ -26,29 +26,30 @@ struct ImportLookup: Sendable {
 
     let entries: [ImportedEntry]
     let history: ChatHistory
-    let sealed: ChatPosition
-    /// As in `SealedTarget`.
+    let flushed: ChatPosition
+    /// As in `FlushedTarget`.
     let amendments: AmendmentPosition?
 
     var isNeeded: Bool {
-        sealed.head > .zero && entries.contains { $0.time <= sealed.time || target(of: $0) != nil }
+        flushed.head > .zero
+            && entries.contains { $0.time <= flushed.time || target(of: $0) != nil }
     }
 
     private func target(of entry: ImportedEntry) -> SequenceNumber? {
-        entry.extras.target.flatMap { $0 > .zero && $0 <= sealed.head ? $0 : nil }
+        entry.extras.target.flatMap { $0 > .zero && $0 <= flushed.head ? $0 : nil }
     }
 
-    func run(_ load: ChunkLoader) throws(SealedPlace) -> [Findings.Imported] {
+    func run(_ load: ChunkLoader) throws(FlushedPlace) -> [Findings.Imported] {
         var cursor = EntryCursor(history)
         // The entries of one time, and the position after them. The table only serves look-ups.
         var (time, next) = (WallTime(milliseconds: .min), UInt64(1))
         var known: [ClientMessageID: ChatEntry] = [:]
         var found: [Findings.Imported] = []
         for entry in entries {
-            if entry.time != time, entry.time >= .zero, entry.time <= sealed.time {
+            if entry.time != time, entry.time >= .zero, entry.time <= flushed.time {
                 next = try first(at: entry.time, from: entry.time > time ? next : 1, &cursor, load)
                 (time, known) = (entry.time, [:])
-                while next <= sealed.head.rawValue,
+                while next <= flushed.head.rawValue,
                     case let stored = try cursor.entry(at: SequenceNumber(next), load),
                     stored.time == time
                 {
@@ -59,7 +60,7 @@ struct ImportLookup: Sendable {
             if entry.time == time, let stored = known[entry.key.id], stored.from == entry.from {
                 found.append(Findings.Imported(seq: stored.seq))
             } else if let seq = target(of: entry) {
-                let target = SealedTarget(
+                let target = FlushedTarget(
                     seq: seq, user: entry.from, history: history, end: amendments)
                 found.append(Findings.Imported(target: try target.state(load)))
             } else {
@@ -72,8 +73,8 @@ struct ImportLookup: Sendable {
     /// The first sealed entry that is not older than `time`.
     private func first(
         at time: WallTime, from start: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> UInt64 {
-        let end = sealed.head.rawValue + 1
+    ) throws(FlushedPlace) -> UInt64 {
+        let end = flushed.head.rawValue + 1
         let near = min(start + Self.nearEntries, end)
         for seq in start..<near where try cursor.time(at: SequenceNumber(seq), load) >= time {
             return seq

@@ -18,7 +18,7 @@ struct KeptLists: Sendable {
 
         init(blocked: [UserID], _ expiry: Expiry) {
             self.blocked = blocked
-            (horizon, time) = (expiry.horizons.last?.seal, expiry.isUsed ? expiry.now : .zero)
+            (horizon, time) = (expiry.horizons.last?.flush, expiry.isUsed ? expiry.now : .zero)
         }
 
         /// Whether only time has passed. If the clock goes back, expired messages return.

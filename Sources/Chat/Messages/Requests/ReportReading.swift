@@ -28,7 +28,7 @@ struct ReportReading: EntryReading {
 
     var isQuick: Bool { unaccepted.isEmpty && !history.isDeleted }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var reading = self
         do throws(DecodeFailure) {
             if history.isDeleted,
@@ -42,7 +42,7 @@ struct ReportReading: EntryReading {
         return try reading.copy(load)
     }
 
-    private func copy(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    private func copy(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var cursor = EntryCursor(history)
         guard let named = try entry(at: wanted.seq, &cursor, load),
             let message = named.kind == .edit ? try entry(at: named.message, &cursor, load) : named,
@@ -67,7 +67,7 @@ struct ReportReading: EntryReading {
 
     private func entry(
         at seq: SequenceNumber, _ cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> ChatEntry? {
+    ) throws(FlushedPlace) -> ChatEntry? {
         guard seq > .zero, seq <= history.head, reportable.contains(where: { $0.contains(seq) })
         else { return nil }
         return try cursor.entry(at: seq, load)
@@ -76,7 +76,7 @@ struct ReportReading: EntryReading {
     /// What a purge covers stays out, also while this replica still has it. So do the texts of
     /// erased users, which each cursor withholds.
     private func recover(_ copy: inout ReportedEntry, _ unpurged: Unpurged, _ load: ChunkLoader)
-        throws(SealedPlace)
+        throws(FlushedPlace)
     {
         let (chat, seq) = (history.chat, copy.entry.seq)
         let unexpired = ChatHistory(
@@ -99,7 +99,7 @@ struct ReportReading: EntryReading {
     private func texts(
         of message: ChatEntry, before newest: SequenceNumber, _ cursor: inout EntryCursor,
         _ load: ChunkLoader
-    ) throws(SealedPlace) -> [Bytes] {
+    ) throws(FlushedPlace) -> [Bytes] {
         var texts: [Bytes] = []
         func add(_ entry: ChatEntry) {
             guard entry.message == message.seq, let text = entry.body?.text else { return }

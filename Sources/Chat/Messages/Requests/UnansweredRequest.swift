@@ -28,7 +28,7 @@ struct UnansweredRequest: Sendable {
     /// ring, so they do not use up the notification. Nor does one message that was deleted at once.
     /// A second one does, because it may have rung in place of the first.
     func mayRing(for concerns: Concerns, _ cursor: inout EntryCursor, _ load: ChunkLoader)
-        throws(SealedPlace) -> Bool
+        throws(FlushedPlace) -> Bool
     {
         guard wanted.request == .ringsOnce else { return false }
         if ringsWithJoin { return wanted.after < joined }
@@ -55,7 +55,7 @@ struct UnansweredRequest: Sendable {
     /// Whether the chat's next entry deleted the message so soon that it rarely has rung.
     private static func wasDeletedAtOnce(
         _ message: ChatEntry, _ cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> Bool {
+    ) throws(FlushedPlace) -> Bool {
         guard message.seq < cursor.history.head else { return false }
         let next = try cursor.entry(at: message.seq.next, load)
         return next.kind == .delete && next.message == message.seq

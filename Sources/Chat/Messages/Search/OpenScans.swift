@@ -11,9 +11,9 @@ struct OpenScans: Sendable {
 
     private var bytes = 0
 
-    var justifySeal: Bool { bytes >= Self.bytesMaximum }
+    var justifyFlush: Bool { bytes >= Self.bytesMaximum }
 
     mutating func add(bytes scanned: Int) {
-        if scanned >= Self.countedBytesMinimum, !justifySeal { bytes += scanned }
+        if scanned >= Self.countedBytesMinimum, !justifyFlush { bytes += scanned }
     }
 }

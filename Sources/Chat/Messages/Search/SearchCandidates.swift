@@ -20,8 +20,8 @@ struct SearchCandidates {
         var logs = chat.history.older.filter { $0.head > head }
         if chat.history.head > head { logs.insert(chat.history.newest, at: 0) }
         (self.logs, first, indexedHead) = (logs, chat.first.rawValue, head.rawValue)
-        let sealed = 1..<head.rawValue + 1
-        var ranges = indexed?.map { $0.clamped(to: sealed) } ?? [sealed]
+        let flushed = 1..<head.rawValue + 1
+        var ranges = indexed?.map { $0.clamped(to: flushed) } ?? [flushed]
         for log in logs {
             for place in 0..<log.amendments.count {
                 let amendment = log.amendments[place].amendment

@@ -16,16 +16,16 @@ struct SearchReading: EntryReading {
     private var open = SortedMap<ChatID, ReadableChat>()
     /// The size of the open entries in these chats.
     private(set) var openBytes = 0
-    private let sealed: ChatTable
+    private let flushed: ChatTable
     private let isByKey: Bool
     /// What the indexes say of the entries up to a seal.
-    private var indexed: (seal: UInt64, answer: IndexAnswer)?
+    private var indexed: (flush: UInt64, answer: IndexAnswer)?
     /// The one that `narrow` has made.
     private var matcher: WordMatcher?
 
     init(_ search: Search, in chats: [ChatID], of table: borrowing ChatTable, isByKey: Bool) {
         (self.search, self.chats) = (search, chats)
-        (sealed, self.isByKey) = (table.sealedPart, isByKey)
+        (flushed, self.isByKey) = (table.flushedPart, isByKey)
         for chat in chats where table.isOpen(chat) {
             let readable = table.readable(chat, by: search.user, isByKey: isByKey)
             openBytes += readable?.history.newest.bytesCount ?? 0
@@ -41,21 +41,21 @@ struct SearchReading: EntryReading {
         matcher = WordMatcher(search.words)
         guard let words = matcher?.keys else { return }
         // Held entries without an index are scanned in memory.
-        let last = sealed.lastSeal.number
-        let seal = max(min(lastIndexed, last), last - UInt64(sealed.held.count))
-        indexed = (seal, ask(IndexQuestion(words: words, chats: chats, lastSeal: seal)))
+        let last = flushed.lastFlush.number
+        let flush = max(min(lastIndexed, last), last - UInt64(flushed.held.count))
+        indexed = (flush, ask(IndexQuestion(words: words, chats: chats, lastFlush: flush)))
     }
 
     /// Rules out most chats cheaply: the indexes list nothing for them, and cover all entries.
     private func placesWithCandidates() -> [Int] {
-        guard let (seal, answer) = indexed else { return Array(chats.indices) }
-        let (opened, hasLaterSeals) = (open.keys, seal < sealed.lastSeal.number)
+        guard let (flush, answer) = indexed else { return Array(chats.indices) }
+        let (opened, hasLaterFlushes) = (open.keys, flush < flushed.lastFlush.number)
         var (places, nextOpen) = ([Int](), 0)
         for (place, chat) in chats.enumerated() {
             if nextOpen < opened.count, opened[nextOpen] == chat {
                 nextOpen += 1
             } else if answer[place].isEmpty {
-                guard hasLaterSeals, sealed.heldHead(of: chat, in: (seal + 1)...(.max)) != nil
+                guard hasLaterFlushes, flushed.heldHead(of: chat, in: (flush + 1)...(.max)) != nil
                 else { continue }
             }
             places.append(place)
@@ -66,12 +66,12 @@ struct SearchReading: EntryReading {
     /// Nil if the chat at this place of `chats` has no candidates.
     private func beginWalk(
         throughChatAt place: Int, _ probe: WordProbe, _ load: ChunkLoader
-    ) throws(SealedPlace) -> (walk: SearchWalk, start: EntryPlace)? {
-        let (chat, seal, ranges) = (chats[place], indexed?.seal ?? 0, indexed?.answer[place])
+    ) throws(FlushedPlace) -> (walk: SearchWalk, start: EntryPlace)? {
+        let (chat, flush, ranges) = (chats[place], indexed?.flush ?? 0, indexed?.answer[place])
         var source = open[chat]
-        if source == nil { source = sealed.readable(chat, by: search.user, isByKey: isByKey) }
+        if source == nil { source = flushed.readable(chat, by: search.user, isByKey: isByKey) }
         guard let source else { return nil }
-        let head = sealed.heldHead(of: chat, in: 0...seal) ?? source.history.sealedEnd.head
+        let head = flushed.heldHead(of: chat, in: 0...flush) ?? source.history.flushedEnd.head
         let candidates = SearchCandidates(in: source, indexed: ranges, through: head)
         guard !candidates.isEmpty else { return nil }
         let last = EntryPlace(time: source.history.end.time, chat: chat, seq: source.history.head)
@@ -86,7 +86,7 @@ struct SearchReading: EntryReading {
         return (walk, start)
     }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         guard var matcher = matcher ?? WordMatcher(search.words) else {
             return .refused(.invalidField("q"))
         }

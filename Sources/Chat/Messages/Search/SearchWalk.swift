@@ -16,18 +16,18 @@ struct SearchWalk {
 
     /// Where a walk begins that has no candidate after `newest`. This loads no block, since the
     /// page may be full before it is the chat's turn.
-    mutating func start(at newest: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+    mutating func start(at newest: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace)
         -> EntryPlace
     {
-        let sealed = cursor.history.sealedEnd
-        guard newest <= sealed.head else { return try place(at: newest, load) }
-        return EntryPlace(time: sealed.time, chat: cursor.history.chat, seq: sealed.head)
+        let flushed = cursor.history.flushedEnd
+        guard newest <= flushed.head else { return try place(at: newest, load) }
+        return EntryPlace(time: flushed.time, chat: cursor.history.chat, seq: flushed.head)
     }
 
     /// The newest candidate before `end`.
     ///
     /// - Precondition: the chat's head is not before `end`.
-    mutating func start(before end: EntryPlace, _ load: ChunkLoader) throws(SealedPlace)
+    mutating func start(before end: EntryPlace, _ load: ChunkLoader) throws(FlushedPlace)
         -> EntryPlace?
     {
         // It compares only candidates, so that it loads no other block.
@@ -51,10 +51,10 @@ struct SearchWalk {
     /// - Parameter bytes: rises by the size of the sealed entries that are passed over.
     mutating func next(
         below end: SequenceNumber, counting bytes: inout Int, _ load: ChunkLoader
-    ) throws(SealedPlace) -> SequenceNumber? {
+    ) throws(FlushedPlace) -> SequenceNumber? {
         guard var seq = candidates.last(below: end, for: probe) else { return nil }
         if probed[seq] == nil {
-            guard seq <= cursor.history.sealedEnd.head else { return seq }
+            guard seq <= cursor.history.flushedEnd.head else { return seq }
             probed = try cursor.withChunk(at: seq, load) {
                 [candidates, probe] (chunk) throws(DecodeFailure) in
                 try ProbedChunk(chunk, candidates, probe)
@@ -69,7 +69,7 @@ struct SearchWalk {
 
     func isRuledOut(_ seq: SequenceNumber) -> Bool { probed[seq]?.mayMatch == false }
 
-    mutating func place(at seq: SequenceNumber, _ load: ChunkLoader) throws(SealedPlace)
+    mutating func place(at seq: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace)
         -> EntryPlace
     {
         let known = seq == cursor.history.head ? cursor.history.end.time : probed[seq]?.time
@@ -80,7 +80,7 @@ struct SearchWalk {
     /// A message has its present state.
     mutating func entry(
         at seq: SequenceNumber, for user: UserID, _ load: ChunkLoader
-    ) throws(SealedPlace) -> EncodedEntry {
+    ) throws(FlushedPlace) -> EncodedEntry {
         let entry = try cursor.encoded(at: seq, load)
         guard entry.kind == .message, cursor.history.end.amendments.last > seq else { return entry }
         var box: Boxed<PresentEntries> =

@@ -7,7 +7,7 @@ struct OpenThread {
     let first: SequenceNumber
     /// Of the first message. It has a thread.
     fileprivate var summary: AmendmentSummary
-    fileprivate let sealed: SealedAmendments?
+    fileprivate let flushed: FlushedAmendments?
     /// The author of the first message and the users whom it names now. Only for the first reply.
     fileprivate(set) var named: (by: UserID, users: [UserID])?
 
@@ -21,10 +21,11 @@ extension ChatState {
     /// The thread for a reply to `first`, if it has room for one.
     func openThread(
         of first: SequenceNumber?, from lowest: SequenceNumber,
-        knowing sealed: (target: TargetState?, index: SealedAmendments?), under rules: MessageRules
+        knowing flushed: (target: TargetState?, index: FlushedAmendments?),
+        under rules: MessageRules
     ) throws(MessageRefusal) -> OpenThread? {
         guard let first else { return nil }
-        var found = try thread(of: first, from: lowest, knowing: sealed, under: rules)
+        var found = try thread(of: first, from: lowest, knowing: flushed, under: rules)
         if !rules.expiry.horizons.isEmpty, found.replies.isFull {
             found.summary.thread?.removePurged(rules.expiry)
         }
@@ -38,13 +39,14 @@ extension ChatState {
     /// - Parameter lowest: the first entry that the user may read.
     func thread(
         of first: SequenceNumber, from lowest: SequenceNumber,
-        knowing sealed: (target: TargetState?, index: SealedAmendments?), under rules: MessageRules
+        knowing flushed: (target: TargetState?, index: FlushedAmendments?),
+        under rules: MessageRules
     ) throws(MessageRefusal) -> OpenThread {
         guard first >= lowest || recent != nil && first > .zero, first <= head else {
             throw .invalidField("thread")
         }
-        guard let target = openTarget(at: first) ?? sealed.target,
-            var summary = summary(of: first, knowing: sealed.index)
+        guard let target = openTarget(at: first) ?? flushed.target,
+            var summary = summary(of: first, knowing: flushed.index)
         else { throw .unreadable }
         guard let author = target.author, let facts = target.facts, !facts.isHandshake,
             facts.thread == nil, first >= lowest || summary.thread?.hasReply(from: lowest) == true
@@ -56,10 +58,10 @@ extension ChatState {
             }
             summary.thread = MessageThread(startedBy: author)
         }
-        var thread = OpenThread(first: first, summary: summary, sealed: sealed.index)
+        var thread = OpenThread(first: first, summary: summary, flushed: flushed.index)
         if isNew, rules.has(.followersByMention), rules.erased[author] == nil {
             let body = openBody(at: summary.state.mentionsEdit ?? first)
-            thread.named = (author, body?.mentions ?? sealed.index?.mentions ?? [])
+            thread.named = (author, body?.mentions ?? flushed.index?.mentions ?? [])
         }
         return thread
     }
@@ -75,16 +77,16 @@ extension ChatState {
         let reply = MessageThread.Reply(
             seq: head, author: entry.from, lifetime: lifetime,
             bundle: entries.end.amendments.count + 1)
-        summary.thread?.add(reply, sealedCount: entries.base.amendments.count)
-        entries.indexThread(summary, of: thread.first, knowing: thread.sealed)
+        summary.thread?.add(reply, flushedCount: entries.base.amendments.count)
+        entries.indexThread(summary, of: thread.first, knowing: thread.flushed)
     }
 
     /// The newest entry has deleted a reply.
     mutating func removeReply(
-        _ reply: SequenceNumber, from first: SequenceNumber, knowing sealed: SealedAmendments?
+        _ reply: SequenceNumber, from first: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {
-        guard var summary = summary(of: first, knowing: sealed) else { return }
+        guard var summary = summary(of: first, knowing: flushed) else { return }
         summary.thread?.remove(reply)
-        entries.indexThread(summary, of: first, knowing: sealed)
+        entries.indexThread(summary, of: first, knowing: flushed)
     }
 }

@@ -61,8 +61,8 @@ struct MessageThread: Hashable, Sendable {
 
     /// - Parameter reply: with its own number in the index as `bundle`. It joins the bundle of the
     ///   reply before if that is open and in the same piece.
-    /// - Parameter sealedCount: the last number that is sealed.
-    mutating func add(_ reply: Reply, sealedCount: UInt64) {
+    /// - Parameter flushedCount: the last number that is sealed.
+    mutating func add(_ reply: Reply, flushedCount: UInt64) {
         var reply = reply
         let author = authors.firstIndex { $0.user == reply.author } ?? authors.count
         if author == authors.count { authors.append(Author(user: reply.author)) }
@@ -70,7 +70,7 @@ struct MessageThread: Hashable, Sendable {
         if reply.lifetime != Lifetime(start: reply.lifetime.start) { hasLifetimes = true }
         var replies = pieces.last.map(Self.unpack) ?? []
         if replies.count < Piece.repliesMaximum { _ = pieces.popLast() } else { replies = [] }
-        if let open = replies.last?.bundle, open > sealedCount { reply.bundle = open }
+        if let open = replies.last?.bundle, open > flushedCount { reply.bundle = open }
         pieces += Self.pack(replies + [reply])
     }
 

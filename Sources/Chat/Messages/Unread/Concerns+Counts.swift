@@ -140,7 +140,7 @@ extension Concerns {
     /// cleared. Her position stays, since others would get a receipt.
     mutating func lookUpCleared(
         in cursor: inout EntryCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) {
+    ) throws(FlushedPlace) {
         guard needsHistory else { return }
         member.limitOlder(
             after: hidden.cleared, ord: try cursor.ord(at: hidden.cleared, load), in: recent)

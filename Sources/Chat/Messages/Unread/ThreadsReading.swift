@@ -27,7 +27,7 @@ struct ThreadsReading: EntryReading {
 
     var isQuick: Bool { true }
 
-    func answer(_ load: ChunkLoader) throws(SealedPlace) -> MessageAnswer {
+    func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var (found, bytes) = ([FoundThread](), 0)
         for source in sources {
             guard bytes < Self.bytesMaximum else {

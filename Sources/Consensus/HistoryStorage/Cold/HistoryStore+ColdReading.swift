@@ -186,7 +186,7 @@ extension HistoryStore {
             reading.deadline.map({ now < $0 && !reading.waiters.isEmpty }) ?? true
         else { return deliver(nil, job, reading, at: now) }
         var reading = reading
-        let (place, attempt) = (SealedPlace(reading.part), state.attempt + reading.askedCount)
+        let (place, attempt) = (FlushedPlace(reading.part), state.attempt + reading.askedCount)
         (reading.stage, reading.askedCount) = (.replicas, reading.askedCount + 1)
         jobs[job] = .coldReading(reading)
         ask(job, .wantChunks(place), of: reading.group, attempt: attempt, at: now)

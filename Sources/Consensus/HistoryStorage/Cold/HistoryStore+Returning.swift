@@ -11,20 +11,21 @@ extension HistoryStore {
 
     /// Whether the replica could do without the bucket, also after a restart.
     ///
-    /// - Parameter seal: the one that has returned the cold parts.
+    /// - Parameter flush: the one that has returned the cold parts.
     /// - Parameter counts: whether a part that is not here matters.
     public func hasAllParts(
-        of group: ReplicaGroupID, keptThrough seal: UInt64, where counts: (AttachmentPart) -> Bool
+        of group: ReplicaGroupID, keptThrough flush: UInt64, where counts: (AttachmentPart) -> Bool
     ) -> Bool {
         guard let state = groups[group], state.isOpen else { return false }
-        return state.runs.keptCount >= seal && state.runs.awaited == nil
+        return state.runs.keptCount >= flush && state.runs.awaited == nil
             && !state.parts.returning.contains(where: counts)
             && !state.parts.missing.contains(where: counts)
     }
 
     /// Call it for each seal that no received snapshot has overtaken.
-    mutating func followBucket(_ changes: SealChanges, at seal: UInt64, of group: ReplicaGroupID) {
-        groups.update(group) { $0.parts.followBucket(changes, at: seal) }
+    mutating func followBucket(_ changes: FlushChanges, at flush: UInt64, of group: ReplicaGroupID)
+    {
+        groups.update(group) { $0.parts.followBucket(changes, at: flush) }
         guard !changes.returnedParts.isEmpty else { return }
         // The parent of a split may still have some of the files.
         for other in groups.values where !other.isOpen || other.isEnded {

@@ -47,22 +47,22 @@ struct IndexReader: Sendable {
         _ question: IndexQuestion, in indexes: [Run], cluster: UInt64, version: UInt32,
         from files: some RunFiles
     ) -> IndexAnswer {
-        var (seal, segments) = (question.lastSeal, [Segment]())
+        var (flush, segments) = (question.lastFlush, [Segment]())
         var answer = IndexAnswer(repeating: [], count: question.chats.count)
         do throws(RunDamage) {
             while segments.count < Self.segmentsMaximum,
-                let index = indexes.first(where: { $0.name.seals.contains(seal) })
+                let index = indexes.first(where: { $0.name.flushes.contains(flush) })
             {
                 let (file, places) = try table(of: index, cluster, version, files)
                 for place in places where place.covers(anyOf: question.chats) {
                     segments.append(Segment(file: file, head: try head(at: place, in: file, files)))
                 }
-                seal = index.name.first - 1
+                flush = index.name.first - 1
             }
             for segment in segments {
                 try addMatches(of: question, in: segment, files, to: &answer)
             }
-            if seal > 0 { try addEarlier(of: question.chats, than: segments, files, to: &answer) }
+            if flush > 0 { try addEarlier(of: question.chats, than: segments, files, to: &answer) }
             return answer
         } catch {
             damage = error

@@ -17,11 +17,13 @@ extension HistoryStore {
     public var hasLostFiles: Bool { groups.values.contains(where: \.isUnsupplied) }
 
     /// The answer to a question for a run that this replica does not have.
-    func denial(ofSeal seal: UInt64, in group: ReplicaGroupID) -> HistoryMessage.Content {
-        guard let last = groups[group]?.runs.seal.number, seal <= last,
-            let seals = shortfall(of: group)?.unsuppliedSeals.first(where: { $0.contains(seal) })
+    func denial(ofFlush flush: UInt64, in group: ReplicaGroupID) -> HistoryMessage.Content {
+        guard let last = groups[group]?.runs.flush.number, flush <= last,
+            let flushes = shortfall(of: group)?.unsuppliedFlushes.first(where: {
+                $0.contains(flush)
+            })
         else { return .nothing }
-        return .lost(seals.lowerBound...min(seals.upperBound, last))
+        return .lost(flushes.lowerBound...min(flushes.upperBound, last))
     }
 
     func isLost(_ part: AttachmentPart, in group: ReplicaGroupID) -> Bool {
@@ -37,7 +39,7 @@ extension HistoryStore {
         let (holes, history) = (state.runs.holes, wantedHistory(of: group))
         return state.runs.ahead.filter { run in
             [.belongs, .ahead].contains(history.verdict(on: run.name))
-                && holes.contains { $0.overlaps(run.name.seals) }
+                && holes.contains { $0.overlaps(run.name.flushes) }
         }
     }
 
@@ -65,14 +67,14 @@ extension HistoryStore {
 
 extension HistoryStore.Group {
     /// Another replica has asked in vain for these seals.
-    mutating func noteLost(_ seals: ClosedRange<UInt64>) {
-        runs.noteEdges(of: seals)
-        if !lostSeals.contains(seals) { lostSeals.append(seals) }
+    mutating func noteLost(_ flushes: ClosedRange<UInt64>) {
+        runs.noteEdges(of: flushes)
+        if !lostFlushes.contains(flushes) { lostFlushes.append(flushes) }
     }
 
     fileprivate var lacksOnlyLostRuns: Bool {
-        runs.sealsToAskFor.allSatisfy { seal in
-            unsupplied.contains(seal) && lostSeals.contains { $0.contains(seal) }
+        runs.flushesToAskFor.allSatisfy { flush in
+            unsupplied.contains(flush) && lostFlushes.contains { $0.contains(flush) }
         }
     }
 }

@@ -58,7 +58,7 @@ extension HistoryStore {
         }
         groups.update(group) { state in
             if !reply.wanted.isEmpty { state.lenders[offer.peer.node] = now + Self.lenderTimeout }
-            for case .run(let name) in reply.wanted { state.runs.noteEdges(of: name.seals) }
+            for case .run(let name) in reply.wanted { state.runs.noteEdges(of: name.flushes) }
         }
         let message = HistoryMessage(job: offer.question, .offerReply(reply))
         directives.append(.answer(group, message, to: offer.peer))
@@ -159,11 +159,13 @@ extension HistoryStore.Group {
             if parts.wants(part) { return nil }
             return parts.stored.contains(part) ? [file] : []
         case .run(let name):
-            guard scope.includes(name), name.last.lineage == runs.seal.lineage else { return [] }
+            guard scope.includes(name), name.last.lineage == runs.flush.lineage else { return [] }
             // The offered run may be what the repair of a damaged one needs.
-            let unsafe = runs.holes + runs.damaged.map(\.name.seals)
-            if unsafe.contains(where: { $0.overlaps(name.seals) }) { return nil }
-            return runs.intact.filter { $0.name.seals.overlaps(name.seals) }.map { .run($0.name) }
+            let unsafe = runs.holes + runs.damaged.map(\.name.flushes)
+            if unsafe.contains(where: { $0.overlaps(name.flushes) }) { return nil }
+            return runs.intact.filter { $0.name.flushes.overlaps(name.flushes) }.map {
+                .run($0.name)
+            }
         }
     }
 
@@ -171,7 +173,8 @@ extension HistoryStore.Group {
     /// there is none or the stamp of its last seal is known.
     fileprivate func canUse(_ file: HistoryFile, in history: KnownHistory) -> Bool {
         guard case .run(let name) = file else { return true }
-        let isKnown = name.last == runs.seal || runs.readable.contains { $0.name.last == name.last }
+        let isKnown =
+            name.last == runs.flush || runs.readable.contains { $0.name.last == name.last }
         return runs.canAdopt(name, into: history) && (hasOneHistory || isKnown)
     }
 }

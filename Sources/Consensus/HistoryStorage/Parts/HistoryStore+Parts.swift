@@ -37,7 +37,7 @@ extension HistoryStore {
 
     private mutating func ask(_ job: HistoryJob, _ fetching: PartFetching, at now: Instant) {
         jobs[job] = .partFetching(fetching)
-        let place = SealedPlace(fetching.part)
+        let place = FlushedPlace(fetching.part)
         ask(job, .wantChunks(place), of: fetching.group, attempt: fetching.attempt, at: now)
     }
 
@@ -59,9 +59,9 @@ extension HistoryStore {
             directives.append(
                 .disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
             noteFetched(bytes.count, at: now)
-        case .answered(.unneeded(let seal), let node):
+        case .answered(.unneeded(let flush), let node):
             // A replica that is behind may not know yet that the part has returned.
-            let isCurrent = seal >= groups[fetching.group]?.runs.wanted.number ?? 0
+            let isCurrent = flush >= groups[fetching.group]?.runs.wanted.number ?? 0
             continuePartFetching(
                 job, fetching, .answered(isCurrent ? .gone : .nothing, from: node), at: now)
         case .answered(.gone, _) where groups[fetching.group]?.parts.lacking.contains(part) == true:
@@ -72,8 +72,8 @@ extension HistoryStore {
             // This replica is about to apply the removal.
             fetching.failures = 0
             retry(job, fetching, at: now)
-        case .answered(.lost(let seals), _):
-            guard seals.contains(part.seal), let parts = groups[fetching.group]?.parts,
+        case .answered(.lost(let flushes), _):
+            guard flushes.contains(part.flush), let parts = groups[fetching.group]?.parts,
                 parts.lacking.contains(part), !parts.lost.contains(part)
             else { return fail(job, fetching, at: now) }
             // Asking the other replicas for each of many lost parts would stall the move.
@@ -127,13 +127,13 @@ extension HistoryStore {
 
     /// The answer to a question for a part; nil if this node should try to read its file.
     func denial(of part: AttachmentPart, in group: ReplicaGroupID) -> HistoryMessage.Content? {
-        if isLost(part, in: group) { return .lost(part.seal...part.seal) }
-        guard let state = groups[group], part.seal <= state.runs.seal.number,
+        if isLost(part, in: group) { return .lost(part.flush...part.flush) }
+        guard let state = groups[group], part.flush <= state.runs.flush.number,
             !state.parts.needs(part)
         else { return nil }
         guard state.parts.bucket != nil else { return .gone }
         // No list tells a cold part from a removed one.
-        return state.parts.has(part) ? nil : .unneeded(atSeal: state.runs.seal.number)
+        return state.parts.has(part) ? nil : .unneeded(atFlush: state.runs.flush.number)
     }
 
     /// The file is durable, also for the other groups that want it. Returns whether that has

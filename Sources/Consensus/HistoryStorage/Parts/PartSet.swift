@@ -5,20 +5,20 @@ import Settings
 struct PartSet: Sendable {
     /// Parts by their seals, so that no change moves many of them. Each list is ascending.
     struct Index: Sendable {
-        private var seals = SortedMap<UInt64, [AttachmentPart]>()
+        private var flushes = SortedMap<UInt64, [AttachmentPart]>()
 
-        var all: [AttachmentPart] { Array(seals.values.joined()) }
-        var first: AttachmentPart? { seals.first?.value.first }
-        var count: Int { seals.values.reduce(0) { $0 + $1.count } }
+        var all: [AttachmentPart] { Array(flushes.values.joined()) }
+        var first: AttachmentPart? { flushes.first?.value.first }
+        var count: Int { flushes.values.reduce(0) { $0 + $1.count } }
 
         func contains(_ part: AttachmentPart) -> Bool { position(of: part) != nil }
 
         func contains(where matches: (AttachmentPart) -> Bool) -> Bool {
-            seals.values.contains { $0.contains(where: matches) }
+            flushes.values.contains { $0.contains(where: matches) }
         }
 
         private func position(of part: AttachmentPart) -> Int? {
-            guard let list = seals[part.seal] else { return nil }
+            guard let list = flushes[part.flush] else { return nil }
             // The order ignores the group, so different parts can have the same rank.
             let start = list.indices.lowerBound { list[$0] < part }
             let found = list[start...].firstIndex { $0 == part || $0 > part }
@@ -27,13 +27,13 @@ struct PartSet: Sendable {
 
         /// Begins at the end: parts are fetched in ascending order, so the untried ones are there.
         func isSubset(of other: Index) -> Bool {
-            seals.values.reversed().allSatisfy { $0.reversed().allSatisfy(other.contains) }
+            flushes.values.reversed().allSatisfy { $0.reversed().allSatisfy(other.contains) }
         }
 
         /// Up to `count` parts of neighbouring seals, from a random place.
         func sample(_ count: Int, using random: inout SeededRandom) -> [AttachmentPart] {
-            guard !seals.isEmpty else { return [] }
-            let (lists, start) = (seals.values, random.below(seals.count))
+            guard !flushes.isEmpty else { return [] }
+            let (lists, start) = (flushes.values, random.below(flushes.count))
             let offset = random.below(lists[start].count)
             var parts = Array(lists[start][offset...] + lists[start][..<offset])
             for step in 1..<lists.count {
@@ -45,37 +45,39 @@ struct PartSet: Sendable {
 
         mutating func insert(_ part: AttachmentPart) {
             guard !contains(part) else { return }
-            let place = seals[part.seal].map { list in list.indices.lowerBound { list[$0] < part } }
-            seals[part.seal, default: []].insert(part, at: place ?? 0)
+            let place = flushes[part.flush].map { list in
+                list.indices.lowerBound { list[$0] < part }
+            }
+            flushes[part.flush, default: []].insert(part, at: place ?? 0)
         }
 
         /// Returns false if it was not there.
         @discardableResult
         mutating func remove(_ part: AttachmentPart) -> Bool {
             guard let place = position(of: part) else { return false }
-            seals[part.seal, default: []].remove(at: place)
-            if seals[part.seal]?.isEmpty == true { seals[part.seal] = nil }
+            flushes[part.flush, default: []].remove(at: place)
+            if flushes[part.flush]?.isEmpty == true { flushes[part.flush] = nil }
             return true
         }
 
         /// Takes the parts of whole seals, until it has `count` or more.
-        mutating func take(through seal: UInt64, count: Int) -> [AttachmentPart] {
+        mutating func take(through flush: UInt64, count: Int) -> [AttachmentPart] {
             var taken: [AttachmentPart] = []
-            for (number, parts) in seals {
-                guard number <= seal, taken.count < count else { break }
+            for (number, parts) in flushes {
+                guard number <= flush, taken.count < count else { break }
                 taken += parts
             }
-            if let last = taken.last { seals.removePrefix { number, _ in number <= last.seal } }
+            if let last = taken.last { flushes.removePrefix { number, _ in number <= last.flush } }
             return taken
         }
 
         /// The one after `part`, or else the first.
         func next(after part: AttachmentPart?) -> AttachmentPart? {
             guard let part else { return first }
-            let later = seals.values[seals.lowerBound(of: part.seal)...].lazy.compactMap {
+            let later = flushes.values[flushes.lowerBound(of: part.flush)...].lazy.compactMap {
                 $0.lazy.filter { $0 > part }.min()
             }
-            return later.first ?? seals.first?.value.min()
+            return later.first ?? flushes.first?.value.min()
         }
     }
 
@@ -88,7 +90,7 @@ struct PartSet: Sendable {
     private(set) var missing = Index()
     /// Those of `missing` whose file was found damaged.
     private var damaged = Index()
-    /// They are here, and a later state may need them, or one before `cooledSeal`.
+    /// They are here, and a later state may need them, or one before `cooledFlush`.
     private var spare = Index()
     /// By the seal that has removed them. A start with an older snapshot needs them.
     private var removed = SortedMap<UInt64, [AttachmentPart]>()
@@ -104,7 +106,7 @@ struct PartSet: Sendable {
     private(set) var returning = Index()
     private var lastReturning: AttachmentPart?
     /// The last seal that has made parts cold. A start with an older snapshot needs their files.
-    private var cooledSeal: UInt64 = 0
+    private var cooledFlush: UInt64 = 0
 
     var lacksOnlyLostParts: Bool { lacking.isSubset(of: lost) }
 
@@ -177,15 +179,15 @@ struct PartSet: Sendable {
     }
 
     /// The durable snapshot, whose last seal this is, needs exactly these.
-    mutating func replace(with contents: SealedContents, at seal: UInt64) {
+    mutating func replace(with contents: FlushedContents, at flush: UInt64) {
         for part in stored.all { spare.insert(part) }
         (stored, missing, returning) = (Index(), Index(), Index())
-        (bucket, cooledSeal) = (contents.bucket, 0)
+        (bucket, cooledFlush) = (contents.bucket, 0)
         for part in contents.returnedParts where !spare.contains(part) { returning.insert(part) }
         for part in contents.parts where !returning.contains(part) {
             if spare.remove(part) { stored.insert(part) } else { missing.insert(part) }
         }
-        remove(damaged.all.filter { !missing.contains($0) }, by: seal)
+        remove(damaged.all.filter { !missing.contains($0) }, by: flush)
         tidyUnsupplied()
     }
 
@@ -197,7 +199,7 @@ struct PartSet: Sendable {
     }
 
     /// A received snapshot does not wait for the parts that the bucket has.
-    mutating func expect(_ contents: SealedContents) {
+    mutating func expect(_ contents: FlushedContents) {
         lacking = Index()
         let returned = Set(contents.returnedParts)
         for part in contents.parts where !has(part) && !returned.contains(part) {
@@ -229,7 +231,7 @@ struct PartSet: Sendable {
         return damaged.remove(part)
     }
 
-    mutating func remove(_ parts: [AttachmentPart], by seal: UInt64) {
+    mutating func remove(_ parts: [AttachmentPart], by flush: UInt64) {
         guard !parts.isEmpty else { return }
         for part in parts {
             stored.remove(part)
@@ -238,7 +240,7 @@ struct PartSet: Sendable {
             damaged.remove(part)
             unsupplied.remove(part)
         }
-        removed[seal, default: []] += parts
+        removed[flush, default: []] += parts
     }
 
     mutating func noteDamage(of part: AttachmentPart) {
@@ -248,33 +250,34 @@ struct PartSet: Sendable {
     }
 
     /// Takes those that neither a durable snapshot at this seal nor a later state needs.
-    mutating func takeUseless(keptThrough seal: UInt64, awaited: Seal?) -> [AttachmentPart] {
-        let useless = removed.values[..<removed.lowerBound(of: seal + 1)].flatMap(\.self)
-        if !useless.isEmpty { removed.removePrefix { number, _ in number <= seal } }
-        var isCoolingDurable = seal >= cooledSeal
+    mutating func takeUseless(keptThrough flush: UInt64, awaited: HistoryFlush?) -> [AttachmentPart]
+    {
+        let useless = removed.values[..<removed.lowerBound(of: flush + 1)].flatMap(\.self)
+        if !useless.isEmpty { removed.removePrefix { number, _ in number <= flush } }
+        var isCoolingDurable = flush >= cooledFlush
         if isPlanted(.coldPartRemovedEarly) { isCoolingDurable = true }
         guard isCoolingDurable else { return useless }
-        guard bucket != nil else { return useless + spare.take(through: seal, count: .max) }
+        guard bucket != nil else { return useless + spare.take(through: flush, count: .max) }
         // The group may have left the bucket before the awaited snapshot, which then needs them.
         guard awaited == nil else { return useless }
-        return useless + spare.take(through: seal, count: Self.coldRemovalsCount)
+        return useless + spare.take(through: flush, count: Self.coldRemovalsCount)
     }
 
     // MARK: The bucket
 
-    mutating func followBucket(_ changes: SealChanges, at seal: UInt64) {
+    mutating func followBucket(_ changes: FlushChanges, at flush: UInt64) {
         bucket = changes.bucket
         var absent: [AttachmentPart] = []
         for part in changes.cooledParts {
             if stored.remove(part) { spare.insert(part) } else { absent.append(part) }
         }
-        remove(absent, by: seal)
-        if !changes.cooledParts.isEmpty { cooledSeal = seal }
+        remove(absent, by: flush)
+        if !changes.cooledParts.isEmpty { cooledFlush = flush }
         for part in changes.returnedParts where !stored.contains(part) {
             if spare.remove(part) { stored.insert(part) } else { returning.insert(part) }
         }
         guard bucket == nil else { return }
-        for part in returning.take(through: seal, count: .max) { missing.insert(part) }
+        for part in returning.take(through: flush, count: .max) { missing.insert(part) }
     }
 
     /// The parts take turns, so one that always fails holds up no other.

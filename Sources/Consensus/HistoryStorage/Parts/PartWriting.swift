@@ -15,10 +15,10 @@ package struct PartWriting: Sendable {
     private var stepBegan: Instant
 
     package init(
-        _ parts: [(part: AttachmentPart, bytes: Bytes)], previousSeal: Instant?, at now: Instant
+        _ parts: [(part: AttachmentPart, bytes: Bytes)], previousFlush: Instant?, at now: Instant
     ) {
         self.parts = parts[...]
-        let half = previousSeal.map { (now - $0) / 2 } ?? Self.restingMaximum
+        let half = previousFlush.map { (now - $0) / 2 } ?? Self.restingMaximum
         restsUntil = now + min(half, Self.restingMaximum)
         stepBegan = now
     }

@@ -25,56 +25,59 @@ public struct KnownHistory: Sendable {
 
     public let scope: RunScope
     /// The group's last one.
-    public let seal: Seal
-    private let stamps: SealStamps?
+    public let flush: HistoryFlush
+    private let stamps: FlushStamps?
     /// The runs that are taken to be of this history.
     public var runs: [RunName]
 
-    /// - Parameter stamps: those in the group's state at `seal`; nil if the state is not at hand.
-    public init(in scope: RunScope, through seal: Seal, stamps: SealStamps?, runs: [RunName] = []) {
+    /// - Parameter stamps: those in the group's state at `flush`; nil if the state is not at hand.
+    public init(
+        in scope: RunScope, through flush: HistoryFlush, stamps: FlushStamps?, runs: [RunName] = []
+    ) {
         self.scope = scope
-        self.seal = seal
+        self.flush = flush
         self.stamps = stamps
         self.runs = runs
     }
 
     public func verdict(on name: RunName) -> Verdict {
-        guard name.last.lineage == seal.lineage else {
+        guard name.last.lineage == flush.lineage else {
             return .foreign(reason: "its lineage is not that of \(scope.group)")
         }
         guard scope.includes(name) else { return .unrelated }
-        guard name.last.number <= seal.number else { return .ahead }
+        guard name.last.number <= flush.number else { return .ahead }
         if let reason = objection(to: name.last) { return .foreign(reason: reason) }
         guard hasOwnPurge(name) else {
             return .foreign(
                 reason: "it was purged at a seal \(name.generation) of another history than that of"
                     + " \(scope.group)")
         }
-        return name.reach <= seal.number ? .belongs : .ahead
+        return name.reach <= flush.number ? .belongs : .ahead
     }
 
     /// Whether the group has made this seal, as far as is known.
-    public func includes(_ other: Seal) -> Bool {
-        other.lineage == seal.lineage && other.number <= seal.number && objection(to: other) == nil
+    public func includes(_ other: HistoryFlush) -> Bool {
+        other.lineage == flush.lineage && other.number <= flush.number
+            && objection(to: other) == nil
     }
 
     /// Why the group cannot take the run from an operator; nil if it can.
     func refusal(of name: RunName) -> String? {
         switch verdict(on: name) {
-        case .belongs where name.generation > seal.number:
+        case .belongs where name.generation > flush.number:
             // The group's own purges would skip it.
-            "it was purged at seal \(name.generation), and \(scope.group) has only \(seal.number)"
+            "it was purged at seal \(name.generation), and \(scope.group) has only \(flush.number)"
         case .belongs where name.purgeStamp == nil && stamps?[name.generation] != nil:
             "it was purged at a seal \(name.generation) of another history"
         case .belongs: nil
-        case .ahead: "it needs seal \(name.reach), and \(scope.group) has only \(seal.number) here"
+        case .ahead: "it needs seal \(name.reach), and \(scope.group) has only \(flush.number) here"
         case .unrelated: "it is from another split than that which made \(scope.group)"
         case .foreign(let reason): reason
         }
     }
 
-    private func objection(to other: Seal) -> String? {
-        if let stamp = other.number == seal.number ? seal.stamp : stamps?[other.number] {
+    private func objection(to other: HistoryFlush) -> String? {
+        if let stamp = other.number == flush.number ? flush.stamp : stamps?[other.number] {
             guard stamp != other.stamp else { return nil }
             return "its seal \(other.number) is of another history than that of \(scope.group)"
         }
@@ -85,7 +88,7 @@ public struct KnownHistory: Sendable {
     /// A run that was purged before format 7 has no stamp to compare. It passes, because the group
     /// may have accepted it earlier, and it may be the only copy.
     private func hasOwnPurge(_ name: RunName) -> Bool {
-        guard let stamps, name.purgeStamp != nil, name.generation <= seal.number else {
+        guard let stamps, name.purgeStamp != nil, name.generation <= flush.number else {
             return true
         }
         return name.purgeStamp == stamps[name.generation]
@@ -97,14 +100,14 @@ extension HistoryStore {
     public func history(of group: ReplicaGroupID) -> KnownHistory {
         let state = groups[group] ?? Group()
         return KnownHistory(
-            in: scope(of: group), through: state.runs.seal, stamps: state.stamps,
+            in: scope(of: group), through: state.runs.flush, stamps: state.stamps,
             runs: state.runs.readable.map(\.name))
     }
 
     /// The same, but up to the seal of a received snapshot if that waits for its runs.
     func wantedHistory(of group: ReplicaGroupID) -> KnownHistory {
         let own = history(of: group)
-        guard let state = groups[group], state.runs.wanted != own.seal else { return own }
+        guard let state = groups[group], state.runs.wanted != own.flush else { return own }
         return KnownHistory(
             in: own.scope, through: state.runs.wanted, stamps: state.awaited.stamps, runs: own.runs)
     }

@@ -51,7 +51,7 @@ struct BlockPlace: Sendable {
     let first: SequenceNumber
     var count: UInt64
     /// In a chat's first block: the last seal before this run with entries of the chat. Else 0.
-    let previousSeal: UInt64
+    let previousFlush: UInt64
     var range: Range<Int>
     var checksum: UInt32
 
@@ -62,7 +62,7 @@ struct BlockPlace: Sendable {
         writer.writeVarint(chat.rawValue - previous.rawValue)
         writer.writeVarint(first.rawValue)
         writer.writeVarint(count)
-        writer.writeVarint(previousSeal)
+        writer.writeVarint(previousFlush)
         writer.writeVarint(count: range.count)
         writer.write(checksum)
     }
@@ -78,7 +78,7 @@ struct BlockPlace: Sendable {
             blocks.append(
                 BlockPlace(
                     chat: ChatID(chat), first: SequenceNumber(try reader.readVarint()),
-                    count: try reader.readVarint(), previousSeal: try reader.readVarint(),
+                    count: try reader.readVarint(), previousFlush: try reader.readVarint(),
                     range: try reader.readRange(from: &offset, in: span),
                     checksum: try reader.read()))
         }
@@ -95,7 +95,7 @@ struct BlockPlace: Sendable {
             chunks.append(
                 EntryChunk(
                     chat: chat, first: next, count: count,
-                    previousSeal: chunks.isEmpty ? previousSeal : 0,
+                    previousFlush: chunks.isEmpty ? previousFlush : 0,
                     bytes: try reader.readRaw(try reader.readVarintCount())))
             next = SequenceNumber(next.rawValue &+ UInt64(count))
         }

@@ -83,16 +83,16 @@ extension EntryChunk {
 }
 
 /// Writes the chunks of one seal as a run.
-struct RunSealer: Sendable {
-    private(set) var sealing: any MachineSealing
+struct RunFlusher: Sendable {
+    private(set) var pendingFlush: any PendingFlush
     private(set) var writer: RunWriter
     private let stepBytes: Int
 
     init(
-        _ sealing: any MachineSealing, into name: RunName, cluster: UInt64,
+        _ pendingFlush: any PendingFlush, into name: RunName, cluster: UInt64,
         settings: HistorySettings
     ) {
-        self.sealing = sealing
+        self.pendingFlush = pendingFlush
         writer = RunWriter(name, cluster: cluster, settings: settings)
         stepBytes = settings.stepBytes
     }
@@ -100,7 +100,11 @@ struct RunSealer: Sendable {
     mutating func nextPiece() -> Bytes {
         writer.expect(stepBytes + stepBytes / 16)
         while writer.pieceBytes < stepBytes, !writer.isFinished {
-            if let chunk = sealing.nextChunk() { writer.append(chunk) } else { writer.finish() }
+            if let chunk = pendingFlush.nextChunk() {
+                writer.append(chunk)
+            } else {
+                writer.finish()
+            }
         }
         return writer.takePiece()
     }

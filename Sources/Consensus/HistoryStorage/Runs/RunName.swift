@@ -11,7 +11,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
 
     public let group: ReplicaGroupID
     public let first: UInt64
-    public let last: Seal
+    public let last: HistoryFlush
     /// The generation of the last purge that the run has been through; 0 if there was none.
     public let generation: UInt64
     /// The stamp of the seal whose number is `generation`; nil for a seal from before format 7. Two
@@ -22,7 +22,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
 
     /// - Precondition: `1 <= first <= last.number`.
     public init(
-        group: ReplicaGroupID, first: UInt64, last: Seal, generation: UInt64 = 0,
+        group: ReplicaGroupID, first: UInt64, last: HistoryFlush, generation: UInt64 = 0,
         purgeStamp: UInt64? = nil, partitions: PartitionRange? = nil
     ) {
         invariant(first >= 1 && first <= last.number, "a run of seals \(first) to \(last.number)")
@@ -60,7 +60,8 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         else { return nil }
         self.init(
             group: ReplicaGroupID(group), first: first,
-            last: Seal(lineage: lineage, number: last, stamp: stamp), generation: generation,
+            last: HistoryFlush(lineage: lineage, number: last, stamp: stamp),
+            generation: generation,
             purgeStamp: purgeStamp, partitions: partitions)
         guard self.file == file else { return nil }
     }
@@ -72,7 +73,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     }
 
     public var file: FileName { FileName(made: description) }
-    public var seals: ClosedRange<UInt64> { first...last.number }
+    public var flushes: ClosedRange<UInt64> { first...last.number }
 
     public var description: String {
         "\(Self.prefix)\(group.digits)-\(String(last.lineage, radix: 16))-\(first)-\(last.number)"
@@ -91,7 +92,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     /// Whether this purge, or an earlier one that the run has missed, must rewrite the run.
     func awaitsPurge(_ purge: (any HistoryPurge)?) -> Bool {
         guard let purge, cleanThrough < purge.generation else { return false }
-        return purge.lowestSeal(ofPurgesAfter: cleanThrough) <= last.number
+        return purge.lowestFlush(ofPurgesAfter: cleanThrough) <= last.number
     }
 
     /// Whether this run makes the other needless for a replica that can read both. If they have the
@@ -99,7 +100,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     /// groups.
     func contains(_ other: RunName) -> Bool {
         first <= other.first && other.last.number <= last.number
-            && (seals != other.seals || (generation, other.width) >= (other.generation, width))
+            && (flushes != other.flushes || (generation, other.width) >= (other.generation, width))
     }
 
     private var width: Int { partitions?.count ?? .max }
@@ -128,7 +129,7 @@ extension RunName: ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         let (group, word): (UInt32, UInt64) = (try reader.read(), try reader.read())
         let first = word & ~(Self.generationBit | Self.partitionsBit)
-        let last: Seal = try reader.read()
+        let last: HistoryFlush = try reader.read()
         try reader.expect(first >= 1 && first <= last.number, "seals \(first) to \(last.number)")
         let purge: UInt64 = word & Self.generationBit == 0 ? 0 : try reader.read()
         let purgeStamp = purge & Self.purgeStampBit == 0 ? nil : try reader.read(UInt64.self)

@@ -38,33 +38,35 @@ struct RunReader: Sendable {
     /// - Parameter last: the entry that the same reading found before, with a seal of its run. The
     ///   search for an earlier entry of that chat begins there.
     mutating func chunks(
-        at place: SealedPlace, after last: inout SealedPlace?, in runs: [Run], cluster: UInt64,
+        at place: FlushedPlace, after last: inout FlushedPlace?, in runs: [Run], cluster: UInt64,
         from files: some RunFiles
     ) throws(Failure) -> [EntryChunk] {
-        var seal = place.seal
-        if let last, last.chat == place.chat, place.seq <= last.seq { seal = min(seal, last.seal) }
+        var flush = place.flush
+        if let last, last.chat == place.chat, place.seq <= last.seq {
+            flush = min(flush, last.flush)
+        }
         var failure = Failure.hole
-        while let run = runs.first(where: { $0.name.seals.contains(seal) }) {
+        while let run = runs.first(where: { $0.name.flushes.contains(flush) }) {
             do throws(RunDamage) {
                 let directory = try directory(of: run, cluster: cluster, from: files)
                 guard let block = try block(at: place, in: directory, from: files) else {
                     throw directory.file.damage("it lacks \(place.chat):\(place.seq)")
                 }
                 if block.first <= place.seq {
-                    last = SealedPlace(chat: place.chat, seq: place.seq, seal: seal)
+                    last = FlushedPlace(chat: place.chat, seq: place.seq, flush: flush)
                     return try directory.file.chunks(
                         of: block, in: try directory.file.read(block.range, from: files))
                 }
-                guard block.previousSeal < run.name.first else {
+                guard block.previousFlush < run.name.first else {
                     throw directory.file.damage("\(place.chat) continues in the same run")
                 }
-                seal = block.previousSeal
+                flush = block.previousFlush
             } catch {
                 failure = .damage(error)
                 break
             }
         }
-        let older = runs.filter { $0.name.last.number < seal }
+        let older = runs.filter { $0.name.last.number < flush }
         guard let found = search(older, for: place, cluster: cluster, from: files) else {
             throw failure
         }
@@ -72,7 +74,7 @@ struct RunReader: Sendable {
     }
 
     private mutating func search(
-        _ runs: [Run], for place: SealedPlace, cluster: UInt64, from files: some RunFiles
+        _ runs: [Run], for place: FlushedPlace, cluster: UInt64, from files: some RunFiles
     ) -> [EntryChunk]? {
         for run in runs.reversed() {
             do throws(RunDamage) {
@@ -92,7 +94,7 @@ struct RunReader: Sendable {
 
     /// The chat's first block that ends after the entry.
     private mutating func block(
-        at place: SealedPlace, in directory: Directory, from files: some RunFiles
+        at place: FlushedPlace, in directory: Directory, from files: some RunFiles
     ) throws(RunDamage) -> BlockPlace? {
         let (table, key) = (directory.table, (place.chat, place.seq))
         let page = table.indices.lowerBound { (table[$0].chat, table[$0].end) <= key }

@@ -34,16 +34,16 @@ public struct RunScope: Hashable, Sendable {
     public var groups: [ReplicaGroupID] { (descent?.ancestors.map(\.share.group) ?? []) + [group] }
 
     /// The group that has made the seal. The runs with this seal are named after that group.
-    public func maker(ofSeal seal: UInt64) -> ReplicaGroupID {
-        descent?.ancestors.first { seal <= $0.lastSeal.number }?.share.group ?? group
+    public func maker(ofFlush flush: UInt64) -> ReplicaGroupID {
+        descent?.ancestors.first { flush <= $0.lastFlush.number }?.share.group ?? group
     }
 
     /// Whether the group can read the run's seals from this run. An ancestor's run must lie within
     /// the history that the group has inherited, and have all of the group's partitions.
     public func includes(_ name: RunName) -> Bool {
-        guard maker(ofSeal: name.first) == name.group else { return false }
+        guard maker(ofFlush: name.first) == name.group else { return false }
         guard let descent,
-            let end = descent.ancestors.first(where: { $0.share.group == name.group })?.lastSeal
+            let end = descent.ancestors.first(where: { $0.share.group == name.group })?.lastFlush
         else { return name.partitions == nil }
         return name.last.lineage == end.lineage
             && (name.last.number < end.number || name.last == end)
@@ -57,10 +57,10 @@ public struct RunScope: Hashable, Sendable {
 }
 
 extension [Run] {
-    /// The seals up to `seal` that these runs lack. Nil unless the runs are ascending, do not
+    /// The seals up to `flush` that these runs lack. Nil unless the runs are ascending, do not
     /// overlap, and belong to that history.
-    public func holes(through seal: Seal, in scope: RunScope) -> [ClosedRange<UInt64>]? {
-        let history = KnownHistory(in: scope, through: seal, stamps: nil)
+    public func holes(through flush: HistoryFlush, in scope: RunScope) -> [ClosedRange<UInt64>]? {
+        let history = KnownHistory(in: scope, through: flush, stamps: nil)
         var holes: [ClosedRange<UInt64>] = []
         var next: UInt64 = 1
         for name in map(\.name) {
@@ -68,6 +68,6 @@ extension [Run] {
             if name.first > next { holes.append(next...name.first - 1) }
             next = name.last.number + 1
         }
-        return next <= seal.number ? holes + [next...seal.number] : holes
+        return next <= flush.number ? holes + [next...flush.number] : holes
     }
 }

@@ -41,7 +41,7 @@ struct RunWriter: Sendable {
         invariant(accepts(chunk), "\(chunk.chat):\(chunk.first) is out of order")
         let isSameChat = chunk.chat == last?.chat
         if !isSameChat || blocks[blocks.count - 1].range.count + chunk.bytes.count > blockBytes {
-            beginBlock(with: chunk, previousSeal: isSameChat ? 0 : chunk.previousSeal)
+            beginBlock(with: chunk, previousFlush: isSameChat ? 0 : chunk.previousFlush)
         }
         let start = piece.count
         RunLayout.write(chunk, into: &piece)
@@ -56,7 +56,7 @@ struct RunWriter: Sendable {
         last = (chunk.chat, chunk.end)
     }
 
-    private mutating func beginBlock(with chunk: EntryChunk, previousSeal: UInt64) {
+    private mutating func beginBlock(with chunk: EntryChunk, previousFlush: UInt64) {
         if let first = blocks.first,
             blocks.count == pageBlocks || offset - first.range.lowerBound >= RunLayout.pageSpanBytes
         {
@@ -64,7 +64,7 @@ struct RunWriter: Sendable {
         }
         blocks.append(
             BlockPlace(
-                chat: chunk.chat, first: chunk.first, count: 0, previousSeal: previousSeal,
+                chat: chunk.chat, first: chunk.first, count: 0, previousFlush: previousFlush,
                 range: offset..<offset, checksum: 0))
     }
 

@@ -4,15 +4,15 @@ public import LogStorage
 /// The runs of seals that still wait for the disk. A backup cannot wait for a disk that is full or
 /// hangs, so a worker makes the same bytes in memory.
 public struct UnwrittenRuns: Sendable {
-    public static let none = UnwrittenRuns(sealers: [])
+    public static let none = UnwrittenRuns(flushers: [])
 
-    let sealers: [(name: RunName, sealer: RunSealer)]
+    let flushers: [(name: RunName, flusher: RunFlusher)]
 
     /// Ascending. It takes time for each entry, and reads no file.
     public func encode() -> [(run: Run, bytes: Bytes)] {
-        sealers.map { name, first in
-            var (sealer, file) = (first, ByteWriter())
-            while !sealer.writer.isFinished { file.writeRaw(sealer.nextPiece()) }
+        flushers.map { name, first in
+            var (flusher, file) = (first, ByteWriter())
+            while !flusher.writer.isFinished { file.writeRaw(flusher.nextPiece()) }
             let bytes = file.take()
             return (Run(name, bytes: bytes.count), bytes)
         }
@@ -21,23 +21,23 @@ public struct UnwrittenRuns: Sendable {
 
 /// A backup copies runs as they are.
 extension HistoryStore {
-    /// The runs that a snapshot at `seal` needs; nil while one is being written or fetched.
+    /// The runs that a snapshot at `flush` needs; nil while one is being written or fetched.
     ///
     /// - Parameter unwritten: the last ones, which need not be on the disk yet. Ascending.
     public func runs(
-        of group: ReplicaGroupID, through seal: Seal, endingWith unwritten: [Run] = []
+        of group: ReplicaGroupID, through flush: HistoryFlush, endingWith unwritten: [Run] = []
     ) -> [Run]? {
-        let end = unwritten.first?.name.first ?? seal.number + 1
+        let end = unwritten.first?.name.first ?? flush.number + 1
         let written = groups[group]?.runs.intact.filter { $0.name.last.number < end } ?? []
         let runs = written + unwritten
-        return runs.cover(through: seal) ? runs : nil
+        return runs.cover(through: flush) ? runs : nil
     }
 
     /// The runs that `write` will make of these seals of the group.
     public func runs(
-        of group: ReplicaGroupID, for sealings: [any MachineSealing]
+        of group: ReplicaGroupID, for pendingFlushes: [any PendingFlush]
     ) -> UnwrittenRuns {
-        UnwrittenRuns(sealers: sealings.map { sealer(for: $0, of: group) })
+        UnwrittenRuns(flushers: pendingFlushes.map { flusher(for: $0, of: group) })
     }
 
     /// The runs that the replica reads, whether or not they cover all seals.
@@ -65,15 +65,15 @@ extension HistoryResult {
 }
 
 extension [Run] {
-    /// Whether these runs follow each other from the first seal to `seal`, and are of its history.
-    public func cover(through seal: Seal) -> Bool {
-        var reached = Seal.none
+    /// Whether these runs follow each other from the first seal to `flush`, and are of its history.
+    public func cover(through flush: HistoryFlush) -> Bool {
+        var reached = HistoryFlush.none
         for run in self {
-            guard run.name.first == reached.number + 1, run.name.last.lineage == seal.lineage
+            guard run.name.first == reached.number + 1, run.name.last.lineage == flush.lineage
             else { return false }
             reached = run.name.last
         }
-        return reached == seal
+        return reached == flush
     }
 }
 

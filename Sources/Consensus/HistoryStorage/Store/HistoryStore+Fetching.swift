@@ -15,7 +15,7 @@ extension HistoryStore {
     struct Fetching: Sendable {
         let group: ReplicaGroupID
         /// A seal without a run.
-        var seal: UInt64
+        var flush: UInt64
         var attempt: Int
         /// Questions in a row that brought no bytes.
         var failures = 0
@@ -31,7 +31,7 @@ extension HistoryStore {
 
         /// False for a late answer to an earlier question.
         func awaits(_ answer: HistoryMessage.Content) -> Bool {
-            if case .run(let run) = answer { return isNaming && run.name.seals.contains(seal) }
+            if case .run(let run) = answer { return isNaming && run.name.flushes.contains(flush) }
             guard case .piece(let name, let offset, let bytes) = answer else { return true }
             return name == download?.run.name && download?.wanted.lacks(bytes, at: offset) == true
         }
@@ -94,12 +94,12 @@ extension HistoryStore {
 
     mutating func fetchIfDue(_ group: ReplicaGroupID, at now: Instant) {
         guard let state = groups[group], state.fetching == nil else { return }
-        let seals = state.runs.sealsToAskFor
-        guard let seal = seals.first(where: { !state.unsupplied.contains($0) }) ?? seals.first
+        let flushes = state.runs.flushesToAskFor
+        guard let flush = flushes.first(where: { !state.unsupplied.contains($0) }) ?? flushes.first
         else { return }
         let job = nextJob()
         groups.update(group) { $0.fetching = job }
-        askForRun(job, Fetching(group: group, seal: seal, attempt: state.attempt), at: now)
+        askForRun(job, Fetching(group: group, flush: flush, attempt: state.attempt), at: now)
     }
 
     mutating func continueFetching(
@@ -119,8 +119,8 @@ extension HistoryStore {
             }
             jobs[job] = .fetching(fetching)
             awaitAnswer(job, at: now)
-        case .answered(.lost(let seals), _) where seals.contains(fetching.seal):
-            groups.update(fetching.group) { $0.noteLost(seals) }
+        case .answered(.lost(let flushes), _) where flushes.contains(fetching.flush):
+            groups.update(fetching.group) { $0.noteLost(flushes) }
             fail(job, fetching, at: now)
         case .answered: fail(job, fetching, at: now)
         case .written where fetching.download?.output.isNamed == true:
@@ -138,7 +138,7 @@ extension HistoryStore {
             if fetching.download?.isRepair == true { delayFetches(for: piece.count, at: now) }
             write(piece, isLast: false, job, fetching)
         case .worked(.checked(let scanner)):
-            guard scanner.isAtEnd else { return work(job, .check(scanner), .sealing) }
+            guard scanner.isAtEnd else { return work(job, .check(scanner), .flushing) }
             write(Bytes(), isLast: true, job, fetching)
         case .worked(.damaged):
             // The damage may be in the other replica's copy, so the next one is asked.
@@ -159,14 +159,14 @@ extension HistoryStore {
     private mutating func askForRun(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
         var fetching = fetching
         let holes = groups[fetching.group]?.runs.holes ?? []
-        guard holes.contains(where: { $0.contains(fetching.seal) }) else {
+        guard holes.contains(where: { $0.contains(fetching.flush) }) else {
             setAside(&fetching)
             return end(job, of: fetching.group, at: now)
         }
         jobs[job] = .fetching(fetching)
-        let seal = fetching.seal
+        let flush = fetching.flush
         ask(
-            job, fetching.acceptsDamage ? .wantAnyRun(seal: seal) : .wantRun(seal: seal),
+            job, fetching.acceptsDamage ? .wantAnyRun(flush: flush) : .wantRun(flush: flush),
             of: fetching.group, attempt: fetching.attempt, at: now)
     }
 
@@ -220,7 +220,8 @@ extension HistoryStore {
         var download = Download(run: run, output: RunOutput(fetching: run.name))
         for (id, state) in groups {
             guard let partial = state.partial,
-                id == group ? partial.name.seals.overlaps(run.name.seals) : partial.name == run.name
+                id == group
+                    ? partial.name.flushes.overlaps(run.name.flushes) : partial.name == run.name
             else { continue }
             groups.update(id) { $0.partial = nil }
             if partial.name == run.name, partial.bytes < run.bytes {
@@ -254,7 +255,7 @@ extension HistoryStore {
         guard offset < run.bytes else {
             jobs[job] = .fetching(fetching)
             let file = RunFile(run, in: download.output.file, cluster: cluster)
-            return work(job, .check(RunScanner(file)), .sealing)
+            return work(job, .check(RunScanner(file)), .flushing)
         }
         let ranges = download.assembler?.wanted ?? [offset..<min(offset + roundBytes, run.bytes)]
         fetching.download?.wanted = WantedBytes(ranges, pieceBytes: pieceBytes)
@@ -270,7 +271,7 @@ extension HistoryStore {
             guard let assembler = download.assembler.take() else {
                 return write(bytes, isLast: false, job, fetching)
             }
-            work(job, .assemble(assembler, fetched: bytes), .sealing)
+            work(job, .assemble(assembler, fetched: bytes), .flushing)
         } else if fetchesFreeAt > now {
             pause(job, until: fetchesFreeAt)
         } else {
@@ -343,11 +344,13 @@ extension HistoryStore {
                 return retry(job, fetching, at: now)
             }
             // A run that no replica has must not hold up the others.
-            let (group, seal) = (fetching.group, fetching.seal)
-            groups.update(group) { if !$0.unsupplied.contains(seal) { $0.unsupplied.append(seal) } }
-            let seals = groups[group]?.runs.sealsToAskFor ?? []
+            let (group, flush) = (fetching.group, fetching.flush)
+            groups.update(group) {
+                if !$0.unsupplied.contains(flush) { $0.unsupplied.append(flush) }
+            }
+            let flushes = groups[group]?.runs.flushesToAskFor ?? []
             fetching = Fetching(
-                group: group, seal: seals.first { $0 > seal } ?? seals.first ?? seal,
+                group: group, flush: flushes.first { $0 > flush } ?? flushes.first ?? flush,
                 attempt: fetching.attempt, obstacles: fetching.obstacles)
             searchIfDue(group)
             retry(job, fetching, at: now)

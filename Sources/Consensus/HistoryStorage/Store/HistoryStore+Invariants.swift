@@ -14,7 +14,8 @@ extension HistoryStore {
         awaited += (cold.queue + cold.returns).map(Optional.some)
         for (id, group) in groups {
             let own = [
-                group.sealing, group.fetching, group.partFetching, group.searching, group.verifying,
+                group.flushing, group.fetching, group.partFetching, group.searching,
+                group.verifying,
             ]
             invariant(group.isOpen || own.allSatisfy { $0 == nil }, "the closed \(id) has a job")
             invariant(

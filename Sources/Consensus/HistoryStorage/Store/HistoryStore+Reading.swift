@@ -9,13 +9,13 @@ extension HistoryStore {
             case peer(RunPeer, HistoryJob)
         }
 
-        var sealed: SealedReading
+        var flushed: FlushedReading
         let group: ReplicaGroupID
         let reader: Reader
         let deadline: Instant
         /// The runs that the worker was given.
         var runs: [Run] = []
-        var missing: SealedPlace?
+        var missing: FlushedPlace?
         var attempt: Int
         var failures = 0
     }
@@ -40,7 +40,7 @@ extension HistoryStore {
         run(
             nextJob(),
             Reading(
-                sealed: SealedReading(reading: reading), group: group, reader: reader,
+                flushed: FlushedReading(reading: reading), group: group, reader: reader,
                 deadline: now + Self.readingTimeout, attempt: attempt))
     }
 
@@ -52,11 +52,11 @@ extension HistoryStore {
     private mutating func run(_ job: HistoryJob, _ reading: Reading) {
         var reading = reading
         reading.runs = readableRuns(for: reading)
-        if reading.sealed.reading.indexer != nil {
-            reading.sealed.indexes = indexes(of: reading.runs)
+        if reading.flushed.reading.indexer != nil {
+            reading.flushed.indexes = indexes(of: reading.runs)
         }
         jobs[job] = .reading(reading)
-        work(job, .read(reading.sealed, in: reading.runs, cluster: cluster), .reading)
+        work(job, .read(reading.flushed, in: reading.runs, cluster: cluster), .reading)
     }
 
     mutating func continueReading(
@@ -85,7 +85,7 @@ extension HistoryStore {
             counts.peerReads += 1
             prefer(attempt: reading.attempt, in: reading.group)
             reading.failures = 0
-            reading.sealed.borrowed.append(chunks)
+            reading.flushed.borrowed.append(chunks)
             run(job, reading)
         case .worked, .written, .outOfSpace, .woke: unreachable("a reading got \(event)")
         }
@@ -93,9 +93,9 @@ extension HistoryStore {
 
     private mutating func borrow(_ job: HistoryJob, _ reading: Reading, at now: Instant) {
         guard let place = reading.missing, case .node = reading.reader,
-            reading.sealed.borrowedChunks(at: place) == nil, now < reading.deadline,
+            reading.flushed.borrowedChunks(at: place) == nil, now < reading.deadline,
             reading.failures < Self.failuresMaximum,
-            reading.sealed.borrowed.count < Self.borrowedBlocksMaximum
+            reading.flushed.borrowed.count < Self.borrowedBlocksMaximum
         else { return finish(job, reading, with: nil) }
         jobs[job] = .reading(reading)
         ask(job, .wantChunks(place), of: reading.group, attempt: reading.attempt, at: now)
@@ -110,7 +110,8 @@ extension HistoryStore {
             }
             directives.append(
                 .read(
-                    ticket: ticket, bytes ?? reading.sealed.reading.refusal, isRefusal: bytes == nil
+                    ticket: ticket, bytes ?? reading.flushed.reading.refusal,
+                    isRefusal: bytes == nil
                 ))
         case .peer(let peer, let question):
             let answer = HistoryMessage(job: question, bytes.map { .chunks($0) } ?? .nothing)

@@ -79,7 +79,7 @@ extension HistoryStore {
     ) {
         let holes = groups[searching.group]?.runs.holes ?? []
         for name in names
-        where name.first <= history.seal.number && holes.contains(where: name.seals.overlaps) {
+        where name.first <= history.flush.number && holes.contains(where: name.flushes.overlaps) {
             guard let reason = history.refusal(of: name),
                 !groups.values.contains(where: { $0.runs.lists(name) })
             else { continue }
@@ -114,7 +114,7 @@ extension HistoryStore {
         else { return }
         groups.update(group) { $0.runs.add(run, isConfirmed: true) }
         // The repair of a damaged run is reported when all its seals are covered.
-        if !runs.damaged.contains(where: { $0.name.seals.overlaps(run.name.seals) }) {
+        if !runs.damaged.contains(where: { $0.name.flushes.overlaps(run.name.flushes) }) {
             noteRepair(of: run.name.file)
         }
         proceed(at: now)

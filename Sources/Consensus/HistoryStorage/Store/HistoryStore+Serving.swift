@@ -29,9 +29,9 @@ extension HistoryStore {
         if question.content.acceptsDamage { others += runs.damaged }
         var answer = HistoryMessage.Content.nothing
         switch question.content {
-        case .wantRun(let seal), .wantAnyRun(let seal):
-            let run = (runs.intact + others).first { $0.name.seals.contains(seal) }
-            answer = run.map { .run($0) } ?? denial(ofSeal: seal, in: group)
+        case .wantRun(let flush), .wantAnyRun(let flush):
+            let run = (runs.intact + others).first { $0.name.flushes.contains(flush) }
+            answer = run.map { .run($0) } ?? denial(ofFlush: flush, in: group)
         case .wantPiece(let name, let offset, let count),
             .wantAnyPiece(let name, let offset, let count):
             guard let run = runs.lendable(name) ?? others.first(where: { $0.name == name }),

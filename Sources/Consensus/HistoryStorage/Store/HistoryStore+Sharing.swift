@@ -38,8 +38,10 @@ extension HistoryStore {
     /// Adds to the group's lists the files that its state needs and that other groups have here.
     /// The runs count as unconfirmed, like those that a start finds.
     ///
-    /// - Parameter seal: the replica has the runs up to here, or fetches them.
-    mutating func inherit(_ contents: SealedContents, after seal: Seal, by group: ReplicaGroupID) {
+    /// - Parameter flush: the replica has the runs up to here, or fetches them.
+    mutating func inherit(
+        _ contents: FlushedContents, after flush: HistoryFlush, by group: ReplicaGroupID
+    ) {
         guard var state = groups[group] else { return }
         for part in contents.parts where !state.parts.has(part) {
             if groups.values.contains(where: { $0.parts.has(part) }) { state.parts.add(part) }
@@ -49,7 +51,7 @@ extension HistoryStore {
         state.descent = descent
         let scope = RunScope(of: group, descent: descent)
         for run in groups.values.flatMap(\.runs.all)
-        where scope.includes(run.name) && run.name.last.number > seal.number {
+        where scope.includes(run.name) && run.name.last.number > flush.number {
             if !state.runs.lists(run.name) { state.runs.add(run, isConfirmed: false) }
         }
         for ancestor in descent.ancestors {

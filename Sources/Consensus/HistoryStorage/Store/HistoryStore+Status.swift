@@ -5,7 +5,7 @@ public struct HistoryCounts: Hashable, Sendable {
     /// Of pages of directories.
     public var cacheHits: UInt64 = 0
     public var cacheMisses: UInt64 = 0
-    public var sealedBytes: UInt64 = 0
+    public var flushedBytes: UInt64 = 0
     public var mergedBytes: UInt64 = 0
     public var fetchedBytes: UInt64 = 0
     /// Read so that other nodes can remove their copies.
@@ -22,20 +22,20 @@ public struct HistoryCounts: Hashable, Sendable {
 public struct HistoryShortfall: Hashable, Sendable {
     public let group: ReplicaGroupID
     /// The seals that need a run and have no intact one, ascending.
-    public let seals: [ClosedRange<UInt64>]
+    public let flushes: [ClosedRange<UInt64>]
     /// The runs with some of those seals that were found damaged or gone.
     public let damagedRuns: [RunName]
     /// Parts that are missing or damaged.
     public let partsCount: Int
     /// Whether the replica catches up: a received snapshot waits for these files.
     public let isCatchingUp: Bool
-    /// Those of `seals` that no replica has supplied, although all were asked.
-    public let unsuppliedSeals: [ClosedRange<UInt64>]
+    /// Those of `flushes` that no replica has supplied, although all were asked.
+    public let unsuppliedFlushes: [ClosedRange<UInt64>]
     /// The parts that no replica has supplied, although all were asked.
     public let unsuppliedParts: [AttachmentPart]
 
     /// Whether some history is neither on this node nor on one that answers.
-    public var isUnsupplied: Bool { !unsuppliedSeals.isEmpty || !unsuppliedParts.isEmpty }
+    public var isUnsupplied: Bool { !unsuppliedFlushes.isEmpty || !unsuppliedParts.isEmpty }
 }
 
 extension HistoryStore {
@@ -49,23 +49,23 @@ extension HistoryStore {
         let partsCount =
             parts.lacking.count + parts.missing.all.count { !parts.lacking.contains($0) }
         guard !holes.isEmpty || partsCount > 0 || state.runs.awaited != nil else { return nil }
-        let starts = state.runs.sealsToAskFor
-        let unsupplied = state.unsupplied.sorted().compactMap { seal in
-            holes.first { $0.contains(seal) }.map { hole in
-                seal...min(hole.upperBound, (starts.first { $0 > seal } ?? .max) - 1)
+        let starts = state.runs.flushesToAskFor
+        let unsupplied = state.unsupplied.sorted().compactMap { flush in
+            holes.first { $0.contains(flush) }.map { hole in
+                flush...min(hole.upperBound, (starts.first { $0 > flush } ?? .max) - 1)
             }
         }
         return HistoryShortfall(
-            group: group, seals: holes, damagedRuns: state.runs.damaged.map(\.name),
+            group: group, flushes: holes, damagedRuns: state.runs.damaged.map(\.name),
             partsCount: partsCount, isCatchingUp: state.runs.awaited != nil,
-            unsuppliedSeals: unsupplied, unsuppliedParts: parts.unsupplied.all)
+            unsuppliedFlushes: unsupplied, unsuppliedParts: parts.unsupplied.all)
     }
 
     /// The runs that readers use.
     public func runs(of group: ReplicaGroupID) -> [Run] { groups[group]?.runs.readable ?? [] }
 
     /// The seals that need a run and have no intact one, ascending.
-    public func missingSeals(of group: ReplicaGroupID) -> [ClosedRange<UInt64>] {
+    public func missingFlushes(of group: ReplicaGroupID) -> [ClosedRange<UInt64>] {
         groups[group]?.runs.holes ?? []
     }
 

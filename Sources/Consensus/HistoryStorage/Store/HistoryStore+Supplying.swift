@@ -83,7 +83,7 @@ extension HistoryStore {
         var state = state
         switch (event, state.phase) {
         case (.worked(.checked(let scanner)), _) where !scanner.isAtEnd:
-            work(job, .check(scanner), .sealing)
+            work(job, .check(scanner), .flushing)
         case (.worked(.checked), .trying), (.worked(.bytes), .trying): finishFile(job, state)
         case (.worked(.damaged), .trying), (.worked(.unreadable), .trying): askForFile(job, state)
         case (.worked(.checked), .receiving): write(Bytes(), isLast: true, job, &state)
@@ -119,13 +119,13 @@ extension HistoryStore {
             }
             // Its other readers may let it go during the check.
             list(state)
-            work(job, .check(RunScanner(RunFile(run, cluster: cluster))), .sealing)
+            work(job, .check(RunScanner(RunFile(run, cluster: cluster))), .flushing)
         } else if let part = state.part {
             guard groups.values.contains(where: { $0.parts.has(part) }) else {
                 return askForFile(job, state)
             }
             list(state)
-            work(job, .readPart(part), .sealing)
+            work(job, .readPart(part), .flushing)
         } else {
             state.phase = .whole
             jobs[job] = .supplying(state)
@@ -154,7 +154,7 @@ extension HistoryStore {
         jobs[job] = .supplying(state)
         guard output.bytes < run.bytes else {
             let file = RunFile(run, in: output.file, cluster: cluster)
-            return work(job, .check(RunScanner(file)), .sealing)
+            return work(job, .check(RunScanner(file)), .flushing)
         }
         let end = min(run.bytes, output.bytes + Self.suppliedBytesMaximum)
         directives.append(.supply(.wants(run.name.file, output.bytes..<end)))

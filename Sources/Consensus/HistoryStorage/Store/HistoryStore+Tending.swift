@@ -11,7 +11,7 @@ extension HistoryStore {
     mutating func tend(_ group: ReplicaGroupID, at now: Instant) {
         guard groups.update(group, { $0.isOpen && $0.mayHaveWork }) == true else { return }
         tidy(group, at: now)
-        sealIfDue(group, at: now)
+        flushIfDue(group, at: now)
         fetchIfDue(group, at: now)
         fetchPartIfDue(group, at: now)
         let settings = settings
@@ -37,14 +37,14 @@ extension HistoryStore {
         adoptLastCopies(of: group)
         guard var state = groups[group] else { return }
         let holes = state.runs.holes
-        state.unsupplied.removeAll { seal in !holes.contains { $0.contains(seal) } }
-        state.lostSeals.removeAll { seals in !holes.contains { $0.overlaps(seals) } }
+        state.unsupplied.removeAll { flush in !holes.contains { $0.contains(flush) } }
+        state.lostFlushes.removeAll { flushes in !holes.contains { $0.overlaps(flushes) } }
         if holes.isEmpty { state.runs.forgetEdges() }
         tidyPartial(of: &state, holes: holes)
         let awaited = hasAllObtainableFiles(group) ? state.runs.awaited : nil
         let repaired = state.runs.takeRepaired()
         let useless = state.runs.takeUselessAhead(
-            at: awaited == nil ? state.runs.seal : state.runs.wanted,
+            at: awaited == nil ? state.runs.flush : state.runs.wanted,
             purge: state.purge)
         let displaced = state.runs.takeDisplaced(
             sparing: runsInUse(state, at: now) + runsAwaitingVerification(state))
@@ -69,8 +69,8 @@ extension HistoryStore {
     ) {
         let history = history(of: group)
         for name in runs.map(\.name)
-        where name.last.number <= history.seal.number && history.scope.includes(name) {
-            let isMissed = holes.contains(where: name.seals.overlaps)
+        where name.last.number <= history.flush.number && history.scope.includes(name) {
+            let isMissed = holes.contains(where: name.flushes.overlaps)
             let early = "it was here before the replica had its seals, so copy it again"
             guard let reason = history.refusal(of: name) ?? (isMissed ? early : nil) else {
                 continue
@@ -84,7 +84,7 @@ extension HistoryStore {
         guard let partial = state.partial else { return }
         let (name, wanted) = (partial.name, state.runs.wanted)
         let isCovered =
-            name.last.number <= wanted.number && !holes.contains { $0.overlaps(name.seals) }
+            name.last.number <= wanted.number && !holes.contains { $0.overlaps(name.flushes) }
         let isForeign = wanted.number > 0 && name.last.lineage != wanted.lineage
         guard isCovered || isForeign || name.awaitsPurge(state.purge) else {
             return
@@ -98,7 +98,7 @@ extension HistoryStore.Group {
     /// Whether anything is left to seal, fetch, merge or remove. Work that has to wait counts too,
     /// so the answer does not depend on the time, the free space or other groups.
     func hasWork(as group: ReplicaGroupID, under settings: HistorySettings) -> Bool {
-        guard unwritten.isEmpty, partial == nil, unsupplied.isEmpty, lostSeals.isEmpty,
+        guard unwritten.isEmpty, partial == nil, unsupplied.isEmpty, lostFlushes.isEmpty,
             runs.isTidy, parts.isTidy
         else { return true }
         return !merges(in: RunScope(of: group, descent: descent), under: settings).isEmpty

@@ -33,9 +33,9 @@ public struct HistoryStore: Sendable {
         /// The result of `read`. If `isRefusal`, nobody could read the entries.
         case read(ticket: UInt64, Bytes, isRefusal: Bool)
         /// The run of a seal is durable.
-        case sealed(ReplicaGroupID, Seal, rows: any Sendable)
+        case flushed(ReplicaGroupID, HistoryFlush, rows: any Sendable)
         /// All runs up to the awaited seal are durable.
-        case arrived(ReplicaGroupID, Seal)
+        case arrived(ReplicaGroupID, HistoryFlush)
         /// Other replicas have merged the awaited seal with later ones: await a newer snapshot.
         case outdated(ReplicaGroupID)
         /// A scrub begins. Call `scrub(_:at:)` with the node's other files.
@@ -48,7 +48,7 @@ public struct HistoryStore: Sendable {
 
     /// Indirect, because the end of one job moves all later ones in `jobs`.
     indirect enum Job: Sendable {
-        case sealing(Sealing)
+        case flushing(Flushing)
         case merging(Merging)
         case indexing(Indexing)
         case fetching(Fetching)
@@ -76,22 +76,22 @@ public struct HistoryStore: Sendable {
         var parts = PartSet() { didSet { mayHaveWork = true } }
         var purge: (any HistoryPurge)? { didSet { mayHaveWork = true } }
         /// Up to the seal of `runs`.
-        var stamps = SealStamps()
+        var stamps = FlushStamps()
         /// Nil until the replica knows that users search the group.
         var searches: Searches?
         /// Nil also for a successor that has not received a snapshot with a seal yet.
         var descent: Descent? { didSet { mayHaveWork = true } }
         /// Of the awaited snapshot.
-        var awaited = SealedContents()
+        var awaited = FlushedContents()
         /// Whether the node has a replica.
         var isOpen = false
         /// Whether that replica's group has ended.
         var isEnded = false
         /// Seals without a run, the oldest first.
-        var unwritten: [any MachineSealing] = [] { didSet { mayHaveWork = true } }
+        var unwritten: [any PendingFlush] = [] { didSet { mayHaveWork = true } }
         /// When the writing of the last seal began.
-        var sealedAt: Instant?
-        var sealing: HistoryJob?
+        var flushedAt: Instant?
+        var flushing: HistoryJob?
         var fetching: HistoryJob?
         var partFetching: HistoryJob?
         var searching: HistoryJob?
@@ -109,7 +109,7 @@ public struct HistoryStore: Sendable {
         /// Seals in holes for which all replicas were asked in vain.
         var unsupplied: [UInt64] = [] { didSet { mayHaveWork = true } }
         /// Seals in holes for which another replica has asked in vain.
-        var lostSeals: [ClosedRange<UInt64>] = [] { didSet { mayHaveWork = true } }
+        var lostFlushes: [ClosedRange<UInt64>] = [] { didSet { mayHaveWork = true } }
         /// What the other nodes are fetching.
         var loans: SortedMap<NodeID, Loan> = SortedMap()
         /// Whether `arrived` was reported for the awaited seal.
@@ -235,19 +235,20 @@ public struct HistoryStore: Sendable {
 
     // MARK: Replicas
 
-    /// The node has a replica, whose snapshot reaches `seal`.
+    /// The node has a replica, whose snapshot reaches `flush`.
     public mutating func open(
-        _ group: ReplicaGroupID, at seal: Seal, _ contents: SealedContents = SealedContents()
+        _ group: ReplicaGroupID, at flush: HistoryFlush,
+        _ contents: FlushedContents = FlushedContents()
     ) {
         groups[group, default: Group()].isOpen = true
         inherit(contents, after: .none, by: group)
         let attempt = random.below(64)
-        let history = KnownHistory(in: scope(of: group), through: seal, stamps: contents.stamps)
+        let history = KnownHistory(in: scope(of: group), through: flush, stamps: contents.stamps)
         groups.update(group) {
             $0.attempt = attempt
             $0.offering = nil
             $0.runs.open(history)
-            $0.parts.replace(with: contents, at: seal.number)
+            $0.parts.replace(with: contents, at: flush.number)
             ($0.purge, $0.stamps) = (contents.purge, contents.stamps)
         }
         if groups[group]?.unpurged.isEmpty == false { isPurging = true }
@@ -257,7 +258,7 @@ public struct HistoryStore: Sendable {
     /// The replica was removed. Its readings still get an answer.
     public mutating func close(_ group: ReplicaGroupID, at now: Instant) {
         guard var state = groups[group] else { return }
-        for case let job? in [state.sealing, state.fetching, mergingJob(of: group)] {
+        for case let job? in [state.flushing, state.fetching, mergingJob(of: group)] {
             guard let output = output(of: job) else { continue }
             if output.isNamed { state.runs.add(output.run, isConfirmed: false) }
             remove([output.file])
@@ -290,24 +291,24 @@ public struct HistoryStore: Sendable {
     /// The groups that have runs here, but no replica.
     public var orphans: [ReplicaGroupID] { groups.filter { !$0.value.isOpen }.map(\.key) }
 
-    /// Writes the run of the replica's next seal. `sealed` follows.
+    /// Writes the run of the replica's next seal. `flushed` follows.
     public mutating func write(
-        _ sealing: any MachineSealing, of group: ReplicaGroupID, at now: Instant
+        _ pendingFlush: any PendingFlush, of group: ReplicaGroupID, at now: Instant
     ) {
-        groups.update(group) { $0.unwritten.append(sealing) }
+        groups.update(group) { $0.unwritten.append(pendingFlush) }
         proceed(at: now)
     }
 
-    /// The replica's durable snapshot reaches `seal`.
-    public mutating func keep(_ seal: Seal, of group: ReplicaGroupID, at now: Instant) {
+    /// The replica's durable snapshot reaches `flush`.
+    public mutating func keep(_ flush: HistoryFlush, of group: ReplicaGroupID, at now: Instant) {
         let generation = groups[group]?.purgeGeneration ?? 0
         groups.update(group) {
             // Only a received snapshot is ahead of the replica's own seals.
-            if seal.number > $0.runs.seal.number {
-                $0.parts.replace(with: $0.awaited, at: seal.number)
+            if flush.number > $0.runs.flush.number {
+                $0.parts.replace(with: $0.awaited, at: flush.number)
                 ($0.purge, $0.stamps) = ($0.awaited.purge, $0.awaited.stamps)
             }
-            $0.runs.keep(seal)
+            $0.runs.keep(flush)
         }
         notePurge(of: group, after: generation)
         proceed(at: now)
@@ -316,12 +317,13 @@ public struct HistoryStore: Sendable {
     /// Fetches the runs of a received snapshot, then `arrived` or `outdated` follows. Nil gives
     /// that snapshot up.
     public mutating func expect(
-        _ seal: Seal?, _ contents: SealedContents = SealedContents(), of group: ReplicaGroupID,
+        _ flush: HistoryFlush?, _ contents: FlushedContents = FlushedContents(),
+        of group: ReplicaGroupID,
         at now: Instant
     ) {
-        inherit(contents, after: groups[group]?.runs.seal ?? .none, by: group)
+        inherit(contents, after: groups[group]?.runs.flush ?? .none, by: group)
         groups.update(group) {
-            $0.runs.expect(seal)
+            $0.runs.expect(flush)
             $0.parts.expect(contents)
             $0.awaited = contents
             $0.hasArrived = false
@@ -329,7 +331,7 @@ public struct HistoryStore: Sendable {
         // A run of the replica's own seals belongs to its history, whatever snapshot comes.
         if let state = groups[group], let job = state.fetching,
             case .fetching(var fetching)? = jobs[job],
-            fetching.download?.run.name.reach ?? 0 > state.runs.seal.number
+            fetching.download?.run.name.reach ?? 0 > state.runs.flush.number
         {
             fetching.download?.isConfirmed = false
             jobs[job] = .fetching(fetching)
@@ -409,7 +411,7 @@ public struct HistoryStore: Sendable {
         timers[job] = nil
         defer { updateDeadline() }
         switch jobs[job] {
-        case .sealing(let sealing): continueSealing(job, sealing, event, at: now)
+        case .flushing(let flushing): continueFlushing(job, flushing, event, at: now)
         case .merging(let merging): continueMerging(job, merging, event, at: now)
         case .indexing(let indexing): continueIndexing(job, indexing, event, at: now)
         case .fetching(let fetching): continueFetching(job, fetching, event, at: now)
@@ -442,7 +444,7 @@ public struct HistoryStore: Sendable {
 
     func output(of job: HistoryJob) -> RunOutput? {
         switch jobs[job] {
-        case .sealing(let sealing): sealing.output
+        case .flushing(let flushing): flushing.output
         case .merging(let merging): merging.output
         case .fetching(let fetching): fetching.download?.output
         case .supplying(let supplying): supplying.output

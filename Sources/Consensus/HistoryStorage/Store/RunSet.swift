@@ -10,18 +10,18 @@ struct RunSet: Sendable {
     private(set) var damaged: [Run] = []
     /// Runs within a larger one that reaches `until`. A start with an older snapshot needs them.
     private var displaced: [(run: Run, until: UInt64)] = []
-    /// Runs that reach beyond `seal`. They may be of a history that has branched off, so nothing
+    /// Runs that reach beyond `flush`. They may be of a history that has branched off, so nothing
     /// reads them.
     private(set) var ahead: [Run] = []
     /// The runs of `ahead` that another replica has named as belonging to the awaited history.
     private var confirmed: [RunName] = []
     /// The replica's state needs runs up to here.
-    private(set) var seal = Seal.none
+    private(set) var flush = HistoryFlush.none
     /// The last seal in the replica's durable snapshot. A start trusts runs only that far, so only
     /// these are merged.
     private(set) var keptCount: UInt64 = 0
     /// The last seal of a received snapshot, which waits for its runs.
-    private(set) var awaited: Seal?
+    private(set) var awaited: HistoryFlush?
     /// Seals at which, by the word of other nodes, a run or a hole of theirs begins.
     private var foreignEdges: [UInt64] = []
 
@@ -31,15 +31,15 @@ struct RunSet: Sendable {
     func lists(_ name: RunName) -> Bool { all.contains { $0.name == name } }
 
     /// Whether the seal is known to be of the history that the replica has or awaits.
-    func knows(_ seal: Seal) -> Bool {
-        intact.contains { $0.name.last == seal } || confirmed.contains { $0.last == seal }
+    func knows(_ flush: HistoryFlush) -> Bool {
+        intact.contains { $0.name.last == flush } || confirmed.contains { $0.last == flush }
     }
 
     /// Runs that only a transfer still needs.
     var lingering: [Run] { displaced.filter { $0.until <= keptCount }.map(\.run) }
 
     /// The seal up to which runs are wanted.
-    var wanted: Seal { awaited.flatMap { $0.number > seal.number ? $0 : nil } ?? seal }
+    var wanted: HistoryFlush { awaited.flatMap { $0.number > flush.number ? $0 : nil } ?? flush }
 
     /// The seals up to `wanted` that no intact or confirmed run covers, ascending.
     var holes: [ClosedRange<UInt64>] {
@@ -66,13 +66,13 @@ struct RunSet: Sendable {
 
     /// Stops the process if a replica could read a run that is not known to be of its history.
     func checkInvariants(of group: ReplicaGroupID) {
-        invariant(keptCount <= seal.number, "\(group) keeps seal \(keptCount) of \(seal.number)")
+        invariant(keptCount <= flush.number, "\(group) keeps seal \(keptCount) of \(flush.number)")
         let starts = intact.map(\.name.first)
         invariant(starts == starts.sorted(), "the runs of \(group) begin at \(starts)")
         for name in readable.map(\.name) {
             invariant(
-                name.last.number <= seal.number && name.last.lineage == seal.lineage,
-                "\(group) is at \(seal) and reads \(name)")
+                name.last.number <= flush.number && name.last.lineage == flush.lineage,
+                "\(group) is at \(flush) and reads \(name)")
         }
         for name in confirmed {
             invariant(ahead.contains { $0.name == name }, "\(name) is confirmed but not here")
@@ -82,7 +82,7 @@ struct RunSet: Sendable {
     // MARK: Transfers
 
     /// Where a hole begins, and where a run is known to begin or end within one; ascending.
-    var sealsToAskFor: [UInt64] {
+    var flushesToAskFor: [UInt64] {
         let ownEdges = damaged.flatMap { [$0.name.first, $0.name.last.number + 1] }
         let edges = (ownEdges + foreignEdges).sorted()
         return holes.flatMap { hole in
@@ -90,8 +90,9 @@ struct RunSet: Sendable {
         }
     }
 
-    mutating func noteEdges(of seals: ClosedRange<UInt64>) {
-        for edge in [seals.lowerBound, seals.upperBound + 1] where !foreignEdges.contains(edge) {
+    mutating func noteEdges(of flushes: ClosedRange<UInt64>) {
+        for edge in [flushes.lowerBound, flushes.upperBound + 1] where !foreignEdges.contains(edge)
+        {
             foreignEdges.append(edge)
         }
     }
@@ -105,21 +106,21 @@ struct RunSet: Sendable {
 
     /// The runs that may have chunks of this one. They need not be trusted: checksums decide.
     func donors(for name: RunName) -> [Run] {
-        (readable + ahead).filter { $0.name.seals.overlaps(name.seals) }
+        (readable + ahead).filter { $0.name.flushes.overlaps(name.flushes) }
     }
 
     /// Whether a file that was put into the directory fills a hole, and belongs to the replica's
     /// history.
     func canAdopt(_ name: RunName, into history: KnownHistory) -> Bool {
         history.verdict(on: name) == .belongs && !ahead.contains { $0.name == name }
-            && holes.contains { $0.overlaps(name.seals) }
+            && holes.contains { $0.overlaps(name.flushes) }
     }
 
     // MARK: The replica's state
 
     /// A replica begins with a snapshot of this history, and reads the runs that belong to it.
     mutating func open(_ history: KnownHistory) {
-        (seal, keptCount) = (history.seal, history.seal.number)
+        (flush, keptCount) = (history.flush, history.flush.number)
         var trusted = ahead.filter { history.verdict(on: $0.name) == .belongs }
         if isPlanted(.otherLineageAccepted) {
             trusted = ahead.filter { history.scope.includes($0.name) }
@@ -136,22 +137,22 @@ struct RunSet: Sendable {
     }
 
     /// The replica has written the run of its next seal.
-    mutating func sealed(_ run: Run) {
-        if run.name.last.number > seal.number { seal = run.name.last }
+    mutating func flushed(_ run: Run) {
+        if run.name.last.number > flush.number { flush = run.name.last }
         add(run, isConfirmed: true)
     }
 
     /// The replica's durable snapshot reaches `kept`.
-    mutating func keep(_ kept: Seal) {
+    mutating func keep(_ kept: HistoryFlush) {
         keptCount = max(keptCount, kept.number)
-        if kept.number > seal.number { seal = kept }
+        if kept.number > flush.number { flush = kept }
         for run in ahead where confirmed.contains(run.name) { add(run, isConfirmed: true) }
     }
 
     /// The next snapshot may be of another history. So the fetched runs stay, but a replica must
     /// name them again.
-    mutating func expect(_ seal: Seal?) {
-        awaited = seal
+    mutating func expect(_ flush: HistoryFlush?) {
+        awaited = flush
         confirmed = []
     }
 
@@ -163,7 +164,7 @@ struct RunSet: Sendable {
         ahead.removeAll { $0.name == name }
         confirmed.removeAll { $0 == name }
         displaced.removeAll { $0.run.name == name }
-        guard isConfirmed, name.reach <= seal.number else {
+        guard isConfirmed, name.reach <= flush.number else {
             if intact.contains(run) { return }
             ahead.append(run)
             if isConfirmed { confirmed.append(name) }
@@ -195,8 +196,8 @@ struct RunSet: Sendable {
         guard !damaged.isEmpty else { return [] }
         let holes = holes
         let repaired = damaged.filter { run in
-            !holes.contains { $0.overlaps(run.name.seals) }
-                && !confirmed.contains { $0.seals.overlaps(run.name.seals) }
+            !holes.contains { $0.overlaps(run.name.flushes) }
+                && !confirmed.contains { $0.flushes.overlaps(run.name.flushes) }
         }
         damaged.removeAll(where: repaired.contains)
         return repaired
@@ -204,7 +205,7 @@ struct RunSet: Sendable {
 
     /// Takes the runs that are ahead and within a confirmed one. Also takes unconfirmed ones that
     /// a start with a snapshot at `end` would trust or refuse, or that a purge covers.
-    mutating func takeUselessAhead(at end: Seal, purge: (any HistoryPurge)?) -> [Run] {
+    mutating func takeUselessAhead(at end: HistoryFlush, purge: (any HistoryPurge)?) -> [Run] {
         let useless = ahead.filter { run in
             let name = run.name
             if confirmed.contains(where: { $0 != name && $0.contains(name) }) { return true }

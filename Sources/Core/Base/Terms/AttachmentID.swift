@@ -35,7 +35,7 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
     public static let bytesMaximum = 448 << 10
 
     public let group: ReplicaGroupID
-    public let seal: UInt64
+    public let flush: UInt64
     public let attachment: AttachmentID
     public let offset: UInt32
     public let bytesCount: UInt32
@@ -43,11 +43,11 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
     public let hash: UInt64
 
     public init(
-        group: ReplicaGroupID, seal: UInt64, attachment: AttachmentID, offset: UInt32,
+        group: ReplicaGroupID, flush: UInt64, attachment: AttachmentID, offset: UInt32,
         bytesCount: UInt32, hash: UInt64
     ) {
         self.group = group
-        self.seal = seal
+        self.flush = flush
         self.attachment = attachment
         self.offset = offset
         self.bytesCount = bytesCount
@@ -62,8 +62,8 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
     }
 
     public static func < (left: Self, right: Self) -> Bool {
-        (left.seal, left.attachment, left.offset, left.hash)
-            < (right.seal, right.attachment, right.offset, right.hash)
+        (left.flush, left.attachment, left.offset, left.hash)
+            < (right.flush, right.attachment, right.offset, right.hash)
     }
 }
 
@@ -75,12 +75,13 @@ extension AttachmentPart {
 
     public init?(name: String) {
         let words = name.utf8.split(separator: UInt8(ascii: "-")).map { Substring($0) }
-        guard words.count == 7, let group = UInt32(words[1]), let seal = UInt64(words[2]),
+        guard words.count == 7, let group = UInt32(words[1]), let flush = UInt64(words[2]),
             let id = UInt64(words[3], radix: 16), let offset = UInt32(words[4]),
             let count = UInt32(words[5]), let hash = UInt64(words[6], radix: 16)
         else { return nil }
         self.init(
-            group: ReplicaGroupID(group), seal: seal, attachment: AttachmentID(id), offset: offset,
+            group: ReplicaGroupID(group), flush: flush, attachment: AttachmentID(id),
+            offset: offset,
             bytesCount: count, hash: hash)
         guard self.name == name else { return nil }
     }
@@ -94,7 +95,7 @@ extension AttachmentPart {
     }
 
     public var name: String {
-        "\(Self.namePrefix)\(group.digits)-\(seal)-\(HexDigits.encode(attachment.rawValue))"
+        "\(Self.namePrefix)\(group.digits)-\(flush)-\(HexDigits.encode(attachment.rawValue))"
             + "-\(offset)-\(bytesCount)-\(HexDigits.encode(hash))"
     }
 
@@ -104,7 +105,7 @@ extension AttachmentPart {
 extension AttachmentPart: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(group.rawValue)
-        writer.write(seal)
+        writer.write(flush)
         writer.write(attachment)
         writer.write(offset)
         writer.write(bytesCount)
@@ -113,7 +114,7 @@ extension AttachmentPart: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(
-            group: ReplicaGroupID(try reader.read()), seal: try reader.read(),
+            group: ReplicaGroupID(try reader.read()), flush: try reader.read(),
             attachment: try reader.read(), offset: try reader.read(),
             bytesCount: try reader.read(), hash: try reader.read())
         try reader.expect(

@@ -4,7 +4,7 @@ import Glibc
 /// A node's data directory or the folder of a backup, whose files are known by their names alone.
 ///
 /// One directory of ext4 takes only about five million parts of attachments. So from format 6 on,
-/// a new part goes into `attachments/<its seal modulo 64>`. The parts of one seal then need only
+/// a new part goes into `attachments/<its flush modulo 64>`. The parts of one seal then need only
 /// one more sync. No file is ever moved, so a crash cannot interrupt a migration.
 ///
 /// A part at the top level takes precedence. Earlier releases have left their parts there, and an
@@ -74,18 +74,18 @@ public struct DataFolder: Sendable {
     public var subfolders: [Folder] {
         let parent = Folder(top.path(of: Self.partsName))
         guard parent.exists else { return [] }
-        return (0..<Self.subfoldersCount).map(subfolder(ofSeal:)).filter(\.exists) + [parent]
+        return (0..<Self.subfoldersCount).map(subfolder(ofFlush:)).filter(\.exists) + [parent]
     }
 
     /// Nil unless the name is that of a part, finished or not.
     private func subfolder(of name: String) -> Folder? {
         guard name.hasPrefix(AttachmentPart.namePrefix) else { return nil }
         let words = name.utf8.split(separator: UInt8(ascii: "-"), maxSplits: 3)
-        return words.count == 4 ? UInt64(Substring(words[2])).map(subfolder(ofSeal:)) : nil
+        return words.count == 4 ? UInt64(Substring(words[2])).map(subfolder(ofFlush:)) : nil
     }
 
-    private func subfolder(ofSeal seal: UInt64) -> Folder {
-        Folder(top.path(of: "\(Self.partsName)/\(seal % Self.subfoldersCount)"))
+    private func subfolder(ofFlush flush: UInt64) -> Folder {
+        Folder(top.path(of: "\(Self.partsName)/\(flush % Self.subfoldersCount)"))
     }
 }
 

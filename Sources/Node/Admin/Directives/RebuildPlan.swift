@@ -49,7 +49,7 @@ public struct RebuildPlan: Sendable {
     private var newDescent: Descent? {
         guard GroupNumbers.isSuccessor(group) else { return nil }
         let none = GroupShare(GroupNumbers.coordination, partitions: .allPartitions)
-        return Descent(of: share, from: [Ancestor(none, lastIndex: .zero, lastSeal: .none)])
+        return Descent(of: share, from: [Ancestor(none, lastIndex: .zero, lastFlush: .none)])
     }
 
     /// The parts that the operator can supply.
@@ -64,7 +64,7 @@ public struct RebuildPlan: Sendable {
             return "\(RebuildFailure.otherGroup)"
         }
         let scope = RunScope(of: group, descent: image.descent)
-        guard let holes = runs.holes(through: image.seal, in: scope),
+        guard let holes = runs.holes(through: image.flush, in: scope),
             holes.isEmpty || saved?.lacksRuns == true
         else {
             return "the runs are not those that the state of \(group) needs"

@@ -86,7 +86,7 @@ package struct BackupSource: Sendable {
 
     private struct Capture: Sendable {
         let index: LogIndex
-        let seal: Seal
+        let flush: HistoryFlush
         var content: Content
         /// The runs of the state that were not on the disk at the capture. Encoded with the state.
         var unwritten: [(run: Run, bytes: Bytes)] = []
@@ -158,9 +158,9 @@ package struct BackupSource: Sendable {
             return capture(facts.led.filter(GroupNumbers.storesAccounts), for: connection)
         case .state(let group, let offset): return answer(.piece(piece(of: group, from: offset)))
         case .runs(let group):
-            guard let seal = seal(of: group) else { return answer(.piece(.missing)) }
+            guard let flush = lastFlush(of: group) else { return answer(.piece(.missing)) }
             let last = unwrittenRuns(of: group)
-            guard let found = history.runs(of: group, through: seal, endingWith: last) else {
+            guard let found = history.runs(of: group, through: flush, endingWith: last) else {
                 return answer(.piece(.later))
             }
             runs = found.map { BackupStatus.File(name: $0.name.description, bytes: $0.bytes) }
@@ -257,10 +257,10 @@ package struct BackupSource: Sendable {
         if case .failed = response { return confirmed(group, backup: backup, state: nil) }
         // The group may have ended since the read. Its successors then have newer states.
         let serves = replicas.isLeader(of: group) && replicas.loggedRules(of: group)?.end == nil
-        let sealings = replicas.withMachine(of: group) { $0.unwrittenSeals } ?? []
+        let pendingFlushes = replicas.withMachine(of: group) { $0.unwrittenFlushes } ?? []
         confirmed(
             group, backup: backup, state: serves ? replicas.captured(group) : nil,
-            unwritten: history.runs(of: group, for: sealings))
+            unwritten: history.runs(of: group, for: pendingFlushes))
     }
 
     mutating func completed(_ work: BackupWork, with result: WorkResult) {
@@ -349,7 +349,7 @@ package struct BackupSource: Sendable {
         guard open?.backup == backup, request?.groups.contains(group) == true else { return }
         if let state, groups[group] == nil {
             let content = Content.captured(Encoding(state: state, unwritten: unwritten))
-            groups[group] = Capture(index: state.index, seal: state.seal, content: content)
+            groups[group] = Capture(index: state.index, flush: state.flush, content: content)
         }
         // Only `keep` says that other nodes have captured their membership groups too.
         if group == GroupNumbers.membership, state != nil { endHold() }
@@ -364,12 +364,12 @@ package struct BackupSource: Sendable {
     package var captures: [BackupStatus.Capture] {
         groups.map {
             BackupStatus.Capture(
-                group: $0.key, index: $0.value.index, lineage: $0.value.seal.lineage)
+                group: $0.key, index: $0.value.index, lineage: $0.value.flush.lineage)
         }
     }
 
     /// The last seal in the group's state; nil if that was not captured here.
-    package func seal(of group: ReplicaGroupID) -> Seal? { groups[group]?.seal }
+    package func lastFlush(of group: ReplicaGroupID) -> HistoryFlush? { groups[group]?.flush }
 
     // MARK: Reading
 

@@ -128,7 +128,7 @@ extension NodeInstance {
             replicas.add(replica)
         case .messages:
             let replica = try blueprint.make(MessageMachine.self, in: plan, at: now)
-            history.open(group, at: replica.machine.lastSeal, replica.machine.sealedContents)
+            history.open(group, at: replica.machine.lastFlush, replica.machine.flushedContents)
             delivery.replicaAdded(group, applied: replica.applied)
             replicas.add(replica)
         }

@@ -11,18 +11,18 @@ extension HistoryStore {
     ///
     /// A missing run is no reason to refuse: the node reports it, and serves all other data.
     func checkRuns(among files: [FileName], of replicas: ReplicaSet) throws(NodeStartFailure) {
-        for replica in replicas.messages where replica.machine.lastSeal.number > 0 {
+        for replica in replicas.messages where replica.machine.lastFlush.number > 0 {
             let group = replica.group
-            let (holes, history) = (missingSeals(of: group), history(of: group))
+            let (holes, history) = (missingFlushes(of: group), history(of: group))
             for name in files.compactMap(RunName.init) {
                 guard case .foreign(let reason) = history.verdict(on: name) else { continue }
                 // Another replica of this node may own an ancestor's run of another history. It
                 // shows a mistake only where it stands in the place of a missing one.
                 let isInPlace =
-                    name.group == history.scope.maker(ofSeal: name.first)
-                    && holes.contains { $0.overlaps(name.seals) }
+                    name.group == history.scope.maker(ofFlush: name.first)
+                    && holes.contains { $0.overlaps(name.flushes) }
                 let isRefused =
-                    name.last.lineage == history.seal.lineage
+                    name.last.lineage == history.flush.lineage
                     ? history.runs.contains(name) : name.group == group || isInPlace
                 if isRefused { throw .otherLineage(name.file, reason: reason) }
             }

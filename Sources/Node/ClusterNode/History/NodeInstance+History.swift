@@ -45,10 +45,10 @@ extension NodeInstance {
                 }
             case .read(let ticket, let bytes, let isRefusal):
                 readingEnded(WorkID(ticket), with: bytes, isRefusal: isRefusal, at: moment)
-            case .sealed(let group, let seal, let rows):
-                drive(group, .sealWritten(seal, rows: rows), at: moment)
-            case .arrived(let group, let seal):
-                drive(group, .runsArrived(through: seal), at: moment)
+            case .flushed(let group, let flush, let rows):
+                drive(group, .historyFlushWritten(flush, rows: rows), at: moment)
+            case .arrived(let group, let flush):
+                drive(group, .runsArrived(through: flush), at: moment)
             case .outdated(let group): drive(group, .runsOutdated, at: moment)
             case .supply(let report):
                 rebuilder.call { $0.handle(.supplied(report), at: moment.monotonic) }

@@ -17,7 +17,7 @@ extension StorageStatus {
         freeBytes = UInt64(space?.freeBytes ?? 0)
         totalBytes = UInt64(space?.totalBytes ?? 0)
         (cacheHits, cacheMisses) = (counts.cacheHits, counts.cacheMisses)
-        (sealedBytes, mergedBytes) = (counts.sealedBytes, counts.mergedBytes)
+        (flushedBytes, mergedBytes) = (counts.flushedBytes, counts.mergedBytes)
         (fetchedBytes, peerReads) = (counts.fetchedBytes, counts.peerReads)
         (damagedCount, repairedCount) = (counts.damagedCount, counts.repairedCount)
         scrubsCompleted = counts.scrubsCompleted
@@ -34,9 +34,9 @@ extension StorageStatus.Group {
     fileprivate init(_ replica: ReplicaInstance<MessageMachine>, history: HistoryStore) {
         self.init(group: replica.group)
         let runs = history.runs(of: group)
-        seals = replica.machine.lastSeal.number
-        unwrittenSeals = UInt64(replica.unwrittenSealsCount)
-        missingSeals = history.missingSeals(of: group).reduce(0) {
+        flushes = replica.machine.lastFlush.number
+        unwrittenFlushes = UInt64(replica.unwrittenFlushesCount)
+        missingFlushes = history.missingFlushes(of: group).reduce(0) {
             $0 + UInt64($1.count)
         }
         self.runs = UInt64(runs.count)

@@ -84,9 +84,9 @@ extension HistoryShortfall {
     /// Whether no voter has what is missing here. To wait for such a file would keep all of them
     /// out of service after a restart.
     fileprivate func isLostForGood(among voters: [NodeID], _ facts: GrowthFacts) -> Bool {
-        let sealsCount = { (ranges: [ClosedRange<UInt64>]) in ranges.reduce(0) { $0 + $1.count } }
+        let flushesCount = { (ranges: [ClosedRange<UInt64>]) in ranges.reduce(0) { $0 + $1.count } }
         return !isCatchingUp && unsuppliedParts.count == partsCount
-            && sealsCount(unsuppliedSeals) == sealsCount(seals)
+            && flushesCount(unsuppliedFlushes) == flushesCount(flushes)
             && voters.allSatisfy {
                 facts.report(of: $0)?.health?.groupsLackingHistory.contains(group) == true
             }

@@ -7,7 +7,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
     /// The bulk lane: snapshots, runs, parts and spare segments.
     case writing
     case reading
-    case sealing
+    case flushingHistory
     /// Merges, purges and scrubs.
     case upkeep
     case measuring
@@ -22,7 +22,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
     public init(_ urgency: HistoryWork.Urgency) {
         switch urgency {
         case .reading: self = .reading
-        case .sealing: self = .sealing
+        case .flushing: self = .flushingHistory
         case .upkeep: self = .upkeep
         }
     }
@@ -33,7 +33,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
     public var timeoutSeconds: Int {
         switch self {
         case .log, .reading: 4
-        case .writing, .sealing, .measuring: 10
+        case .writing, .flushingHistory, .measuring: 10
         case .upkeep: 30
         }
     }
@@ -43,7 +43,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         case .log: "writing the log"
         case .writing: "writing snapshots and runs"
         case .reading: "reading history"
-        case .sealing: "sealing history"
+        case .flushingHistory: "sealing history"
         case .upkeep: "merging and checking history"
         case .measuring: "measuring the disk"
         }

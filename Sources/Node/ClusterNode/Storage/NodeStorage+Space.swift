@@ -35,7 +35,7 @@ extension NodeStorage {
 
     package var level: SpaceLevel {
         if isPlanted(.fullDiskIgnored) { return .ample }
-        if areSealsRefused { return .full }
+        if areHistoryFlushesRefused { return .full }
         return log.isReserveInUse ? .full : isLow ? .low : .ample
     }
 

@@ -115,7 +115,7 @@ package struct NodeStorage: Sendable {
     package internal(set) var scarceInodes: Int?
     var isLow = false
     /// Whether a group takes no commands because its seals find no space.
-    var areSealsRefused = false
+    var areHistoryFlushesRefused = false
     var reportedLevel = SpaceLevel.ample
     /// Until then the disk counts as full, because it refused to write.
     var fullUntil: Instant?

@@ -30,11 +30,11 @@ struct BucketSchedule: Sendable {
     /// One for each chore.
     private var passes: [Pass]
     private var lastChore = Chore.probe
-    private var wantsSeal = false
+    private var wantsFlush = false
     /// When the copied parts are cooled even if the pass has not ended.
     private var coolingDeadline: Instant
     /// From then on a seal may be ordered for old parts that have none yet.
-    private var nextQuietSeal: Instant
+    private var nextQuietFlush: Instant
     private var nextCount: Instant
     private var lastProgress: Instant
     private var unreadable: AttachmentPart?
@@ -51,7 +51,7 @@ struct BucketSchedule: Sendable {
         report = BucketReport(group: group, address: ledger.address)
         passes = Chore.allCases.map { _ in Pass(notBefore: now) }
         coolingDeadline = now + settings.coolingInterval
-        (nextQuietSeal, nextCount, lastProgress) = (now, now, now)
+        (nextQuietFlush, nextCount, lastProgress) = (now, now, now)
     }
 
     private var retryDelay: Duration {
@@ -95,7 +95,7 @@ struct BucketSchedule: Sendable {
         for chore: Chore, _ ledger: BucketLedger, _ machine: MessageMachine, at now: Moment
     ) -> [AttachmentPart]? {
         let seed = epoch ^ UInt64(bitPattern: now.wall.milliseconds)
-        let mayCopy = !ledger.isLeaving && !ledger.isSealOrdered
+        let mayCopy = !ledger.isLeaving && !ledger.isFlushOrdered
         switch chore {
         case .claim: return []
         case .recopy: return needsRecopy ? [] : nil
@@ -108,15 +108,15 @@ struct BucketSchedule: Sendable {
             let rest = now.monotonic + min(idleDelay, settings.secondDeletionDelay)
             return continuePass(of: chore, ledger.deleted, restingUntil: rest) { $1 <= end }
         case .copy:
-            guard mayCopy, !wantsSeal,
-                let parts = partsToCopy(ledger, through: machine.lastSeal.number, at: now)
+            guard mayCopy, !wantsFlush,
+                let parts = partsToCopy(ledger, through: machine.lastFlush.number, at: now)
             else { return nil }
             // A part has no file until its seal is written, so it would count as unreadable.
-            let unwritten = machine.sealing?.seal.number ?? .max
-            return parts.allSatisfy { $0.seal < unwritten } ? parts : nil
+            let unwritten = machine.pendingFlush?.flush.number ?? .max
+            return parts.allSatisfy { $0.flush < unwritten } ? parts : nil
         case .cool:
             let isOverdue = !ledger.copied.isEmpty && coolingDeadline <= now.monotonic
-            let isDue = wantsSeal || isOverdue || ledger.copied.count >= Self.cooledPartsMaximum
+            let isDue = wantsFlush || isOverdue || ledger.copied.count >= Self.cooledPartsMaximum
             guard mayCopy, isDue else { return nil }
             // A new leader knows no earlier doubts, so each cooling first reads two objects.
             var copied: AttachmentPart?
@@ -133,22 +133,22 @@ struct BucketSchedule: Sendable {
         }
     }
 
-    private mutating func partsToCopy(_ ledger: BucketLedger, through seal: UInt64, at now: Moment)
+    private mutating func partsToCopy(_ ledger: BucketLedger, through flush: UInt64, at now: Moment)
         -> [AttachmentPart]?
     {
         let (end, pass) = (now.wall.earlier(by: settings.after), self[.copy])
         // A quiet group would never seal its last uploads by itself.
-        if pass.cursor == nil, nextQuietSeal <= now.monotonic,
-            ledger.local.bytesCount(dueBy: end, fromSeal: seal + 1) > 0
+        if pass.cursor == nil, nextQuietFlush <= now.monotonic,
+            ledger.local.bytesCount(dueBy: end, fromFlush: flush + 1) > 0
         {
-            (wantsSeal, nextQuietSeal) = (true, now.monotonic + settings.coolingInterval)
+            (wantsFlush, nextQuietFlush) = (true, now.monotonic + settings.coolingInterval)
             return nil
         }
         let rest = now.monotonic + (pass.cursor == nil ? idleDelay : settings.coolingInterval)
         let parts = continuePass(of: .copy, ledger.local, restingUntil: rest) {
-            $0.seal <= seal && $1 <= end
+            $0.flush <= flush && $1 <= end
         }
-        if parts == nil, !pass.hasGaps { wantsSeal = !ledger.copied.isEmpty }
+        if parts == nil, !pass.hasGaps { wantsFlush = !ledger.copied.isEmpty }
         return parts
     }
 
@@ -186,10 +186,10 @@ struct BucketSchedule: Sendable {
         } else if chore == .probe {
             isProbeDue = false
         } else if chore == .recopy {
-            (needsRecopy, wantsSeal) = (false, false)
+            (needsRecopy, wantsFlush) = (false, false)
             self[.copy] = Pass(notBefore: now)
         } else if chore == .cool {
-            wantsSeal = false
+            wantsFlush = false
             if batch.copiedCount > 0 { lastProgress = now }
         }
         self[chore] = pass

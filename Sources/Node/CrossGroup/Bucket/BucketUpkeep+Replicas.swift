@@ -31,12 +31,12 @@ extension BucketUpkeep {
     ) {
         for group in replicas.groups {
             guard case let ledger?? = replicas.withMachine(of: group, { $0.bucketLedger }),
-                let seal = ledger.returnSeal, !ledger.isSealOrdered, !replicas.hasEnded(group),
+                let flush = ledger.returnFlush, !ledger.isFlushOrdered, !replicas.hasEnded(group),
                 let raft = replicas.raft(of: group)
             else { continue }
             let own = raft.identity.replica
             if !ledger.returned.contains(own) {
-                guard hasAllParts(group, seal, ledger.isCold) else { continue }
+                guard hasAllParts(group, flush, ledger.isCold) else { continue }
                 directives.append(.propose(.step(.returned(own), epoch: ledger.epoch), group, nil))
             } else if replicas.isCaughtUpLeader(of: group), mayDelete,
                 raft.configuration.members.allSatisfy({ ledger.returned.contains($0.replica) })

@@ -149,7 +149,7 @@ public struct WholePartReading: HistoryReading {
 
     public var refusal: Bytes { Bytes() }
 
-    public func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
-        try load(SealedPlace(part)).first?.bytes ?? refusal
+    public func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {
+        try load(FlushedPlace(part)).first?.bytes ?? refusal
     }
 }

@@ -21,12 +21,12 @@ extension SymptomFinder {
 
     var historySymptoms: [Symptom] {
         readings.shortfalls.filter(\.isUnsupplied).map { shortfall in
-            let seals = shortfall.unsuppliedSeals.map { seals in
-                let damaged = shortfall.damagedRuns.first { $0.seals.overlaps(seals) }
+            let flushes = shortfall.unsuppliedFlushes.map { flushes in
+                let damaged = shortfall.damagedRuns.first { $0.flushes.overlaps(flushes) }
                 return damaged?.file.text
-                    ?? "the run of seals \(seals.lowerBound) to \(seals.upperBound)"
+                    ?? "the run of seals \(flushes.lowerBound) to \(flushes.upperBound)"
             }
-            let detail = Self.list(seals + shortfall.unsuppliedParts.map(\.file.text))
+            let detail = Self.list(flushes + shortfall.unsuppliedParts.map(\.file.text))
             return Symptom(.historyUnreadable, node: node, group: shortfall.group, detail: detail)
         }
     }

@@ -15,7 +15,7 @@ struct HistoryThreads {
     private static let sharingTime: Duration = .microseconds(300)
 
     private let readers: [HistoryThread]
-    private let sealing: HistoryThread
+    private let flushing: HistoryThread
     private let upkeep: HistoryThread
     /// The reader of each unfinished reading, and how many each has.
     private var assigned = HashTable<WorkID, Int>()
@@ -30,19 +30,19 @@ struct HistoryThreads {
         readers = try (0..<Self.readersCount).map { (_) throws(SystemCallFailure) in
             try HistoryThread(worker, in: folder, results: results)
         }
-        sealing = try HistoryThread(worker, in: folder, results: results)
+        flushing = try HistoryThread(worker, in: folder, results: results)
         upkeep = try HistoryThread(worker, in: folder, results: results)
     }
 
     func start() throws(SystemCallFailure) {
         for reader in readers { _ = try WorkerThread.start(name: "reading", reader) }
-        _ = try WorkerThread.start(name: "sealing", sealing)
+        _ = try WorkerThread.start(name: "sealing", flushing)
         _ = try WorkerThread.start(name: "merging", urgency: .patient, upkeep)
     }
 
     mutating func begin(_ work: WorkID, _ step: HistoryWork) {
         switch step.urgency {
-        case .sealing: sealing.tasks.post((work, step))
+        case .flushing: flushing.tasks.post((work, step))
         case .upkeep: upkeep.tasks.post((work, step))
         case .reading:
             let reader = nextReader(at: SystemClock.instant())

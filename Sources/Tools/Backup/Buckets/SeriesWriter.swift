@@ -154,7 +154,7 @@ public struct SeriesWriter<Store: ObjectStore> {
         let written = { (file: BackupFile) in listing.objects[file.name.text]?.modified }
         let run = manifest.statesAndRuns.compactMap { file in written(file).map { ($0, file) } }
             .min { $0.0 < $1.0 }?.1
-        let part = manifest.parts.filter(listing.parts.contains).min { $0.seal < $1.seal }
+        let part = manifest.parts.filter(listing.parts.contains).min { $0.flush < $1.flush }
         return [run, part.map(BackupFile.init)].compactMap {
             $0.map { series.key(of: $0.name.text) }
         }

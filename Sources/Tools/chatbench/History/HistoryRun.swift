@@ -108,7 +108,7 @@ struct HistoryRun: ~Copyable {
         table.values["written_per_byte"] = written
         table.add(
             "bytes written for each byte of entries, log included",
-            "\(Figure.hundredths(written)); seals \(perByte(\.sealedBytes)),"
+            "\(Figure.hundredths(written)); seals \(perByte(\.flushedBytes)),"
                 + " merges \(perByte(\.mergedBytes))" + reports.mergeDebtRemark,
             .init("under \(writtenMaximum)", isMet: written < writtenMaximum))
         var (logBytes, otherBytes) = (0, 0)
@@ -132,10 +132,10 @@ struct HistoryRun: ~Copyable {
         let bytes = groups.reduce(0) { $0 + Double($1.rowBytes) } / chatsCount
         table.values["row_bytes"] = bytes
         // A chat gets its packed row with a seal.
-        let isSealed = groups.allSatisfy { $0.chats == 0 || $0.seals > 0 }
+        let isFlushed = groups.allSatisfy { $0.chats == 0 || $0.flushes > 0 }
         table.add(
             "row of a chat of two", "\(Figure.hundredths(bytes)) bytes",
-            .init("100 bytes", isMet: isSealed ? bytes <= 100 : nil))
+            .init("100 bytes", isMet: isFlushed ? bytes <= 100 : nil))
     }
 
     // MARK: Reading

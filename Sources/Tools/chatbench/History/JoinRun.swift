@@ -139,7 +139,7 @@ struct JoinRun {
             })
         else { return false }
         let stored = try own.storage(of: follower, meanwhile: work)?.groups ?? []
-        return stored.allSatisfy { $0.missingSeals == 0 }
+        return stored.allSatisfy { $0.missingFlushes == 0 }
     }
 
     private func report(normal: Histogram, joining: Histogram, bytes: Int, span: Duration) {

@@ -211,7 +211,7 @@ final class OwnNodes {
                 if let report = try storage(of: node, meanwhile: idle) { reports.append(report) }
             }
             return reports.flatMap(\.groups).allSatisfy {
-                $0.unwrittenSeals == 0 && ($0.mergeDebtBytes == 0 || SystemClock.instant() > end)
+                $0.unwrittenFlushes == 0 && ($0.mergeDebtBytes == 0 || SystemClock.instant() > end)
             }
         }
         return reports

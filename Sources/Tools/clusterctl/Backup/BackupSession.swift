@@ -185,15 +185,15 @@ struct BackupSession {
 
     /// The nodes that have one of these seals of the group in memory and in the log, but no run.
     mutating func nodes(
-        yetToWrite seals: [ClosedRange<UInt64>], of group: ReplicaGroupID
+        yetToWrite flushes: [ClosedRange<UInt64>], of group: ReplicaGroupID
     ) throws(ControlFailure) -> [NodeID] {
         var found: [NodeID] = []
         for answer in try endpoints.ask(all: nodes, AdminRoutes.storage()) {
             do throws(AdminCallFailure) {
                 let replicas = try answer.shape(StorageStatus.self).groups
                 guard let replica = replicas.first(where: { $0.group == group }) else { continue }
-                let written = replica.seals - min(replica.seals, replica.unwrittenSeals)
-                if seals.contains(where: { $0.overlaps(written + 1..<replica.seals + 1) }) {
+                let written = replica.flushes - min(replica.flushes, replica.unwrittenFlushes)
+                if flushes.contains(where: { $0.overlaps(written + 1..<replica.flushes + 1) }) {
                     found.append(answer.node.id)
                 }
             } catch {

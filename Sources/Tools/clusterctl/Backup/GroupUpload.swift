@@ -68,7 +68,7 @@ struct GroupUpload {
         var saved = SavedGroup(
             index: group.index, stateBytes: group.stateBytes,
             runs: group.runs.map { BackupStatus.File(name: $0.name.description, bytes: $0.bytes) })
-        saved.lacksRuns = !group.lostSeals.isEmpty
+        saved.lacksRuns = !group.lostFlushes.isEmpty
         saved.lostParts = group.lostParts.map(\.name)
         return saved
     }

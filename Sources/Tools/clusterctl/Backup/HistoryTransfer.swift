@@ -33,7 +33,7 @@ struct HistoryTransfer {
         usesBucket: Bool, acceptsLoss: Bool, in session: inout BackupSession
     ) throws(ControlFailure) -> [String] {
         (missing, rescuedRuns) = ([], [])
-        for (place, source) in sources.enumerated() where groups[place].seal.number > 0 {
+        for (place, source) in sources.enumerated() where groups[place].flush.number > 0 {
             let runs = try copyRuns(of: groups[place], from: source, in: &session)
             groups[place].runs = runs
             var parts = PartTransfer(
@@ -63,7 +63,7 @@ struct HistoryTransfer {
             for piece in pieces {
                 switch piece {
                 case .run(let run): runs.append(run)
-                case .gap(let seals): gaps.append(seals)
+                case .gap(let flushes): gaps.append(flushes)
                 }
             }
             if let (run, reason) = try obtain(runs, first: source.node, in: &session) {

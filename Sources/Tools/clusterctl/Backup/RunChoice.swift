@@ -23,13 +23,13 @@ struct RunChoice {
     }
 
     private struct Path {
-        var missingSeals: UInt64 = 0
+        var missingFlushes: UInt64 = 0
         var cost: UInt64 = 0
         var last: (piece: Piece, after: UInt64)?
     }
 
     private var history: KnownHistory
-    private var seal: Seal { history.seal }
+    private var flush: HistoryFlush { history.flush }
     private var earlier: [Run]
     private var named: [Run: Holder] = [:]
     /// The runs that could not be had, and why.
@@ -39,7 +39,7 @@ struct RunChoice {
     init(of history: KnownHistory, earlier: [Run]) {
         self.history = history
         self.earlier = earlier.filter { history.scope.includes($0.name) }
-        distrustEarlier(ifAgainst: seal)
+        distrustEarlier(ifAgainst: flush)
     }
 
     /// A node has named this run.
@@ -53,7 +53,7 @@ struct RunChoice {
     }
 
     /// Two stamps for one seal show that the histories have branched.
-    private mutating func distrustEarlier(ifAgainst known: Seal) {
+    private mutating func distrustEarlier(ifAgainst known: HistoryFlush) {
         let differs = earlier.contains {
             $0.name.last.number == known.number && $0.name.last != known
         }
@@ -66,12 +66,14 @@ struct RunChoice {
 
     /// The runs with these seals that were given up, and why.
     func failures(in gap: ClosedRange<UInt64>) -> [(run: Run, reason: String)] {
-        failures.filter { $0.key.name.seals.overlaps(gap) }.map { (run: $0.key, reason: $0.value) }
+        failures.filter { $0.key.name.flushes.overlaps(gap) }.map {
+            (run: $0.key, reason: $0.value)
+        }
     }
 
     /// A run that was purged after the capture has a generation that the state does not know.
     private func fits(_ name: RunName) -> Bool {
-        history.verdict(on: name) == .belongs && name.generation <= seal.number
+        history.verdict(on: name) == .belongs && name.generation <= flush.number
     }
 
     /// Ascending. Leaves as few seals in gaps as it can, and then prefers the better holders.
@@ -81,23 +83,23 @@ struct RunChoice {
         let ending = Dictionary(
             grouping: runs.filter { failures[$0] == nil }, by: \.name.last.number)
         let borders = Set(runs.flatMap { [$0.name.first - 1, $0.name.last.number] })
-            .union([0, seal.number]).sorted()
+            .union([0, flush.number]).sorted()
         var best: [UInt64: Path] = [:]
         for (start, end) in zip(borders, borders.dropFirst()) {
             var chosen = best[start] ?? Path()
-            chosen.missingSeals += end - start
+            chosen.missingFlushes += end - start
             chosen.last = (.gap(start + 1...end), start)
             for run in ending[end] ?? [] {
                 var path = best[run.name.first - 1] ?? Path()
                 path.cost += (end - run.name.first + 1) * UInt64(holder(of: run).rawValue)
                 path.last = (.run(run), run.name.first - 1)
-                if (path.missingSeals, path.cost) < (chosen.missingSeals, chosen.cost) {
+                if (path.missingFlushes, path.cost) < (chosen.missingFlushes, chosen.cost) {
                     chosen = path
                 }
             }
             best[end] = chosen
         }
-        var (pieces, reached) = ([Piece](), seal.number)
+        var (pieces, reached) = ([Piece](), flush.number)
         while let last = best[reached]?.last {
             pieces.append(last.piece)
             reached = last.after

@@ -91,7 +91,7 @@ struct StorageCommand: Command {
             status.groups.reduce(0) { $0 &+ count($1) }
         }
         return [
-            Quantity.bytes(sum(\.runBytes)), String(sum(\.runs)), String(sum(\.seals)),
+            Quantity.bytes(sum(\.runBytes)), String(sum(\.runs)), String(sum(\.flushes)),
             Quantity.bytes(sum(\.mergeDebtBytes)),
             share(status.cacheHits, of: status.cacheHits &+ status.cacheMisses),
             share(status.scrubbedBytes, of: status.scrubBytes), String(status.scrubsCompleted),
@@ -111,7 +111,7 @@ struct StorageCommand: Command {
         for (node, group) in replicas.sorted(by: { $0.1.group < $1.1.group }) {
             table.append([
                 "\(group.group)", "\(node)", Quantity.bytes(group.runBytes), String(group.runs),
-                String(group.seals), String(group.unwrittenSeals), String(group.missingSeals),
+                String(group.flushes), String(group.unwrittenFlushes), String(group.missingFlushes),
                 Quantity.bytes(group.mergeDebtBytes), Quantity.bytes(group.openBytes),
                 String(group.chats), Quantity.bytes(group.rowBytes),
                 Quantity.bytes(group.attachmentBytes), String(group.sharedRuns),

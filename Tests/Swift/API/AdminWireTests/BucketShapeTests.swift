@@ -5,7 +5,7 @@ import Testing
 @Suite("Requests and answers about the bucket")
 struct BucketShapeTests {
     private static let part = AttachmentPart(
-        group: ReplicaGroupID(100), seal: 1, attachment: AttachmentID(.max), offset: 0,
+        group: ReplicaGroupID(100), flush: 1, attachment: AttachmentID(.max), offset: 0,
         bytesCount: 3, hash: XXH64.hash(Bytes("map")))
 
     @Test("the groups' states add up, and are read as they were written")

@@ -31,13 +31,13 @@ enum ShapeSamples {
 
     private static let storage = with(StorageStatus(node: NodeID(1))) {
         ($0.freeBytes, $0.totalBytes, $0.cacheHits, $0.cacheMisses) = (2, 3, 4, 5)
-        ($0.sealedBytes, $0.mergedBytes, $0.fetchedBytes, $0.scrubbedBytes) = (6, 7, 8, 9)
+        ($0.flushedBytes, $0.mergedBytes, $0.fetchedBytes, $0.scrubbedBytes) = (6, 7, 8, 9)
         ($0.scrubBytes, $0.scrubsCompleted, $0.damagedCount) = (10, 11, 12)
         ($0.repairedCount, $0.peerReads, $0.groups) = (13, 14, [storedGroup])
         $0.events = [StorageStatus.Event(time: time, file: "file", text: "text")]
     }
     private static let storedGroup = with(StorageStatus.Group(group: ReplicaGroupID(1))) {
-        ($0.seals, $0.unwrittenSeals, $0.missingSeals, $0.runs, $0.runBytes) = (2, 3, 4, 5, 6)
+        ($0.flushes, $0.unwrittenFlushes, $0.missingFlushes, $0.runs, $0.runBytes) = (2, 3, 4, 5, 6)
         ($0.openBytes, $0.rowBytes, $0.chats, $0.mergeDebtBytes) = (7, 8, 9, 10)
         ($0.unpurgedRuns, $0.attachments, $0.attachmentBytes, $0.missingParts) = (11, 12, 13, 14)
     }

@@ -6,12 +6,12 @@ import Testing
     /// Every count has a value of its own.
     private static var status: StorageStatus {
         var group = StorageStatus.Group(group: ReplicaGroupID(100))
-        (group.seals, group.unwrittenSeals, group.missingSeals) = (21, 22, 23)
+        (group.flushes, group.unwrittenFlushes, group.missingFlushes) = (21, 22, 23)
         (group.runs, group.runBytes, group.openBytes) = (24, 25, 26)
         (group.rowBytes, group.chats, group.mergeDebtBytes) = (27, 28, 29)
         var status = StorageStatus(node: NodeID(2))
         (status.freeBytes, status.totalBytes, status.cacheHits, status.cacheMisses) = (3, 4, 5, 6)
-        (status.sealedBytes, status.mergedBytes, status.fetchedBytes) = (7, 8, 9)
+        (status.flushedBytes, status.mergedBytes, status.fetchedBytes) = (7, 8, 9)
         (status.scrubbedBytes, status.scrubBytes, status.scrubsCompleted) = (10, 11, 12)
         (status.damagedCount, status.repairedCount, status.peerReads) = (13, 14, 15)
         status.groups = [group]

@@ -16,7 +16,7 @@ struct AmendmentIndexTests {
             case nil: break
             case .now(let result)?: bytes = result.count
             case .reading(let reading)?:
-                let result = try reading.run { (place) throws(SealedPlace) in
+                let result = try reading.run { (place) throws(FlushedPlace) in
                     let chunks = group.chunks.filter {
                         $0.chat == place.chat && $0.contains(place.seq)
                     }
@@ -39,7 +39,7 @@ struct AmendmentIndexTests {
 
     /// The model stays in format 2 and has no seals, so it has only records in memory.
     @Test(arguments: 1...6 as ClosedRange<UInt64>)
-    func `gives what records give, wherever seals and the upgrade lie`(seed: UInt64) throws {
+    func `gives what records give, wherever flushes and the upgrade lie`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         var model = try TestGroup(users: [1, 2, 3])
         var group = model
@@ -57,9 +57,9 @@ struct AmendmentIndexTests {
             #expect(
                 try group.send(body, extras, by: user, id: id)
                     == model.send(body, extras, by: user, id: id))
-            if random.chance(0.05) { group.seal() }
+            if random.chance(0.05) { group.flush() }
             if random.chance(0.05) { group.writeRun() }
-            if random.chance(0.02) { try group.restart(isSealed: false) }
+            if random.chance(0.02) { try group.restart(isFlushed: false) }
             guard step % 40 == 39 else { continue }
             for anchor in [PageAnchor.newest, .after(.zero)] {
                 #expect(try group.page(of: user, anchor) == model.page(of: user, anchor))
@@ -69,11 +69,11 @@ struct AmendmentIndexTests {
 
     /// Entry 70 is sealed, and shares its node of the index with open entries. The only open
     /// amendment changes another node.
-    @Test func `shows sealed reactions on a page that begins in memory`() throws {
+    @Test func `shows flushed reactions on a page that begins in memory`() throws {
         var group = TestGroup(upgrading: try TestGroup(users: [1, 2]))
         for _ in 2...70 { _ = try group.post(by: 1) }
         _ = try group.amend(70, .react(emoji: "+", isOn: true), by: 2)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         for _ in 72...74 { _ = try group.post(by: 1) }
         _ = try group.amend(63, .react(emoji: "+", isOn: true), by: 2)
         let page = try #require(try group.page(of: 1, .newest, limit: 20))
@@ -81,8 +81,8 @@ struct AmendmentIndexTests {
         #expect(amended.map(\.seq.rawValue) == [63, 70])
     }
 
-    @Test func `leaves only pages with sealed entries to a worker`() throws {
-        var group = try group(rounds: 1, sealsEvery: 1)
+    @Test func `leaves only pages with flushed entries to a worker`() throws {
+        var group = try group(rounds: 1, flushesEvery: 1)
         let open = try (0..<8).map { _ in SequenceNumber(try group.post(by: 1).seq) }
         for anchor in open.flatMap({ [PageAnchor.at($0), .before($0), .after($0)] }) {
             for limit in 1...UInt16(10) {
@@ -95,14 +95,14 @@ struct AmendmentIndexTests {
     }
 
     /// Entries 2 to 21 are messages. Each round edits the first, and reacts to it and to a new one.
-    private func group(rounds: Int, sealsEvery: Int) throws -> TestGroup {
+    private func group(rounds: Int, flushesEvery: Int) throws -> TestGroup {
         var group = TestGroup(upgrading: try TestGroup(users: [1, 2]))
         for _ in 0..<20 { _ = try group.post(by: 1) }
         for round in 1...rounds {
             _ = try group.amend(2, .edit, by: 1, text: "edited")
             _ = try group.amend(2, .react(emoji: "+", isOn: round % 2 == 1), by: 2)
             _ = try group.amend(try group.post(by: 1).seq, .react(emoji: "+", isOn: true), by: 2)
-            if round % sealsEvery == 0 { try group.restart(isSealed: true) }
+            if round % flushesEvery == 0 { try group.restart(isFlushed: true) }
         }
         return group
     }
@@ -131,8 +131,8 @@ struct AmendmentIndexTests {
 
     @Test func `ten times the amendments at most double the work, and the row stays small`() throws
     {
-        var few = try group(rounds: 60, sealsEvery: 30)
-        var many = try group(rounds: 600, sealsEvery: 30)
+        var few = try group(rounds: 60, flushesEvery: 30)
+        var many = try group(rounds: 600, flushesEvery: 30)
         for (small, large) in zip(try work(in: &few), try work(in: &many)) {
             #expect(small.blocks > 0)
             #expect(large.blocks <= 2 * small.blocks && large.bytes <= 2 * small.bytes)
@@ -141,7 +141,7 @@ struct AmendmentIndexTests {
     }
 
     @Test func `a new message is amended and shown without runs, once its path is loaded`() throws {
-        var group = try group(rounds: 2, sealsEvery: 2)
+        var group = try group(rounds: 2, flushesEvery: 2)
         let (first, second) = (try group.post(by: 1).seq, try group.post(by: 1).seq)
         _ = try group.amend(first, .edit, by: 1, text: "bus")
         group.chunks = []
@@ -150,15 +150,15 @@ struct AmendmentIndexTests {
         #expect(try group.amend(2, .delete, by: 1) == .refused(.unreadable))
     }
 
-    @Test func `an import adds reactions to a sealed tree`() throws {
-        var group = try group(rounds: 1, sealsEvery: 1)
+    @Test func `an import adds reactions to a flushed tree`() throws {
+        var group = try group(rounds: 1, flushesEvery: 1)
         let like = Amendment(.react(emoji: "+", isOn: true), of: SequenceNumber(2))
         let entry = ImportedEntry(
             source: "a", time: WallTime(milliseconds: group.now), from: UserID(1),
             body: MessageBody(text: ""), extras: MessageExtras(amendment: like))
         _ = try group.apply(
             .importEntries(EntryImport(chat: TestGroup.chat, isDryRun: false, entries: [entry])))
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try group.shownReactions(of: 2).map(\.count) == [2])
         #expect(try group.shownEntry(2).body?.text == "edited")
     }

@@ -53,7 +53,7 @@ struct AmendmentRuleTests {
     // MARK: Mentions
 
     @Test(arguments: [false, true])
-    func `an edit sets the mentions that it gives, for those who have not read`(isSealed: Bool)
+    func `an edit sets the mentions that it gives, for those who have not read`(isFlushed: Bool)
         throws
     {
         var group = try group()
@@ -63,13 +63,13 @@ struct AmendmentRuleTests {
             ([], [0, 0, 0, 0]),
         ] {
             try edit(in: &group, mentions: given)
-            try group.restart(isSealed: isSealed)
+            try group.restart(isFlushed: isFlushed)
             #expect(try mentions(in: group) == expected)
         }
     }
 
     @Test(arguments: [false, true])
-    func `mentions and the mention of all change apart`(isSealed: Bool) throws {
+    func `mentions and the mention of all change apart`(isFlushed: Bool) throws {
         var group = try group()
         _ = try group.amend(2, .delete, by: 2)
         let seq = try group.send(MessageBody(text: "", mentions: [UserID(3)]), nil, by: 1).seq
@@ -77,7 +77,7 @@ struct AmendmentRuleTests {
             (nil, true, [0, 1, 1, 1]), (nil, false, [0, 0, 1, 0]), (nil, true, [0, 1, 1, 1]),
             ([4], nil, [0, 1, 1, 1]), (nil, false, [0, 0, 0, 1]),
         ] {
-            try group.restart(isSealed: isSealed)
+            try group.restart(isFlushed: isFlushed)
             try edit(seq, by: 1, in: &group, mentions: given, all: all)
             #expect(try mentions(in: group) == expected)
         }
@@ -87,19 +87,19 @@ struct AmendmentRuleTests {
     func `a deletion ends a mention, but not in format 2`(isUpgraded: Bool) throws {
         var group = try group(isUpgraded: isUpgraded)
         _ = try group.amend(2, .delete, by: 2)
-        try group.restart(isSealed: false)
+        try group.restart(isFlushed: false)
         #expect(try mentions(in: group) == [0, 0, isUpgraded ? 0 : 1, 0])
     }
 
     @Test(arguments: [false, true])
-    func `a mention does not count for a user who has blocked its sender`(isSealed: Bool) throws {
+    func `a mention does not count for a user who has blocked its sender`(isFlushed: Bool) throws {
         var group = try group()
         var (body, extras) = (MessageBody(text: "all"), MessageExtras())
         (body.mentionsAll, extras.blockers) = (true, [UserID(4)])
         let id = group.freshID()
         let seq = try group.send(body, extras, by: 1, id: id).seq
         try edit(in: &group, mentions: [1, 4], blockers: [4])
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try mentions(in: group) == [1, 1, 1, 0])
         #expect(try group.shownEntry(seq).details == [])
         #expect(try group.send(body, nil, by: 1, id: id).posted?.isDuplicate == true)
@@ -111,13 +111,13 @@ struct AmendmentRuleTests {
         _ = try group.amend(2, .pin(isOn: true), by: 1)
         let other = try group.send(MessageBody(text: "", mentions: [UserID(4)]), nil, by: 1).seq
         _ = try group.amend(other, .pin(isOn: true), by: 1)
-        if stage == 1 { group.seal() }
-        if stage == 2 { try group.restart(isSealed: true) }
+        if stage == 1 { group.flush() }
+        if stage == 2 { try group.restart(isFlushed: true) }
         _ = try group.apply(.erase(UserID(2)))
-        for isSealed in [false, true, false] {
+        for isFlushed in [false, true, false] {
             #expect(try mentions(in: group) == [0, 0, 0, 1])
             #expect(try details(of: 1, in: group)?.pins == [SequenceNumber(other)])
-            try group.restart(isSealed: isSealed)
+            try group.restart(isFlushed: isFlushed)
             #expect(try group.amend(2, .pin(isOn: true), by: 1).posted?.isDuplicate == true)
         }
     }
@@ -159,10 +159,10 @@ struct AmendmentRuleTests {
         var purges: [any HistoryPurge] = []
         for (text, data): (Bytes, Bytes?) in [("tram", "[222]"), ("train", nil)] {
             _ = try group.amend(2, .edit, by: 2, text: text, data: data)
-            try group.restart(isSealed: false)
+            try group.restart(isFlushed: false)
             _ = try group.apply(.purge)
-            try group.restart(isSealed: true)
-            purges.append(try #require(group.machine.sealedContents.purge))
+            try group.restart(isFlushed: true)
+            purges.append(try #require(group.machine.flushedContents.purge))
         }
         let (page, chunks) = (try group.page(of: 1), group.chunks)
         var (first, second, both) = (purges[0], purges[1], purges[1])
@@ -184,18 +184,18 @@ struct AmendmentRuleTests {
     // MARK: Reactions
 
     @Test(arguments: [false, true])
-    func `spellings are one reaction, also those of format 2`(isSealed: Bool) throws {
+    func `spellings are one reaction, also those of format 2`(isFlushed: Bool) throws {
         var group = try group(isUpgraded: false)
         _ = try group.amend(2, .react(emoji: Self.redHeart, isOn: true), by: 1)
         _ = try group.amend(2, .react(emoji: Self.heart, isOn: true), by: 2)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try group.shownReactions(of: 2).map(\.count) == [2])
         group = TestGroup(upgrading: group)
         let again = try group.amend(2, .react(emoji: "\u{2764}\u{FE0E}", isOn: true), by: 2)
         #expect(again.posted?.isDuplicate == true)
         let (id, action) = (group.freshID(), Amendment.Action.react(emoji: Self.heart, isOn: false))
         #expect(try group.amend(2, action, by: 1, id: id).seq == 5)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try group.amend(2, action, by: 1, id: id).seq == 5)
         let stored = Amendment(.react(emoji: Self.redHeart, isOn: false), of: Self.message)
         #expect(try group.shownEntry(5).details == [.amendment(stored)])
@@ -220,7 +220,7 @@ struct AmendmentRuleTests {
     // MARK: Moderators
 
     @Test(arguments: [false, true])
-    func `an admin removes a reaction in the name of its owner`(isSealed: Bool) throws {
+    func `an admin removes a reaction in the name of its owner`(isFlushed: Bool) throws {
         var group = try group()
         _ = try group.amend(2, .react(emoji: Self.heart, isOn: true), by: 3)
         _ = try group.change(2, .leave(UserID(3)))
@@ -229,7 +229,7 @@ struct AmendmentRuleTests {
         for _ in 1...2 {
             #expect(try group.send(.init(text: ""), removal(of: 3), by: 1, id: id).seq == 5)
             _ = try group.post(by: 2)
-            try group.restart(isSealed: isSealed)
+            try group.restart(isFlushed: isFlushed)
         }
         let entry = try group.shownEntry(5)
         #expect(entry.from == UserID(3) && entry.moderator == UserID(1))
@@ -237,12 +237,12 @@ struct AmendmentRuleTests {
     }
 
     @Test(arguments: [false, true])
-    func `a key removes reactions and messages from outside, and nothing else`(isSealed: Bool)
+    func `a key removes reactions and messages from outside, and nothing else`(isFlushed: Bool)
         throws
     {
         var group = try group()
         _ = try group.amend(2, .react(emoji: Self.heart, isOn: true), by: 3)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let empty = MessageBody(text: "")
         #expect(try group.send(empty, removal(of: 3), by: 9) == .refused(.notFound))
         #expect(try group.send(empty, removal(of: 3, key: "guard"), by: 9).seq == 4)
@@ -257,7 +257,7 @@ struct AmendmentRuleTests {
         for _ in 1...2 {
             #expect(try group.send(empty, extras, by: 9, id: id).seq == 5)
             _ = try group.post(by: 2)
-            try group.restart(isSealed: isSealed)
+            try group.restart(isFlushed: isFlushed)
         }
         #expect(try group.shownEntry(2).body == nil)
     }

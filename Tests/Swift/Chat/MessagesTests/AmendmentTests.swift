@@ -35,10 +35,10 @@ extension TestGroup {
         return page.hits.map(\.entry.seq.rawValue)
     }
 
-    /// Leaves nothing in memory but rows, if `isSealed`.
-    fileprivate mutating func settle(_ isSealed: Bool) throws {
-        if isSealed {
-            seal()
+    /// Leaves nothing in memory but rows, if `isFlushed`.
+    fileprivate mutating func settle(_ isFlushed: Bool) throws {
+        if isFlushed {
+            flush()
             writeRun()
         }
         self = try restored()
@@ -57,13 +57,13 @@ struct AmendmentTests {
     }
 
     @Test(arguments: [false, true])
-    func `an edit replaces the text, and data only if it has some`(isSealed: Bool) throws {
+    func `an edit replaces the text, and data only if it has some`(isFlushed: Bool) throws {
         var group = try group()
         let sent = try group.entry(2)
         #expect(try group.amend(2, .edit, by: 2, text: "bus", data: "7").posted?.ord == 1)
-        try group.settle(isSealed)
+        try group.settle(isFlushed)
         _ = try group.amend(2, .edit, by: 2, text: "tram")
-        try group.settle(isSealed)
+        try group.settle(isFlushed)
         let shown = try group.entry(2)
         #expect(shown.body?.text == "tram")
         #expect(shown.details.prefix(2) == [.data("7"), .edited(SequenceNumber(4))])
@@ -73,15 +73,16 @@ struct AmendmentTests {
     }
 
     @Test(arguments: [false, true])
-    func `a deletion withholds the message and its edits, and ends its pin`(isSealed: Bool) throws {
+    func `a deletion withholds the message and its edits, and ends its pin`(isFlushed: Bool) throws
+    {
         var group = try group()
         _ = try group.amend(2, .edit, by: 2, text: "bus", data: "7")
         _ = try group.amend(2, .pin(isOn: true), by: 1)
         _ = try group.amend(2, Self.like, by: 3)
-        try group.settle(isSealed)
+        try group.settle(isFlushed)
         #expect(try group.pins() == [2])
         #expect(try group.amend(2, .delete, by: 1).seq == 6)
-        try group.settle(isSealed)
+        try group.settle(isFlushed)
         let span = ChatSpan(chat: TestGroup.chat, after: .zero, through: SequenceNumber(3))
         guard case .entries(let posted) = try group.ask(.entries([span])) else { throw Missing() }
         for entry in [try group.entry(2), try group.entry(3)] + posted.dropFirst().map(\.entry) {
@@ -100,10 +101,10 @@ struct AmendmentTests {
     private struct Missing: Error {}
 
     @Test(arguments: [false, true])
-    func `reactions count each user once, and name the reader first`(isSealed: Bool) throws {
+    func `reactions count each user once, and name the reader first`(isFlushed: Bool) throws {
         var group = try group(users: 14)
         for user: UInt64 in 1...14 { _ = try group.amend(2, Self.like, by: user) }
-        try group.settle(isSealed)
+        try group.settle(isFlushed)
         let again = try group.amend(2, Self.like, by: 5).posted
         #expect(again?.isDuplicate == true && again?.seq == SequenceNumber(16))
         #expect(try group.amend(2, .react(emoji: "+", isOn: false), by: 1).seq == 17)
@@ -115,13 +116,13 @@ struct AmendmentTests {
     }
 
     @Test(arguments: [false, true])
-    func `authors edit, admins also delete and pin, and all react`(isSealed: Bool) throws {
+    func `authors edit, admins also delete and pin, and all react`(isFlushed: Bool) throws {
         for (action, allowed): (Amendment.Action, [UInt64]) in [
             (.edit, [2]), (.delete, [1, 2]), (.pin(isOn: true), [1]), (Self.like, [1, 2, 3]),
         ] {
             for user: UInt64 in 1...4 {
                 var group = try group()
-                try group.settle(isSealed)
+                try group.settle(isFlushed)
                 let reply = try group.amend(2, action, by: user)
                 if allowed.contains(user) {
                     #expect(reply.seq == 3)
@@ -155,12 +156,12 @@ struct AmendmentTests {
     }
 
     @Test(arguments: [false, true])
-    func `a repeat gets the first answer and undoes nothing`(isSealed: Bool) throws {
+    func `a repeat gets the first answer and undoes nothing`(isFlushed: Bool) throws {
         var group = try group()
         let id = group.freshID()
         _ = try group.amend(2, Self.like, by: 1, id: id)
         _ = try group.amend(2, .react(emoji: "+", isOn: false), by: 1)
-        try group.settle(isSealed)
+        try group.settle(isFlushed)
         #expect(try group.amend(2, Self.like, by: 1, id: id).seq == 3)
         #expect(try group.amend(2, .delete, by: 1, id: id) == .refused(.clientIDConflict))
         #expect(try group.post("", by: 1, id: id) == .refused(.clientIDConflict))

@@ -29,7 +29,7 @@ struct AttachmentTests {
     }
 
     @Test(arguments: Workload.seeds(1...10))
-    func `do not depend on restores, and their seals leave exactly the needed files`(seed: UInt64)
+    func `do not depend on restores, and their flushes leave exactly the needed files`(seed: UInt64)
         throws
     {
         var random = SeededRandom(seed: seed)
@@ -41,14 +41,14 @@ struct AttachmentTests {
             #expect(try MessageCommand(decoding: command.encoded()) == command)
             #expect(try group.apply(command) == restored.apply(command))
             if random.chance(0.1) {
-                group.seal()
-                restored.seal()
-                let changes = try #require(group.machine.sealing).changes
+                group.flush()
+                restored.flush()
+                let changes = try #require(group.machine.pendingFlush).changes
                 #expect(changes.addedParts.allSatisfy { $0.part.matches($0.bytes) })
                 addedCount += changes.addedParts.count
                 files = files.union(changes.addedParts.map(\.part)).subtracting(
                     changes.removedParts)
-                #expect(files.sorted() == group.machine.sealedContents.parts)
+                #expect(files.sorted() == group.machine.flushedContents.parts)
                 group.writeRun()
             }
             if random.chance(0.2) { restored = try restored.restored() }
@@ -66,10 +66,10 @@ struct AttachmentTests {
         for step in 1...2 {
             _ = try step == 1 ? group.amend(2, .delete, by: 1) : group.apply(.erase(UserID(2)))
             _ = try group.apply(.purge)
-            #expect(group.machine.wantsSeal)
-            group.seal()
+            #expect(group.machine.wantsFlush)
+            group.flush()
             group.writeRun()
-            purges.append(try #require(group.machine.sealedContents.purge))
+            purges.append(try #require(group.machine.flushedContents.purge))
         }
         group = try group.restored()
         let (page, chunks) = (try group.page(of: 1, .newest, limit: 20), group.chunks)

@@ -43,8 +43,8 @@ struct CheckTests {
         #expect(try group.apply(.post(first)).seq == 2)
         #expect(try group.post("deleted", by: 2).seq == 3)
         #expect(try group.amend(3, .delete, by: 2).seq == 4)
-        if place == "held" { group.seal() }
-        if place == "in a run" { try group.restart(isSealed: true) }
+        if place == "held" { group.flush() }
+        if place == "in a run" { try group.restart(isFlushed: true) }
         _ = try group.apply(.purge)
         group.wait(seconds: 1)
         var (conflicting, early) = (first, post("early", in: &group))
@@ -102,12 +102,12 @@ struct CheckTests {
     }
 
     @Test(arguments: [false, true])
-    func `the id alone decides if the entry or its repeat is changed`(isSealed: Bool) throws {
+    func `the id alone decides if the entry or its repeat is changed`(isFlushed: Bool) throws {
         var group = try TestGroup.counting()
         let (one, two) = (post("call 555", in: &group), post("call 777", in: &group))
         #expect(try group.apply(.post(changed(one, to: "call ***"))).posted?.isChanged == true)
         #expect(try group.apply(.post(two)).posted?.isChanged == false)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let repeats = try [one, changed(one, to: "other"), changed(two, to: "call ***")].map {
             try #require(try group.apply(.post($0)).posted)
         }

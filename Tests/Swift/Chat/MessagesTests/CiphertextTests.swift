@@ -27,9 +27,9 @@ struct CiphertextTests {
     }
 
     @Test(arguments: [false, true])
-    mutating func `take only ciphertext, which other chats refuse`(isSealed: Bool) throws {
+    mutating func `take only ciphertext, which other chats refuse`(isFlushed: Bool) throws {
         #expect(try send(Ciphertext("first")).seq == 2)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try group.post(by: 1) == .refused(.invalidField("text")))
         #expect(try group.amend(2, .edit, by: 1, text: "plain") == .refused(.invalidField("text")))
         #expect(try send(Ciphertext("second"), editing: 2).seq == 3)
@@ -41,10 +41,10 @@ struct CiphertextTests {
     }
 
     @Test(arguments: [false, true])
-    mutating func `accept one commit for each epoch`(isSealed: Bool) throws {
+    mutating func `accept one commit for each epoch`(isFlushed: Bool) throws {
         let id = group.freshID()
         #expect(try send(Ciphertext("a", epoch: 0), id: id).seq == 2)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         for epoch in [0, 2] as [UInt64] {
             #expect(
                 try send(Ciphertext("b", epoch: epoch), by: 2)
@@ -75,7 +75,7 @@ struct CiphertextTests {
                 "a", epoch: epoch, welcomes: [CommitWelcome(Bytes("w\(epoch)"), to: [Self.phone])])
         }
         for epoch in 0..<UInt64(4) { _ = try send(commit(epoch)) }
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let own = MessageQuery.welcomes(chat: TestGroup.chat, for: Self.phone)
         let newest = [3, 2, 1].map { (epoch: UInt64) in
             ReceivedWelcome(seq: SequenceNumber(epoch + 2), epoch: epoch, bytes: Bytes("w\(epoch)"))

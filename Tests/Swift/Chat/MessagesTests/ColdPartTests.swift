@@ -15,8 +15,8 @@ struct ColdPartTests {
         var group = try TestGroup.current()
         group.beginFifthFormat()
         for number: UInt64 in 1...4 { try group.upload(AttachmentID(number), by: 1) }
-        try group.restart(isSealed: true)
-        (self.group, parts) = (group, group.machine.sealedParts)
+        try group.restart(isFlushed: true)
+        (self.group, parts) = (group, group.machine.flushedParts)
         try order(.turnOn(address: Self.address))
     }
 
@@ -30,21 +30,23 @@ struct ColdPartTests {
         for step in steps {
             let epoch = try #require(group.machine.bucket?.epoch)
             try order(.step(step, epoch: epoch))
-            try group.restart(isSealed: false)
+            try group.restart(isFlushed: false)
             group.machine.checkInvariants()
         }
     }
 
     @discardableResult
-    private mutating func seal() throws -> (changes: SealChanges, wantsSnapshot: Bool) {
-        group.seal()
-        let sealing = try #require(group.machine.sealing)
-        return (sealing.changes, group.machine.adopt(rows: sealing.packRows()).wantsSnapshot)
+    private mutating func flush() throws -> (changes: FlushChanges, wantsSnapshot: Bool) {
+        group.flush()
+        let pendingFlush = try #require(group.machine.pendingFlush)
+        return (
+            pendingFlush.changes, group.machine.adopt(rows: pendingFlush.packRows()).wantsSnapshot
+        )
     }
 
     private mutating func cool(_ parts: [AttachmentPart]) throws {
         try take(.copied(parts), .cool)
-        try seal()
+        try flush()
     }
 
     private mutating func delete(_ part: AttachmentPart) throws {
@@ -53,16 +55,16 @@ struct ColdPartTests {
 
     private var standings: [PartStanding] { parts.map(group.machine.standing(of:)) }
 
-    @Test mutating func `cools copied parts only at the seal that was ordered`() throws {
+    @Test mutating func `cools copied parts only at the flush that was ordered`() throws {
         try take(.copied([parts[0], parts[2]]))
-        let unordered = try seal()
-        #expect(unordered.changes.cooledParts.isEmpty && !group.machine.wantsSeal)
+        let unordered = try flush()
+        #expect(unordered.changes.cooledParts.isEmpty && !group.machine.wantsFlush)
         try take(.cool)
-        #expect(group.machine.wantsSeal && group.machine.sealedContents.parts == parts)
-        let ordered = try seal()
+        #expect(group.machine.wantsFlush && group.machine.flushedContents.parts == parts)
+        let ordered = try flush()
         #expect(ordered.changes.cooledParts == [parts[0], parts[2]] && ordered.wantsSnapshot)
-        #expect(group.machine.sealedContents.parts == [parts[1], parts[3]])
-        #expect(group.machine.coldBytes == 6 && !group.machine.wantsSeal)
+        #expect(group.machine.flushedContents.parts == [parts[1], parts[3]])
+        #expect(group.machine.coldBytes == 6 && !group.machine.wantsFlush)
     }
 
     @Test mutating func `names only the cold parts of a requested range`() throws {
@@ -75,8 +77,8 @@ struct ColdPartTests {
             _ = try group.apply(
                 .attachment(.append(id, by: user, offset: start, bytes, chunkEnd: end)))
         }
-        try seal()
-        let file = group.machine.sealedParts.filter { $0.attachment == id }
+        try flush()
+        let file = group.machine.flushedParts.filter { $0.attachment == id }
         try cool(file)
         for (count, following) in [(1_000_000, 2..<10), (499_990, 2..<6), (200_000, 2..<2)] {
             let query = MessageQuery.attachment(.bytes(id, offset: 100_010, count: UInt32(count)))
@@ -84,24 +86,25 @@ struct ColdPartTests {
                 Issue.record("the disk was not asked")
                 return
             }
-            let answer = try reading.run { (place) throws(SealedPlace) in throw place }
+            let answer = try reading.run { (place) throws(FlushedPlace) in throw place }
             let cold = ColdRange(
                 10..<size, of: file[1], following: Array(file[following]), at: Self.address)
             #expect(try MessageAnswer(decoding: answer) == .attachment(.cold(cold)))
         }
     }
 
-    @Test mutating func `neither copies nor dooms a part without a seal`() throws {
+    @Test mutating func `neither copies nor dooms a part without a flush`() throws {
         try group.upload(AttachmentID(5), by: 1)
         let open = AttachmentPart(
-            group: parts[0].group, seal: parts[0].seal + 1, attachment: AttachmentID(5), offset: 0,
+            group: parts[0].group, flush: parts[0].flush + 1, attachment: AttachmentID(5),
+            offset: 0,
             bytesCount: 3, hash: parts[0].hash)
         try take(.copied([open]))
         #expect(group.machine.bucketLedger?.local.contains(open) == true)
         try delete(open)
         try take(.doom([open]))
         #expect(group.machine.doomedParts.isEmpty)
-        try seal()
+        try flush()
         try take(.doom([open] + parts))
         #expect(group.machine.doomedParts == [open])
     }
@@ -129,25 +132,25 @@ struct ColdPartTests {
         try cool([parts[0]])
         try take(.finish, .returned(ReplicaID(1)), .copied(parts), .cool)
         try order(.turnOff)
-        let (reply, first) = (try order(.turnOn(address: Self.address)), try seal())
+        let (reply, first) = (try order(.turnOn(address: Self.address)), try flush())
         #expect(reply == .refused(.notAllowed) && first.wantsSnapshot)
         #expect(first.changes.returnedParts == [parts[0]] && first.changes.cooledParts.isEmpty)
         try order(.turnOff)
         try take(.cool)
-        try seal()
+        try flush()
         #expect(group.machine.bucketLedger?.returned == [])
-        #expect(group.machine.sealedContents.parts == parts && group.machine.coldBytes == 0)
+        #expect(group.machine.flushedContents.parts == parts && group.machine.coldBytes == 0)
         try take(.finish)
-        let last = try seal()
+        let last = try flush()
         #expect(last.changes.bucket == nil && group.machine.bucket == nil)
     }
 
     @Test mutating func `refuses the steps of an earlier use of the same address`() throws {
         let epoch = try #require(group.machine.bucket?.epoch)
         try order(.turnOff)
-        try seal()
+        try flush()
         try take(.finish)
-        try seal()
+        try flush()
         let replies = try [
             order(.turnOn(address: "")), order(.turnOn(address: Self.address)),
             order(.turnOn(address: Self.address)), order(.turnOn(address: "s3://files/other")),
@@ -162,7 +165,7 @@ struct ColdPartTests {
         try cool([parts[0], parts[1]])
         try delete(parts[1])
         try order(.turnOff)
-        try seal()
+        try flush()
         try take(.returned(ReplicaID(1)))
         let ranges: [PartitionRange] = [0..<512, 512..<1_024]
         let halves = ranges.map {
@@ -185,7 +188,7 @@ struct ColdPartTests {
         #expect(standings == [.cold, .stray, .local, .local])
         #expect(group.machine.bucket?.isClaimed == false)
         group.machine.replaceBucket(with: nil)
-        #expect(group.machine.sealedContents.parts == [parts[0], parts[2], parts[3]])
+        #expect(group.machine.flushedContents.parts == [parts[0], parts[2], parts[3]])
     }
 
     @Test mutating func `lists cold parts in pages that may end within a file`() throws {
@@ -197,8 +200,8 @@ struct ColdPartTests {
                     .attachment(.append(id, by: UserID(1), offset: offset, "x", chunkEnd: 7)))
             }
         }
-        try seal()
-        let all = group.machine.sealedParts
+        try flush()
+        let all = group.machine.flushedParts
         try cool(all)
         var (listed, cursor) = ([AttachmentPart](), Optional(PartCursor.start))
         while let start = cursor {
@@ -243,7 +246,7 @@ struct ColdPartTests {
         let bytes = try #require(HexDigits.decode(head + lists + "010000000800000000000000"))
         let ledger = try BucketLedger(decoding: bytes)
         #expect(ledger.encoded() == bytes && ledger.address == "a" && ledger.epoch == 7)
-        #expect(ledger.isLeaving && !ledger.isSealOrdered && ledger.returnSeal == 9)
+        #expect(ledger.isLeaving && !ledger.isFlushOrdered && ledger.returnFlush == 9)
         let found = [ledger.local, ledger.copied, ledger.doomed, ledger.deleted]
         for (list, part) in zip(found, parts) { #expect(list.contains(part)) }
     }

@@ -70,10 +70,10 @@ struct DeletedChatTests {
     }
 
     @Test("loses its members with one entry, which nobody is pushed", arguments: [false, true])
-    mutating func members(isSealed: Bool) throws {
+    mutating func members(isFlushed: Bool) throws {
         try delete()
         #expect(group.effects == [.deleted(chat: Self.chat, members: Self.members)])
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         group.machine.checkInvariants()
         let leave = try #require(try entries().last)
         #expect(leave.kind == .leave && leave.users == Self.members)
@@ -97,7 +97,7 @@ struct DeletedChatTests {
         let withheld = try entries()
         #expect(withheld.map(\.digest).starts(with: digests))
         #expect(!withheld.contains { hasSecret($0.encoded()) })
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(group.stored("secret-emoji", "secret title").count == 2)
         try group.purge()
         #expect(group.stored("secret") == [] && !hasSecret(group.machine.snapshot.encode()))
@@ -107,7 +107,7 @@ struct DeletedChatTests {
     @Test("leaves the same runs, whether or not another purge came first")
     mutating func orderOfPurges() throws {
         _ = try group.send(MessageBody(text: ""), amendment(.delete), by: 1)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let unpurged = group.chunks
         try group.purge()
         try delete()
@@ -121,7 +121,7 @@ struct DeletedChatTests {
     @Test("can be reported by its members, with the text until the purge")
     mutating func reports() throws {
         try delete()
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try report(by: 3)?.body?.text == "secret edit" && report(by: 4) == nil)
         // A replica that has not rewritten its runs yet gives the same answer.
         let unpurged = group.chunks
@@ -138,7 +138,7 @@ struct DeletedChatTests {
         let joining = (4...1_100).map { ChatMember(user: UserID($0), role: .member) }
         try group.decide(.join(joining))
         try delete()
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try report(by: 1)?.body != nil)
     }
 

@@ -19,8 +19,8 @@ struct DerivedIDTests {
     }
 
     private func moveEntries(of group: inout TestGroup, to place: Place) throws {
-        if place == .held { group.seal() }
-        if place == .inRun { try group.restart(isSealed: true) }
+        if place == .held { group.flush() }
+        if place == .inRun { try group.restart(isFlushed: true) }
     }
 
     @Test(arguments: Place.allCases, [(1, 0), (0, 1), (0, 0)] as [(Int64, Int64)])

@@ -20,14 +20,14 @@ struct ExpiryTests {
     }
 
     @Test(arguments: [false, true])
-    func `lose text, edits, pin and mention without a command`(isSealed: Bool) throws {
+    func `lose text, edits, pin and mention without a command`(isFlushed: Bool) throws {
         var group = try TestGroup.current()
         _ = try group.post("lasting", by: 1)
         try group.setExpiry(seconds: 60)
         let body = MessageBody(text: "ferry", mentions: [UserID(2)])
         let (id, end) = (group.freshID(), WallTime(milliseconds: group.now + 60_000))
         #expect(try group.send(body, nil, by: 1, id: id).seq == 4)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         group.wait(seconds: 30)
         _ = try group.amend(4, .pin(isOn: true), by: 1)
         _ = try group.amend(4, .edit, by: 1, text: "bicycle")
@@ -70,10 +70,10 @@ struct ExpiryTests {
     @Test func `take no memory, and some 25 bytes after a purge`() throws {
         var group = try TestGroup.current()
         try group.setExpiry(seconds: 5)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let emptyBytes = group.machine.snapshot.encode().count
         for _ in 1...500 { _ = try group.post(Bytes(String(repeating: "a", count: 100)), by: 1) }
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(group.machine.snapshot.encode().count < emptyBytes + 200)
         group.wait(seconds: 5)
         try group.purge()
@@ -172,8 +172,8 @@ struct ExpiryTests {
         #expect(try old.amend(2, .edit, by: 1, text: "bicycle").seq == 3)
         var group = TestGroup(upgrading: old)
         group.setRetention(seconds: 60)
-        #expect(group.machine.wantsSeal)
-        try group.restart(isSealed: true)
+        #expect(group.machine.wantsFlush)
+        try group.restart(isFlushed: true)
         _ = try group.apply(.expiry(.tick))
         group.wait(seconds: 0)
         #expect(try showsFile(group))
@@ -194,7 +194,7 @@ struct ExpiryTests {
         group.wait(seconds: 60)
         #expect(try group.amend(2, .delete, by: 1).seq == 3)
         group.setRetention(seconds: 0)
-        try group.restart(isSealed: false)
+        try group.restart(isFlushed: false)
         let place = AttachmentPlace.messages(of: TestGroup.chat)
         let forOwner = try group.ask(.attachment(.isUnexpired(Self.file, in: [place])))
         #expect(try !showsFile(group) && forOwner == .attachment(.notShown(elsewhere: [])))
@@ -220,7 +220,7 @@ struct ExpiryTests {
     }
 
     @Test(arguments: [false, true], [false, true])
-    func `give their pins' places to other messages`(isRetained: Bool, isSealed: Bool) throws {
+    func `give their pins' places to other messages`(isRetained: Bool, isFlushed: Bool) throws {
         var group = try isRetained ? TestGroup(users: [1, 2]) : TestGroup.current()
         if !isRetained { try group.setExpiry(seconds: 60) }
         for _ in 0..<Amendment.pinsMaximum {
@@ -233,10 +233,10 @@ struct ExpiryTests {
         group.wait(seconds: 59)
         let seq = try group.post(by: 1).seq
         #expect(try group.amend(seq, .pin(isOn: true), by: 1) == .refused(.tooManyPins))
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         group.wait(seconds: 1)
         #expect(try group.amend(seq, .pin(isOn: true), by: 1).seq == seq + 1)
-        try group.restart(isSealed: false)
+        try group.restart(isFlushed: false)
         #expect(try row(of: 1, in: group)?.details?.pins == [SequenceNumber(seq)])
     }
 }

@@ -33,7 +33,7 @@ struct ExportTests {
     }
 
     @Test(arguments: [false, true])
-    func `has the present state of what she wrote in a chat that she has left`(isSealed: Bool)
+    func `has the present state of what she wrote in a chat that she has left`(isFlushed: Bool)
         throws
     {
         var group = try TestGroup(users: [1, 2])
@@ -43,8 +43,8 @@ struct ExportTests {
         _ = try group.amend(2, .edit, by: 2, text: "final")
         _ = try group.change(2, .ban(UserID(2)))
         _ = try group.amend(3, .delete, by: 1)
-        if isSealed {
-            group.seal()
+        if isFlushed {
+            group.flush()
             group.writeRun()
         }
         group = try group.restored()

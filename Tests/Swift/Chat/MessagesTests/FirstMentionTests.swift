@@ -16,11 +16,11 @@ struct FirstMentionTests {
     }
 
     @Test(arguments: [false, true])
-    mutating func `make a member follow, without a further mention`(isSealed: Bool) throws {
+    mutating func `make a member follow, without a further mention`(isFlushed: Bool) throws {
         group.beginFifthFormat()
-        if isSealed { group.seal() }
+        if isFlushed { group.flush() }
         try group.write(by: 1, in: 2)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let last = try group.write(by: 2, in: 2)
         let state = try group.threadState(2, for: 3)
         #expect(state.isFollowing && state.unread == 2 && state.mentions == 0)
@@ -28,11 +28,11 @@ struct FirstMentionTests {
     }
 
     @Test(arguments: [false, true], [false, true])
-    mutating func `count as they are after edits`(sealsMessage: Bool, sealsEdit: Bool) throws {
+    mutating func `count as they are after edits`(flushesMessage: Bool, flushesEdit: Bool) throws {
         group.beginFifthFormat()
-        if sealsMessage { group.seal() }
+        if flushesMessage { group.flush() }
         try group.edit(2, by: 1, naming: [4])
-        if sealsEdit { group.seal() }
+        if flushesEdit { group.flush() }
         try group.write(by: 2, in: 2)
         #expect(try group.unread(for: 3) == 0 && group.unread(for: 4) == 1)
     }

@@ -173,8 +173,8 @@ struct GroupRuleTests {
         #expect(try group.post(by: 2).posted != nil)
     }
 
-    @Test("do not depend on where seals and restores are", arguments: Array<UInt64>(1...8))
-    func sealsAndRestores(seed: UInt64) throws {
+    @Test("do not depend on where flushes and restores are", arguments: Array<UInt64>(1...8))
+    func flushesAndRestores(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         var plain = try TestGroup(users: [1, 2, 3])
         var other = plain
@@ -193,7 +193,7 @@ struct GroupRuleTests {
                 if case .refused(.tooSoon) = reply { refusalsCount += 1 }
             }
             // Until the first seal, snapshots have all entries and no rules.
-            if step > 100, random.chance(0.05) { other.seal() }
+            if step > 100, random.chance(0.05) { other.flush() }
             if random.chance(0.05) {
                 while other.writeRun() {}
                 let digest = other.machine.digest

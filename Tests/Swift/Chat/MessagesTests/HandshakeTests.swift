@@ -62,11 +62,12 @@ struct HandshakeTests {
     }
 
     @Test(arguments: [false, true])
-    mutating func `refuse what a commit has overtaken, but answer a repeat`(isSealed: Bool) throws {
+    mutating func `refuse what a commit has overtaken, but answer a repeat`(isFlushed: Bool) throws
+    {
         let id = group.freshID()
         #expect(try send("a", inEpoch: 0, id: id).seq == 2)
         try commit(by: 1)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let late = MessageReply.refused(.notInEpoch(commitsCount: 1))
         #expect(try send("b", inEpoch: 0) == late && send("b", inEpoch: 2) == late)
         #expect(try send("b", inEpoch: 0, isProposal: true) == late)
@@ -96,7 +97,7 @@ struct HandshakeTests {
 
     @Test mutating func `keep the welcomes of others, whatever one member sends`() throws {
         let real = try (0..<3).map { _ in try commit(by: 1, welcoming: [Self.phone]) }
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let junk = try (0..<5).map { _ in try commit(by: 2, welcoming: [Self.phone]) }
         #expect(try welcomed() == (real + junk.suffix(3)).reversed())
         for round in 1...UInt64(9) {
@@ -122,7 +123,7 @@ struct HandshakeTests {
         let query = MessageQuery.groupInfos(chat: TestGroup.chat, user: UserID(4))
         #expect(try group.ask(query) == .refused(.notFound))
         try group.decide(.join([ChatMember(user: UserID(4), role: .member)]))
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let expected =
             [(junk, 2, "junk", 3), (real, 0, "real", 1)] as [(UInt64, UInt64, Bytes, UInt64)]
         let infos = expected.map {
@@ -142,7 +143,7 @@ struct HandshakeTests {
         #expect(try readableFiles(by: 2) == [2, 3, 4])
         let laptop = CommitWelcome.Recipient(user: Self.phone.user, device: DeviceID(6))
         try commit(by: 2, welcoming: [Self.phone, laptop], file: 1)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let removal = MembershipChange(
             chat: TestGroup.chat, version: group.machine.membersVersion(of: TestGroup.chat) + 1,
             actor: Self.phone.user, action: .devices(DeviceChange(removed: [Self.phone.device])))
@@ -157,7 +158,7 @@ struct HandshakeTests {
     @Test mutating func `tell of devices by an entry that is not unread`() throws {
         let change = DeviceChange(added: [DeviceID(6)], removed: [DeviceID(5)])
         try group.decide(.devices(change))
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let entry = try group.shownEntry(2)
         #expect(entry.kind == .settings && entry.details == [.devices(change)])
         #expect(try group.ringing(for: 2) == nil && group.head(of: 2)?.unread == 0)

@@ -39,10 +39,10 @@ struct HistoryTests {
             ids.append(group.freshID())
             _ = try group.post(by: 1, id: ids[number])
         }
-        var sealed = group
-        sealed.seal()
-        sealed.writeRun()
-        for group in [group, try group.restored(), try sealed.restored()] {
+        var flushed = group
+        flushed.flush()
+        flushed.writeRun()
+        for group in [group, try group.restored(), try flushed.restored()] {
             var group = group
             for number in stride(from: 0, to: 3_000, by: 13) {
                 let posted = try group.post(by: 1, id: ids[number]).posted

@@ -82,7 +82,7 @@ struct ImportTests {
             }
             #expect(try add(entries, to: &group) == stored(numbers.map { $0 + 2 }))
             next = numbers.upperBound
-            if random.chance(0.4) { group.seal() }
+            if random.chance(0.4) { group.flush() }
             if random.chance(0.4) { group.writeRun() }
         }
         #expect(try group.head(of: 1)?.head == SequenceNumber(UInt64(next) + 1))

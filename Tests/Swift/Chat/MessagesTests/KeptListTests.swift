@@ -35,7 +35,7 @@ struct KeptListTests {
                     amendment: Amendment(
                         isEdit ? .edit : .delete, of: SequenceNumber(head)))
                 _ = try group.apply(.post(post))
-            case 16: group.seal()
+            case 16: group.flush()
             case 17 where random.chance(0.05): _ = try group.apply(.erase(UserID(user)))
             default: group.writeRun()
             }
@@ -109,7 +109,7 @@ struct KeptListTests {
         for chat in 1...4 as ClosedRange<UInt64> {
             _ = try group.create(ChatID(chat), users: [1, 2])
         }
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let (query, untouched) = (firstPage(of: 1), group)
         guard case .reading(let reading) = group.machine.serve(query.encoded()) else {
             Issue.record("the entries are in memory")

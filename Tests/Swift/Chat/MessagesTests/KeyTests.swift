@@ -23,7 +23,7 @@ struct KeyTests {
     }
 
     @Test(arguments: [false, true])
-    func `a key's message is unread, mentions, is exported, and is stored once`(isSealed: Bool)
+    func `a key's message is unread, mentions, is exported, and is stored once`(isFlushed: Bool)
         throws
     {
         var group = try TestGroup.counting()
@@ -31,7 +31,7 @@ struct KeyTests {
         let post = marked(group.draft(by: 9, naming: nil))
         let seq = try group.add(post)
         try group.add(marked(group.draft(by: 9, in: seq, naming: [2])))
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let repeated = try group.apply(.post(post)).posted
         #expect(repeated?.isDuplicate == true && repeated?.seq.rawValue == seq)
         #expect(try [1, 2].map { try group.unread(for: $0) } == [1, 2])
@@ -42,10 +42,10 @@ struct KeyTests {
     }
 
     @Test(arguments: [false, true])
-    func `a key edits only its own messages, and reacts to and pins all`(isSealed: Bool) throws {
+    func `a key edits only its own messages, and reacts to and pins all`(isFlushed: Bool) throws {
         var group = try TestGroup.counting(history: .joined)
         let (other, own) = (try group.write(by: 2), try group.add(marked(group.draft(by: 9))))
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let text = MessageBody(text: "shipped")
         #expect(try group.send(text, amendment(.edit, of: other), by: 9) == .refused(.notAllowed))
         _ = try group.send(text, amendment(.edit, of: own), by: 9)
@@ -73,11 +73,11 @@ struct KeyTests {
     }
 
     @Test(arguments: [false, true])
-    func `a key reads what the first member reads`(isSealed: Bool) throws {
+    func `a key reads what the first member reads`(isFlushed: Bool) throws {
         var group = try TestGroup.counting(history: .joined)
         let first = try group.write(by: 2)
         try group.write(by: 3, in: first)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let queries: [(UserID) -> MessageQuery] = [
             { .page(chat: Self.chat, user: $0, anchor: .at(SequenceNumber(1)), limit: 1) },
             {
@@ -115,7 +115,7 @@ struct KeyTests {
 
     @Test(arguments: [false, true])
     func `a moderator finds the messages and reactions that a former member still has`(
-        isSealed: Bool
+        isFlushed: Bool
     ) throws {
         var group = try TestGroup.counting()
         let (other, kept, deleted) = (
@@ -129,7 +129,7 @@ struct KeyTests {
             _ = try group.amend(other, .react(emoji: emoji, isOn: isOn), by: 2)
         }
         try group.decide(.ban(UserID(2)))
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let expected = [
             Amendment(.react(emoji: "👍", isOn: false), of: SequenceNumber(other)),
             Amendment(.delete, of: SequenceNumber(kept)),

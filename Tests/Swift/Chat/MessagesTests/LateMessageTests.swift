@@ -12,7 +12,7 @@ struct LateMessageTests {
     /// Afterwards only runs have the entries.
     private mutating func moveToRuns() {
         for _ in 1...2 {
-            group.seal()
+            group.flush()
             group.writeRun()
         }
     }

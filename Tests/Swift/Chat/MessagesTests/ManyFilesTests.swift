@@ -30,7 +30,7 @@ struct ManyFilesTests {
             _ = try group.apply(.attachment(.claim(claim)))
             _ = try group.send(MessageBody(text: "look", attachments: [id.text]), nil, by: 1)
         }
-        group.seal()
+        group.flush()
         group.writeRun()
     }
 
@@ -39,10 +39,10 @@ struct ManyFilesTests {
     }
 
     /// Seals and restarts. Returns the number of parts that the seal removes.
-    private mutating func seal() throws -> Int? {
-        group.seal()
-        let count = group.machine.sealing?.changes.removedParts.count
-        try group.restart(isSealed: false)
+    private mutating func flush() throws -> Int? {
+        group.flush()
+        let count = group.machine.pendingFlush?.changes.removedParts.count
+        try group.restart(isFlushed: false)
         return count
     }
 
@@ -67,11 +67,11 @@ struct ManyFilesTests {
         group.beginFifthFormat()
         _ = try group.apply(.attachment(.bucket(.turnOn(address: "s3://files/chat"))))
         let epoch = try #require(group.machine.bucket?.epoch)
-        for step: BucketCommand.Step in [.copied(group.machine.sealedParts), .cool] {
+        for step: BucketCommand.Step in [.copied(group.machine.flushedParts), .cool] {
             _ = try group.apply(.attachment(.bucket(.step(step, epoch: epoch))))
         }
-        group.seal()
-        #expect(group.machine.sealedContents.parts.isEmpty)
+        group.flush()
+        #expect(group.machine.flushedContents.parts.isEmpty)
         #expect(group.machine.attachmentMemoryBytes == before)
     }
 
@@ -83,31 +83,31 @@ struct ManyFilesTests {
 
     @Test mutating func `collects deletions for one snapshot from format 5 on`() throws {
         try delete(0..<1)
-        #expect(try seal() == 1)
+        #expect(try flush() == 1)
         group.beginFifthFormat()
         try delete(1..<2)
-        #expect(group.machine.wantsSeal)
-        #expect(try seal() == 1)
+        #expect(group.machine.wantsFlush)
+        #expect(try flush() == 1)
         try delete(2..<12)
-        #expect(!group.machine.wantsSeal)
-        #expect(try seal() == 0)
+        #expect(!group.machine.wantsFlush)
+        #expect(try flush() == 0)
         #expect(!group.machine.wantsTick(at: WallTime(milliseconds: group.now + 3_000)))
         group.wait(seconds: 4)
         #expect(group.machine.wantsTick(at: WallTime(milliseconds: group.now)))
         _ = try group.apply(.expiry(.tick))
-        #expect(group.machine.wantsSeal)
-        #expect(try seal() == 10)
+        #expect(group.machine.wantsFlush)
+        #expect(try flush() == 10)
     }
 
     @Test mutating func `lets neither a purge nor an erasure wait`() throws {
         group.beginFifthFormat()
         try delete(0..<1)
-        #expect(try seal() == 1)
+        #expect(try flush() == 1)
         try delete(1..<2)
         _ = try group.apply(.purge)
-        #expect(try seal() == 1)
+        #expect(try flush() == 1)
         _ = try group.apply(.erase(UserID(1)))
-        #expect(try seal() == ids.count - 2)
+        #expect(try flush() == ids.count - 2)
     }
 
     @Test mutating func `asks only about young claims between full sweeps`() throws {

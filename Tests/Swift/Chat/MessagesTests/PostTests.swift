@@ -231,13 +231,13 @@ struct PostTests {
         #expect(keepers.allSatisfy { $0 == 1 })
     }
 
-    @Test("is remembered in memory until the next seal")
+    @Test("is remembered in memory until the next flush")
     func forgets() throws {
         var group = try TestGroup(users: [1])
         for _ in 0..<10 { _ = try group.post(by: 1) }
         #expect(
             try group.ask(.counts) == .counts(chats: 1, entries: 11, remembered: 10))
-        group.seal()
+        group.flush()
         _ = try group.post(by: 1)
         #expect(try group.ask(.counts) == .counts(chats: 1, entries: 12, remembered: 1))
         #expect(try group.restored().ask(.counts) == group.ask(.counts))

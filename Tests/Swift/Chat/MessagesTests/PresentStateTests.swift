@@ -9,9 +9,9 @@ extension ChatEntry {
 }
 
 extension TestGroup {
-    fileprivate mutating func leaveMemory(_ isSealed: Bool) throws {
-        guard isSealed else { return }
-        seal()
+    fileprivate mutating func leaveMemory(_ isFlushed: Bool) throws {
+        guard isFlushed else { return }
+        flush()
         writeRun()
         self = try restored()
     }
@@ -76,19 +76,19 @@ struct PresentStateTests {
 
     @Test(
         "a newcomer gets an edit of an earlier message without content", arguments: [false, true])
-    func newcomer(isSealed: Bool) throws {
+    func newcomer(isFlushed: Bool) throws {
         var group = try TestGroup(users: [1], history: .joined)
         _ = try group.post("old", by: 1)
         _ = try group.amend(2, .pin(isOn: true), by: 1)
         try group.add(2, version: 2)
-        try group.leaveMemory(isSealed)
+        try group.leaveMemory(isFlushed)
         _ = try group.amend(2, .edit, by: 1, text: "new", data: "1")
         var pushed: [[UserID]: Bytes] = [:]
         for case .appended(_, let entry, let readers, _) in group.effects {
             pushed[readers] = entry.text
         }
         #expect(pushed == [[UserID(1)]: "new", [UserID(2)]: ""])
-        try group.leaveMemory(isSealed)
+        try group.leaveMemory(isFlushed)
         let page = try #require(try group.page(of: 2))
         #expect(page.map(\.text) == [nil, ""])
         #expect(!page[1].details.contains(.data("1")) && !page[1].details.contains(.deleted))
@@ -102,13 +102,13 @@ struct PresentStateTests {
     }
 
     @Test("a replaced edit has the present text and data", arguments: [false, true])
-    func replacedEdit(isSealed: Bool) throws {
+    func replacedEdit(isFlushed: Bool) throws {
         var group = try TestGroup(users: [1])
         _ = try group.post("one", by: 1)
         _ = try group.amend(2, .edit, by: 1, text: "two", data: "2")
         _ = try group.amend(2, .edit, by: 1, text: "three", data: "3")
         _ = try group.amend(2, .edit, by: 1, text: "four")
-        try group.leaveMemory(isSealed)
+        try group.leaveMemory(isFlushed)
         let page = try #require(try group.page(of: 1))
         #expect(page.map(\.text) == [nil, "four", "four", "four", "four"])
         #expect(page.map { $0.details.contains(.data("3")) } == [false, true, true, true, false])
@@ -126,7 +126,7 @@ struct PresentStateTests {
         _ = try group.post("wrong", by: 1)
         _ = try group.post("erased", by: 3)
         _ = try group.amend(2, .edit, by: 1, text: "second")
-        group.seal()
+        group.flush()
         _ = try group.change(2, .leave(UserID(2)))
         _ = try group.amend(2, .edit, by: 1, text: "third")
         _ = try group.amend(3, .delete, by: 1)
@@ -138,8 +138,8 @@ struct PresentStateTests {
         expectChain(group.latePushes(to: 2))
     }
 
-    @Test("a late push of an edit needs no run, also if its message is sealed")
-    func latePushOfSealedMessage() throws {
+    @Test("a late push of an edit needs no run, also if its message is flushed")
+    func latePushOfFlushedMessage() throws {
         var group = try TestGroup(users: [1])
         _ = try group.post("one", by: 1)
         _ = try group.amend(2, .edit, by: 1, text: "two", data: "2")
@@ -157,7 +157,7 @@ struct PresentStateTests {
     }
 
     @Test("a row has the newest message if another entry is the last", arguments: [false, true])
-    func lastMessage(isSealed: Bool) throws {
+    func lastMessage(isFlushed: Bool) throws {
         var group = try TestGroup(users: [1, 2])
         #expect(try group.shownRow(of: 2)?.details?.lastMessage == nil)
         _ = try group.post("old", by: 1)
@@ -165,7 +165,7 @@ struct PresentStateTests {
         #expect(try group.shownRow(of: 2)?.details?.lastMessage == nil)
         _ = try group.amend(3, .edit, by: 1, text: "corrected")
         _ = try group.amend(2, .edit, by: 1, text: "older")
-        try group.leaveMemory(isSealed)
+        try group.leaveMemory(isFlushed)
         let row = try #require(try group.shownRow(of: 2))
         #expect(row.last?.text == "older")
         #expect(row.details?.lastMessage?.text == "corrected")
@@ -177,12 +177,12 @@ struct PresentStateTests {
     }
 
     @Test("a page of messages is a page without the other entries", arguments: [false, true])
-    func onlyMessages(isSealed: Bool) throws {
+    func onlyMessages(isFlushed: Bool) throws {
         var group = try TestGroup(users: [1], history: .joined)
         for (round, others) in [0, 5, 1, 0, 0, 17, 2, 8].enumerated() {
             let seq = try group.post(by: 1).seq
             if round == 2 { try group.add(2, version: 2) }
-            if round == 5 { try group.leaveMemory(isSealed) }
+            if round == 5 { try group.leaveMemory(isFlushed) }
             for _ in 0..<others { _ = try group.amend(seq, .edit, by: 1, text: "edited") }
         }
         for user: UInt64 in [1, 2] {
@@ -224,11 +224,11 @@ struct PresentStateTests {
     }
 
     @Test("cleared messages are not counted, and stay unread for others", arguments: [false, true])
-    func cleared(isSealed: Bool) throws {
+    func cleared(isFlushed: Bool) throws {
         var group = try TestGroup(users: [1, 2])
         for sender: UInt64 in [1, 2, 1, 1] { _ = try group.post(by: sender) }
         _ = try group.amend(2, .edit, by: 1, text: "edited")
-        try group.leaveMemory(isSealed)
+        try group.leaveMemory(isFlushed)
         for (through, unread): (UInt64, UInt64) in [(0, 3), (2, 2), (3, 2), (4, 1), (5, 0), (9, 0)]
         {
             let row = try #require(try group.shownRow(of: 2, cleared: through))
@@ -248,7 +248,7 @@ struct PresentStateTests {
     }
 
     @Test("a notice passes over deleted, own and blocked messages", arguments: [false, true])
-    func notices(isSealed: Bool) throws {
+    func notices(isFlushed: Bool) throws {
         var group = try TestGroup(users: [1, 2, 3])
         for sender: UInt64 in [2, 3] {
             let body = MessageBody(text: Bytes("for you from \(sender)"), mentions: [UserID(1)])
@@ -262,7 +262,7 @@ struct PresentStateTests {
         _ = try group.post("own", by: 1)
         _ = try group.amend(6, .delete, by: 2)
         _ = try group.amend(4, .edit, by: 2, text: "at ten")
-        try group.leaveMemory(isSealed)
+        try group.leaveMemory(isFlushed)
         #expect(try group.notice() == "troll")
         #expect(try group.notice(blocked: [3]) == "at ten")
         #expect(try group.notice(blocked: [3], isMentionsOnly: true) == "for you from 2")

@@ -49,9 +49,9 @@ struct RequestTests {
     // MARK: Notifications
 
     @Test("only the span with the first message rings", arguments: [false, true])
-    mutating func oneRing(isSealed: Bool) throws {
+    mutating func oneRing(isFlushed: Bool) throws {
         for _ in 1...2 { _ = try group.post(by: 1) }
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let first = try #require(try ringing(.ringsOnce, after: 1))
         #expect(first.entry.seq == SequenceNumber(3) && first.isRequest)
         #expect(try ringing(.ringsOnce, after: 2) == nil)
@@ -61,8 +61,8 @@ struct RequestTests {
     @Test(
         "for a reader that wants joins, only the span with the join rings",
         arguments: [false, true])
-    mutating func joinRings(isSealed: Bool) throws {
-        try group.restart(isSealed: isSealed)
+    mutating func joinRings(isFlushed: Bool) throws {
+        try group.restart(isFlushed: isFlushed)
         let join = try #require(try ringing(.ringsOnce, after: 0, wantsJoin: true))
         #expect(join.entry.kind == .join && join.entry.users == [UserID(2)] && join.isRequest)
         #expect(try ringing(.ringsOnce, after: 0) == nil)
@@ -92,12 +92,12 @@ struct RequestTests {
     @Test(
         "a message that is deleted before it can ring does not use up the notification",
         arguments: [1_999, 2_000] as [Int64], [false, true])
-    mutating func deletedFirst(afterMilliseconds delay: Int64, isSealed: Bool) throws {
+    mutating func deletedFirst(afterMilliseconds delay: Int64, isFlushed: Bool) throws {
         let typo = try group.write(by: 1)
         group.now += delay
         try group.remove(typo, by: 1)
         let corrected = try group.write(by: 1)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let rung = try ringing(.ringsOnce, after: corrected - 1)?.entry.seq.rawValue
         #expect(rung == (delay < 2_000 ? corrected : nil))
     }
@@ -120,11 +120,11 @@ struct RequestTests {
     @Test(
         "a former member reports what lies between her join and her leave",
         arguments: [MembershipChange.Action.leave(UserID(2)), .ban(UserID(2))], [false, true])
-    mutating func formerMember(exit: MembershipChange.Action, isSealed: Bool) throws {
+    mutating func formerMember(exit: MembershipChange.Action, isFlushed: Bool) throws {
         let insult = try group.post("insult", by: 1).seq
         try group.decide(exit)
         let later = try group.post("later", by: 1).seq
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try texts(insult, isRequest: false) == ["insult"])
         for seq in [0, 1, later, 99] {
             #expect(try report(seq) == .refused(.invalidField("seq")))
@@ -142,7 +142,7 @@ struct RequestTests {
             try group.decide(.leave(UserID(2)))
             try rejoin()
         }
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try texts(insult, isRequest: false) == ["insult"])
     }
 
@@ -155,17 +155,17 @@ struct RequestTests {
     }
 
     @Test("a deleted text is copied until a purge covers it", arguments: [false, true])
-    mutating func deleted(isSealed: Bool) throws {
+    mutating func deleted(isFlushed: Bool) throws {
         let threat = try group.post("threat", by: 1).seq
         _ = try group.amend(threat, .edit, by: 1, text: "nothing")
         _ = try group.amend(threat, .delete, by: 1)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try texts(threat) == ["threat", "nothing"])
         #expect(try texts(threat, isRequest: false) == [])
         #expect(try group.shownEntry(threat, to: 2).body == nil)
         // This replica has not rewritten its runs yet.
         _ = try group.apply(.purge)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try texts(threat) == [])
     }
 
@@ -187,7 +187,7 @@ struct RequestTests {
         #expect(try texts(message) == ["0", "1", "2", "3", "4", "9"])
         #expect(try texts(message + 7) == ["0", "1", "2", "3", "4", "7", "9"])
         _ = try group.apply(.purge)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try texts(message) == ["9"])
     }
 

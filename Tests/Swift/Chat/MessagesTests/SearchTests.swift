@@ -51,8 +51,8 @@ struct SearchTests {
     }
 
     @Test(arguments: [(30, false), (80, true)])
-    func `wants a seal when it has often scanned many open entries`(
-        count: Int, wantsSeal: Bool
+    func `wants a flush when it has often scanned many open entries`(
+        count: Int, wantsFlush: Bool
     ) throws {
         var group = try TestGroup(users: [1])
         group.rules.version = MachineRules.newestVersion(in: .oldestServed)
@@ -61,11 +61,11 @@ struct SearchTests {
         let search = MessageQuery.search(
             Search(user: UserID(1), words: "ferry", chat: nil, before: nil, limit: 30))
         for _ in 0..<100 { _ = group.machine.serve(search.encoded()) }
-        #expect(!group.machine.wantsSeal)
+        #expect(!group.machine.wantsFlush)
         for _ in 0..<1_200 { _ = group.machine.serve(search.encoded()) }
-        #expect(group.machine.wantsSeal == wantsSeal)
-        group.seal()
-        #expect(!group.machine.wantsSeal)
+        #expect(group.machine.wantsFlush == wantsFlush)
+        group.flush()
+        #expect(!group.machine.wantsFlush)
     }
 
     @Test(arguments: ["x", "FERRY", "Férry", "Donaudampfschifffahrt"])
@@ -128,13 +128,13 @@ struct SearchTests {
         #expect(try pages("ferry", in: group).map(\.count) == [0, 0, 1])
     }
 
-    @Test func `sealed entries that are ruled out count towards the end of a page`() throws {
+    @Test func `flushed entries that are ruled out count towards the end of a page`() throws {
         var group = try TestGroup(users: [1])
         for text: Bytes in ["bus", "ferry", "bus", "ferry", "bus"] {
             _ = try group.post(text, by: 1)
         }
         for _ in 0..<8 { _ = try group.post(Bytes(String(repeating: "a ", count: 50_000)), by: 1) }
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let found = try pages("ferry", limit: 1, in: group)
         #expect(found.map { $0.map(\.entry.seq.rawValue) } == [[], [5], [3], []])
     }
@@ -142,7 +142,7 @@ struct SearchTests {
     @Test func `old entries are read from a view that later commands leave alone`() throws {
         var group = try TestGroup(users: [1])
         for _ in 0..<100 { _ = try group.post(by: 1) }
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         for _ in 0..<10 { _ = try group.post(by: 1) }
         let queries = [PageAnchor.newest, .after(SequenceNumber(101)), .after(SequenceNumber(100))]
             .map {

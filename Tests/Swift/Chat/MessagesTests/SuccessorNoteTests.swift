@@ -52,13 +52,13 @@ struct SuccessorNoteTests {
         var group = try TestGroup.current()
         group.rules.version = MachineRules.newestVersion(in: format)
         group.machine.follow(group.rules)
-        for isSealed in [true, false] {
+        for isFlushed in [true, false] {
             let deleted = try group.post("deleted", by: 1).seq
             let replaced = try group.post("replaced", by: 1).seq
             _ = try group.post("erased", by: 3)
             _ = try group.amend(deleted, .delete, by: 1)
             _ = try group.amend(replaced, .edit, by: 1, text: "kept")
-            try group.restart(isSealed: isSealed)
+            try group.restart(isFlushed: isFlushed)
         }
         _ = try group.apply(.erase(UserID(3)))
         return group

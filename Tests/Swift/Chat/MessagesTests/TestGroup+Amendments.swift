@@ -25,9 +25,9 @@ extension TestGroup {
         return try apply(.post(post))
     }
 
-    /// Restores the group from a snapshot, after a seal if `isSealed`.
-    mutating func restart(isSealed: Bool) throws {
-        if isSealed { seal() }
+    /// Restores the group from a snapshot, after a seal if `isFlushed`.
+    mutating func restart(isFlushed: Bool) throws {
+        if isFlushed { flush() }
         while writeRun() {}
         let digest = machine.digest
         self = try restored()

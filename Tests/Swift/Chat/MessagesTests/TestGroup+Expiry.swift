@@ -42,9 +42,9 @@ extension TestGroup {
         let order = ExpiryOrder(
             through: WallTime(milliseconds: time ?? now), graceSeconds: graceSeconds)
         #expect(try apply(.expiry(.purge(order))) == .marked)
-        try restart(isSealed: true)
+        try restart(isFlushed: true)
         wait(seconds: 0)
-        guard var purge = machine.sealedContents.purge else { return }
+        guard var purge = machine.flushedContents.purge else { return }
         chunks = try chunks.map { try purge.purged($0, cleanThrough: 0) }
     }
 

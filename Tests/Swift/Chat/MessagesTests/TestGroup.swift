@@ -50,8 +50,8 @@ struct TestGroup {
         switch response {
         case .now(let bytes): return (bytes, false)
         case .reading(let reading):
-            do throws(SealedPlace) {
-                let bytes = try reading.run { (place) throws(SealedPlace) in
+            do throws(FlushedPlace) {
+                let bytes = try reading.run { (place) throws(FlushedPlace) in
                     loads += 1
                     guard
                         let chunk = chunks.first(where: {
@@ -67,14 +67,14 @@ struct TestGroup {
         }
     }
 
-    mutating func seal() { _ = apply(bytes: machine.sealCommand(stamp: index)) }
+    mutating func flush() { _ = apply(bytes: machine.flushCommand(stamp: index)) }
 
     /// Writes the oldest seal without a run; false if there is none.
     @discardableResult
     mutating func writeRun() -> Bool {
-        guard var sealing = machine.sealing else { return false }
-        while let chunk = sealing.nextChunk() { chunks.append(chunk) }
-        _ = machine.adopt(rows: sealing.packRows())
+        guard var pendingFlush = machine.pendingFlush else { return false }
+        while let chunk = pendingFlush.nextChunk() { chunks.append(chunk) }
+        _ = machine.adopt(rows: pendingFlush.packRows())
         return true
     }
 

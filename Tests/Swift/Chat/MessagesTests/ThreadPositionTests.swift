@@ -121,9 +121,9 @@ struct ThreadPositionTests {
     ) throws {
         var group = try begun()
         let reply = try group.write(by: 2, in: 2)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try group.setFollowing(false, of: 2, by: 1) == .marked)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         try group.write(by: 2, in: 2)
         #expect(try group.threadState(2, for: 1) == state(reply, follows: false))
         try group.write(by: isNamed ? 2 : 1, in: 2, naming: isNamed ? [1] : [])
@@ -143,11 +143,11 @@ struct ThreadPositionTests {
     }
 
     @Test(arguments: [false, true], [false, true])
-    func `a choice about a message without replies is listed`(isOn: Bool, isSealed: Bool) throws {
+    func `a choice about a message without replies is listed`(isOn: Bool, isFlushed: Bool) throws {
         var group = try begun()
         let time = group.now
         try group.write(by: 2)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         try group.setFollowing(isOn, of: 2, by: 3)
         let listed = try group.threadPage(ThreadQuery(TestGroup.shown(to: 3), limit: 9))
         let found = try #require(listed?.threads.first)
@@ -187,11 +187,12 @@ struct ThreadPositionTests {
     // MARK: Amendments
 
     @Test(arguments: [128, 2], [false, true])
-    func `an edit that names her makes an earlier reply unread`(count: Int, isSealed: Bool) throws {
+    func `an edit that names her makes an earlier reply unread`(count: Int, isFlushed: Bool) throws
+    {
         var group = try begun(recentCount: count)
         try group.write(6, by: 2, in: 2)
         try group.read(by: 1)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         try group.edit(3, by: 2, naming: [3])
         #expect(try group.threadState(2, for: 3) == state(2, unread: 1, mentions: 1, follows: true))
         try group.remove(3, by: 2)
@@ -253,7 +254,7 @@ struct ThreadPositionTests {
         var group = try begun(recentCount: 2)
         try group.write(9, by: 2, in: 2)
         try group.read(by: 1, in: .withoutReplies)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try group.listed(for: 1).counts.replies == 9 && group.unread(for: 3) == 0)
         try group.read(by: 1, in: .thread(2))
         #expect(try group.unread(for: 1) == 0)
@@ -273,7 +274,7 @@ struct ThreadPositionTests {
         try group.read(by: 1, in: .thread(6))
         #expect(try group.listedThreads(of: 1) == [5, 2])
         try group.write(by: 2, in: 6)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try group.listedThreads(of: 1) == [6, 5] && group.unread(for: 1) == 2)
         #expect(try group.listed(for: 1).counts.hasMore && receipts(in: 2, of: group) == [2, 2])
         try group.read(by: 1, in: .thread(6))
@@ -361,7 +362,7 @@ struct ThreadPositionTests {
         for first: UInt64 in 2...64 { try group.write(by: 1, in: first, naming: nil) }
         #expect(try positionsCount() == 513 * 63)
         try group.write(by: 1, in: 65, naming: nil)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         // An eighth goes at once. The writer's positions have nothing unread, so they go first.
         #expect(try group.listedThreads(of: 1) == [] && positionsCount() == 28_672)
         #expect(try group.threadState(2, for: 2).unread == 0)
@@ -381,13 +382,13 @@ struct ThreadPositionTests {
     }
 
     @Test(arguments: [false, true])
-    func `a newcomer takes part in an earlier thread once she may read a reply`(isSealed: Bool)
+    func `a newcomer takes part in an earlier thread once she may read a reply`(isFlushed: Bool)
         throws
     {
         var group = try begun(history: .joined)
         try group.write(by: 2, in: 2)
         try group.decide(.join([ChatMember(user: UserID(4), role: .member)]))
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let page = TestGroup.query(PageFilter(threads: .thread(2)), of: 4)
         let refusal = MessageRefusal.invalidField("thread")
         #expect(try group.ask(page) == .refused(refusal))
@@ -395,7 +396,7 @@ struct ThreadPositionTests {
         #expect(try group.setFollowing(true, of: 2, by: 4) == .refused(refusal))
 
         let reply = try group.write(by: 2, in: 2, naming: [4])
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         var post = group.draft(by: 4, in: 2)
         post.body.replyTo = SequenceNumber(2)
         let own = try group.add(post)

@@ -67,36 +67,37 @@ struct ThreadTests {
     }
 
     @Test(arguments: Workload.seeds(1...8))
-    func `agree with the log, whatever seals, restores and purges come between`(seed: UInt64) throws
+    func `agree with the log, whatever flushes, restores and purges come between`(seed: UInt64)
+        throws
     {
         var (random, memory) = (SeededRandom(seed: seed), try TestGroup.current())
         _ = try memory.post(by: 1)
         if seed.isMultiple(of: 4) { memory.setRetention(seconds: 90) }
-        var (sealed, head, unpurged) = (memory, UInt64(2), [EntryChunk]())
+        var (flushed, head, unpurged) = (memory, UInt64(2), [EntryChunk]())
         for round in 1...190 {
             memory.wait(seconds: 1)
-            sealed.now = memory.now
+            flushed.now = memory.now
             let choice = random.next()
             let reply = try step(&memory, seed: choice, head: head)
-            #expect(try step(&sealed, seed: choice, head: head) == reply)
+            #expect(try step(&flushed, seed: choice, head: head) == reply)
             head = max(head, reply.seq)
-            if random.chance(0.04) { sealed.seal() }
-            if random.chance(0.04) { try sealed.restart(isSealed: false) }
+            if random.chance(0.04) { flushed.flush() }
+            if random.chance(0.04) { try flushed.restart(isFlushed: false) }
             guard round.isMultiple(of: 38) else { continue }
             if round.isMultiple(of: 76) || round == 190 {
-                try sealed.restart(isSealed: true)
-                unpurged += sealed.chunks[unpurged.count...]
-                try sealed.purge(through: memory.now)
+                try flushed.restart(isFlushed: true)
+                unpurged += flushed.chunks[unpurged.count...]
+                try flushed.purge(through: memory.now)
             }
-            sealed.machine.setQueryTime(WallTime(milliseconds: memory.now))
+            flushed.machine.setQueryTime(WallTime(milliseconds: memory.now))
             let log = try #require(try memory.page(of: 1))
-            #expect(try sealed.page(of: 1)?.map(\.sortedDetails) == log.map(\.sortedDetails))
-            try check(sealed, try #require(try sealed.page(of: 1)), &random)
+            #expect(try flushed.page(of: 1)?.map(\.sortedDetails) == log.map(\.sortedDetails))
+            try check(flushed, try #require(try flushed.page(of: 1)), &random)
         }
-        var last = try #require(sealed.machine.sealedContents.purge)
-        #expect(try unpurged.map { try last.purged($0, cleanThrough: 0) } == sealed.chunks)
+        var last = try #require(flushed.machine.flushedContents.purge)
+        #expect(try unpurged.map { try last.purged($0, cleanThrough: 0) } == flushed.chunks)
         let shown = Set(try #require(try memory.page(of: 1)).compactMap(\.body?.text.text))
-        let runs = String(decoding: sealed.chunks.flatMap(\.bytes.array), as: UTF8.self)
+        let runs = String(decoding: flushed.chunks.flatMap(\.bytes.array), as: UTF8.self)
         #expect(
             Set(
                 runs.matches(of: /text \d+\./.matchingSemantics(.unicodeScalar)).map {
@@ -105,13 +106,13 @@ struct ThreadTests {
     }
 
     @Test(arguments: [false, true])
-    func `take replies only to a readable message outside threads`(isSealed: Bool) throws {
+    func `take replies only to a readable message outside threads`(isFlushed: Bool) throws {
         var group = try TestGroup.current(history: .joined)
         _ = try [group.post(by: 1), group.post(by: 1), group.amend(3, .delete, by: 1)]
         let id = group.freshID()
         #expect(try group.reply(to: 2, by: 2, id: id).seq == 5)
         try group.decide(.join([ChatMember(user: UserID(4), role: .member)]))
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         for (first, user) in [(0, 1), (1, 1), (3, 1), (4, 1), (5, 1), (7, 1), (2, 4)]
             as [(UInt64, UInt64)]
         {
@@ -157,7 +158,7 @@ struct ThreadTests {
         _ = try [group.post(by: 1), group.post(by: 1)]
         for _ in 1...200 { _ = try [group.reply(to: 2, by: 2), group.reply(long, to: 3, by: 2)] }
         _ = try group.post(by: 1)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let thread = TestGroup.query(
             PageFilter(threads: .replies(to: SequenceNumber(2))), limit: 50)
         #expect(try group.entries(of: thread)?.count == 50 && group.loadsCount(of: thread) <= 6)

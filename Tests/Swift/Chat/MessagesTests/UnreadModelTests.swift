@@ -95,8 +95,8 @@ struct UnreadModelTests {
                 model.members[3] = nil
             default: pass(milliseconds: 40_000)
             }
-            if random.chance(0.1) { busy.seal() }
-            if random.chance(0.05) { try busy.restart(isSealed: random.chance(0.5)) }
+            if random.chance(0.1) { busy.flush() }
+            if random.chance(0.05) { try busy.restart(isFlushed: random.chance(0.5)) }
             pass(milliseconds: 1)
         }
 
@@ -185,7 +185,7 @@ struct UnreadModelTests {
     }
 
     @Test(arguments: Workload.seeds(1...6), [false, true])
-    func `are right, whatever a replica seals, restores, decodes or keeps`(
+    func `are right, whatever a replica flushes, restores, decodes or keeps`(
         seed: UInt64, isFifthFormat: Bool
     ) throws {
         var story = try Story(seed: seed, isFifthFormat: isFifthFormat)

@@ -9,14 +9,15 @@ struct UnreadTests {
     // MARK: The rule
 
     @Test(arguments: [false, true])
-    func `own, deleted and erased messages do not count, nor do amendments`(isSealed: Bool) throws {
+    func `own, deleted and erased messages do not count, nor do amendments`(isFlushed: Bool) throws
+    {
         var group = try TestGroup.counting()
         try group.write(by: 1)
         let deleted = try group.write(by: 2, naming: [1])
         try group.write(by: 3, naming: [1])
         let kept = try group.write(by: 2)
         try group.edit(kept, by: 2, naming: [])
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try group.listed(for: 1).counts == UnreadCounts(messages: 3, mentions: 2))
         try group.remove(deleted, by: 2)
         #expect(try group.listed(for: 1).counts == UnreadCounts(messages: 2, mentions: 1))
@@ -25,12 +26,12 @@ struct UnreadTests {
     }
 
     @Test(arguments: [false, true])
-    func `a block and a clearing hide messages, and move no position`(isSealed: Bool) throws {
+    func `a block and a clearing hide messages, and move no position`(isFlushed: Bool) throws {
         var group = try TestGroup.counting()
         let first = try group.write(by: 3, naming: [1])
         let second = try group.write(by: 3)
         try group.write(by: 2, naming: [1])
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         let row = try group.listed(for: 1, blocking: [2])
         #expect(row.counts == UnreadCounts(messages: 2, mentions: 1) && row.previewed == second)
         let rest = try group.listed(for: 1, blocking: [2], cleared: first)
@@ -99,10 +100,10 @@ struct UnreadTests {
     // MARK: Older messages
 
     @Test(arguments: [false, true])
-    func `older messages count exactly through deletions and marks`(isSealed: Bool) throws {
+    func `older messages count exactly through deletions and marks`(isFlushed: Bool) throws {
         var group = try TestGroup.counting(recentCount: 2)
         try group.write(10, by: 2)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try group.unread(for: 1) == 10 && group.unread(for: 2) == 0)
         try group.remove(2, by: 2)
         #expect(try group.unread(for: 1) == 9)
@@ -130,7 +131,7 @@ struct UnreadTests {
         let row = try group.listed(for: 1, blocking: [2])
         #expect(row.counts == UnreadCounts(messages: 1) && row.previewed == 2)
         try group.write(6, by: 3)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try group.unread(for: 1, blocking: [2]) == 7)
         #expect(try group.unread(for: 1, blocking: [2, 3]) == 0)
     }
@@ -172,7 +173,7 @@ struct UnreadTests {
         if expires { try group.decide(.settings(GroupSettings(expireSeconds: 60))) }
         try group.write(70, by: 2)
         try group.remove(deleted, by: 3)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         group.wait(seconds: 61)
         let row = try group.listed(for: 1, blocking: expires ? [] : [2])
         #expect(row.unread == 1 && row.previewed == question)
@@ -194,7 +195,7 @@ struct UnreadTests {
         for _ in 1...2 {
             try group.write(by: 3, in: thread, naming: [1])
             for _ in 1...90 { try group.write(by: 2, in: thread, naming: [1]) }
-            try group.restart(isSealed: true)
+            try group.restart(isFlushed: true)
         }
         #expect(try group.listed(for: 1).counts.mentions == 64)
         #expect(try group.listed(for: 1, blocking: [2]).counts.mentions == 2)
@@ -204,7 +205,7 @@ struct UnreadTests {
     @Test func `a position has at most 80 mentions`() throws {
         var group = try TestGroup.counting(users: [1, 2, 3, 4])
         for count: UInt64 in 0..<100 { try group.write(by: 2 + count % 3, naming: [1]) }
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         let counts = try [[2, 3], [2, 4], [3, 4]].map { try group.listed(for: 1, blocking: $0) }
         #expect(counts.reduce(0) { $0 + $1.counts.mentions } == 80)
     }
@@ -231,7 +232,7 @@ struct UnreadTests {
         var group = try TestGroup.counting(recentCount: 2)
         try group.write(by: 2, naming: [1])
         try group.write(6, by: 3)
-        try group.restart(isSealed: true)
+        try group.restart(isFlushed: true)
         #expect(try group.listed(for: 1).counts.mentions == 1)
         #expect(try group.listed(for: 1, blocking: [2]).counts.mentions == 0)
     }
@@ -294,14 +295,14 @@ struct UnreadTests {
     // MARK: The upgrade
 
     @Test(arguments: [false, true])
-    func `the upgrade changes no count and no position`(isSealed: Bool) throws {
+    func `the upgrade changes no count and no position`(isFlushed: Bool) throws {
         var group = try TestGroup.current()
         let first = try group.write(by: 2, naming: [1])
         try group.write(by: 3, in: first, naming: [1])
         try group.write(by: 1)
         try group.write(3, by: 2)
         try group.read(through: 3, by: 3)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         func numbers() throws -> [[UInt64]] {
             try (1...3).map { (user: UInt64) in
                 let row = try group.listed(for: user)
@@ -316,7 +317,7 @@ struct UnreadTests {
         // The chat's first command in format 4.
         try group.mark(user: 1, delivered: 2)
         #expect(try numbers() == before)
-        try group.restart(isSealed: isSealed)
+        try group.restart(isFlushed: isFlushed)
         #expect(try numbers() == before)
 
         // The earlier reply counts in the main column.

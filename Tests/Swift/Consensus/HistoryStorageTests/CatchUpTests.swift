@@ -16,7 +16,7 @@ struct CatchUpTests {
         transfer.snapshotPartBytes = entryBytes / 2
         transfer.snapshotBytesPerSecondMaximum = 10 * entryBytes
         var store = TestStore(
-            files: files ?? SortedMap(), seals: files == nil ? 0 : count, transfer: transfer
+            files: files ?? SortedMap(), flushes: files == nil ? 0 : count, transfer: transfer
         ) {
             $0.blockBytes = 4_500
             $0.stepBytes = 4_000
@@ -27,12 +27,12 @@ struct CatchUpTests {
     }
 
     /// Installs the snapshot of the first peer, and expects that peer's files.
-    private func finish(_ store: inout TestStore, at seal: UInt64) {
-        store.expect(seal)
+    private func finish(_ store: inout TestStore, at flush: UInt64) {
+        store.expect(flush)
         store.pass(.seconds(30))
-        #expect(store.arrived == TestStore.seal(seal))
+        #expect(store.arrived == TestStore.flush(flush))
         #expect(store.shortfall?.isCatchingUp == true)
-        store.keep(seal)
+        store.keep(flush)
         store.expect(nil)
         store.peer[0].measure()
         #expect(store.files == store.peer[0].files)
@@ -52,25 +52,25 @@ struct CatchUpTests {
     private struct Purge: HistoryPurge {
         let generation: UInt64
 
-        func purged(_ chunk: EntryChunk, cleanThrough seal: UInt64) -> EntryChunk { chunk }
+        func purged(_ chunk: EntryChunk, cleanThrough flush: UInt64) -> EntryChunk { chunk }
     }
 
     @Test func `reports a purge once, although fetched runs leave it nothing to rewrite`() {
-        var contents = SealedContents()
+        var contents = FlushedContents()
         contents.purge = Purge(generation: 8)
-        var peer = TestStore(files: replica(8).files, seals: 8, contents: contents)
+        var peer = TestStore(files: replica(8).files, flushes: 8, contents: contents)
         peer.pass(.seconds(5))
         var store = replica(3)
         store.peer = [peer]
-        for seal in [8, 9] as [UInt64] {
-            store.store.expect(TestStore.seal(seal), contents, of: Self.group, at: store.now)
+        for flush in [8, 9] as [UInt64] {
+            store.store.expect(TestStore.flush(flush), contents, of: Self.group, at: store.now)
             store.pass(.seconds(30))
-            #expect(store.arrived == TestStore.seal(seal))
-            store.keep(seal)
+            #expect(store.arrived == TestStore.flush(flush))
+            store.keep(flush)
             store.expect(nil)
             #expect(store.store.counts.mergedBytes == 0)
             #expect(store.observations.count { $0 == .purged } == 1)
-            store.peer[0].advance(from: seal + 1, through: seal + 1)
+            store.peer[0].advance(from: flush + 1, through: flush + 1)
         }
     }
 
@@ -95,7 +95,7 @@ struct CatchUpTests {
         store.peer[0].advance(from: 9, through: 64)
         #expect(store.arrived == nil && store.peer[0].files.count == 2)
         store.pass(.seconds(1))
-        #expect(store.arrived == TestStore.seal(8))
+        #expect(store.arrived == TestStore.flush(8))
         store.peer[0].measure()
         #expect(store.peer[0].files.count == 1)
     }
@@ -155,7 +155,7 @@ struct CatchUpTests {
         (store.peer, store.silentPeer) = ([source, source], silent)
         store.expect(7)
         store.pass(.seconds(12))
-        #expect(store.arrived == TestStore.seal(7))
+        #expect(store.arrived == TestStore.flush(7))
         #expect(store.ignoredRuns.count <= 1)
     }
 
@@ -164,9 +164,9 @@ struct CatchUpTests {
         transfer.snapshotPartBytes = 256
         var store = TestStore(transfer: transfer) { $0.blockBytes = 4_500 }
         store.peer = [replica(64)]
-        store.store.expect(TestStore.seal(64), of: Self.group, at: store.now)
+        store.store.expect(TestStore.flush(64), of: Self.group, at: store.now)
         store.pass(.seconds(1))
-        #expect(store.arrived == TestStore.seal(64))
+        #expect(store.arrived == TestStore.flush(64))
         #expect(store.roundsCount < 12)
     }
 }

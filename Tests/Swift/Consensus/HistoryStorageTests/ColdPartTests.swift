@@ -5,16 +5,16 @@ import Testing
 
 @Suite("The files of cold parts")
 struct ColdPartTests {
-    private func contents(_ ids: [UInt64], returned: [UInt64] = []) -> SealedContents {
-        var contents = SealedContents()
+    private func contents(_ ids: [UInt64], returned: [UInt64] = []) -> FlushedContents {
+        var contents = FlushedContents()
         contents.bucket = TestStore.address
         contents.parts = ids.map(TestStore.part)
         contents.returnedParts = returned.map(TestStore.part)
         return contents
     }
 
-    private func receive(_ contents: SealedContents, at seal: UInt64, on node: inout TestStore) {
-        node.store.expect(TestStore.seal(seal), contents, of: TestStore.group, at: node.now)
+    private func receive(_ contents: FlushedContents, at flush: UInt64, on node: inout TestStore) {
+        node.store.expect(TestStore.flush(flush), contents, of: TestStore.group, at: node.now)
         node.pass(.seconds(3))
     }
 
@@ -24,7 +24,7 @@ struct ColdPartTests {
 
     @Test func `stay until the snapshot is durable and a backup has ended`() {
         var node = TestStore.withParts()
-        node.seal(2, cooling: [1, 2])
+        node.flush(2, cooling: [1, 2])
         node.measure()
         #expect(node.partsOnDisk == [1, 2, 3])
         node.store.isMergingPaused = true
@@ -37,19 +37,20 @@ struct ColdPartTests {
 
     @Test func `go at a start if a crash has left them`() {
         var node = TestStore.withParts()
-        node.seal(2, cooling: [1, 2])
-        #expect(TestStore(files: node.files, seals: 2, contents: contents([3])).partsOnDisk == [3])
+        node.flush(2, cooling: [1, 2])
+        #expect(
+            TestStore(files: node.files, flushes: 2, contents: contents([3])).partsOnDisk == [3])
     }
 
     @Test func `stay while another group of the node lists them`() {
         var node = TestStore.withParts()
         let other = ReplicaGroupID(101)
         node.store.open(other, at: .none, contents([1]))
-        node.seal(2, cooling: [1, 2])
+        node.flush(2, cooling: [1, 2])
         node.keep(2)
         #expect(node.partsOnDisk == [1, 3])
         node.store.close(other, at: node.now)
-        node.seal(3, returning: [1, 2])
+        node.flush(3, returning: [1, 2])
         node.store.discard(other)
         node.settle()
         #expect(node.partsOnDisk == [1, 3] && node.requests.count == 1)
@@ -57,8 +58,8 @@ struct ColdPartTests {
 
     @Test func `are kept if the parts return before they are removed`() {
         var node = TestStore.withParts()
-        node.seal(2, cooling: [1, 2])
-        node.seal(3, returning: [1, 2])
+        node.flush(2, cooling: [1, 2])
+        node.flush(3, returning: [1, 2])
         node.keep(2)
         #expect(!isWhole(node))
         node.keep(3)
@@ -67,7 +68,7 @@ struct ColdPartTests {
 
     @Test func `return after an outage, which counts as no loss`() {
         var node = TestStore.withColdParts()
-        node.seal(3, returning: [1, 2])
+        node.flush(3, returning: [1, 2])
         node.keep(3)
         node.answerRequests(with: .failure("no key"))
         node.pass(.seconds(2))
@@ -80,7 +81,7 @@ struct ColdPartTests {
 
     @Test func `are reported as lost until their objects are back`() {
         var node = TestStore.withColdParts()
-        node.seal(3, returning: [1, 2])
+        node.flush(3, returning: [1, 2])
         node.keep(3)
         node.answerRequests(with: .missing)
         node.pass(.seconds(3))
@@ -92,13 +93,13 @@ struct ColdPartTests {
     @Test func `do not return while the disk is low`() {
         var node = TestStore.withColdParts()
         node.store.measured(freeBytes: 1 << 30, isAmple: false, at: node.now)
-        node.seal(3, returning: [1, 2])
+        node.flush(3, returning: [1, 2])
         #expect(node.requests.isEmpty)
         node.measure()
         #expect(node.requests.count == 2)
     }
 
-    @Test func `do not hold up a snapshot from before their seal`() {
+    @Test func `do not hold up a snapshot from before their flush`() {
         var node = TestStore()
         node.peer = [.withColdParts()]
         receive(contents([1, 2, 3]), at: 1, on: &node)
@@ -107,7 +108,7 @@ struct ColdPartTests {
 
     @Test func `do not hold up a snapshot while they return`() {
         var (node, source) = (TestStore(), TestStore.withColdParts())
-        source.seal(3, returning: [1, 2])
+        source.flush(3, returning: [1, 2])
         node.peer = [source]
         receive(contents([1, 2, 3], returned: [1, 2]), at: 3, on: &node)
         #expect(node.arrived?.number == 3)

@@ -32,14 +32,14 @@ struct DamagedCopiesTests {
     private static let merged = TestStore.name(1...8)
 
     /// Each entry has a block of its own, and a merged run is written in several steps.
-    private func replica(seals: UInt64 = 8, merging isMerged: Bool = true) -> TestStore {
+    private func replica(flushes: UInt64 = 8, merging isMerged: Bool = true) -> TestStore {
         var transfer = ReplicaSettings()
         transfer.snapshotPartBytes = 50
         var store = TestStore(transfer: transfer) { $0.stepBytes = 4_000 }
         store.store.format = .newest
         store.store.isMergingPaused = !isMerged
         store.entryBytes = Self.entryBytes
-        if seals > 0 { store.advance(from: 1, through: seals) }
+        if flushes > 0 { store.advance(from: 1, through: flushes) }
         return store
     }
 
@@ -139,19 +139,19 @@ struct DamagedCopiesTests {
         var store = try replica(damagedAt: [.firstBlock])
         store.store.format = .sixth
         #expect(scrub(&store, beside: [try peer(damagedAt: .lastBlock)]))
-        #expect(Set(store.questions) == [.wantRun(seal: 1)])
+        #expect(Set(store.questions) == [.wantRun(flush: 1)])
     }
 
     @Test func `do not keep a snapshot waiting for a block that all lack`() throws {
-        var new = replica(seals: 0)
+        var new = replica(flushes: 0)
         new.peer = [try peer(damagedAt: .lastBlock), try peer(damagedAt: .lastBlock)]
         new.expect(8)
         new.pass(.seconds(5))
-        #expect(new.arrived == TestStore.seal(8))
+        #expect(new.arrived == TestStore.flush(8))
     }
 
     @Test func `are not copied again and again while a block is lost`() throws {
-        var store = replica(seals: 16)
+        var store = replica(flushes: 16)
         for run in [Self.merged, TestStore.name(9...16)] {
             try flip(try #require(store.files[run.file]).count - 500, of: run, in: &store)
         }
@@ -159,12 +159,12 @@ struct DamagedCopiesTests {
         scrub(&other)
         scrub(&store, beside: [other])
         store.pass(.seconds(10))
-        #expect(store.shortfall?.unsuppliedSeals == [1...8, 9...16])
+        #expect(store.shortfall?.unsuppliedFlushes == [1...8, 9...16])
         let written = store.writtenBytes
         store.pass(.seconds(20))
         #expect(store.writtenBytes == written)
 
-        other = replica(seals: 16)
+        other = replica(flushes: 16)
         let whole = other.files
         for run in [Self.merged, TestStore.name(9...16)] { try flip(500, of: run, in: &other) }
         scrub(&other)

@@ -4,24 +4,24 @@ import HistoryStorage
 /// What a group and its ancestors have sealed. Each seal has one entry of each chat, and one of
 /// each chat's index of amendments. It adds a part, and the even parts go five seals later.
 struct GroupStory {
-    struct Sealing: MachineSealing {
-        let seal: Seal
+    struct Flush: PendingFlush {
+        let flush: HistoryFlush
         var chunks: [EntryChunk]
-        let changes: SealChanges
+        let changes: FlushChanges
 
         mutating func nextChunk() -> EntryChunk? { chunks.isEmpty ? nil : chunks.removeFirst() }
-        func packRows() -> any Sendable { seal }
+        func packRows() -> any Sendable { flush }
     }
 
     /// It takes the text of every third entry.
     struct Purge: HistoryPurge {
         let generation: UInt64
 
-        func purged(_ chunk: EntryChunk, cleanThrough seal: UInt64) -> EntryChunk {
+        func purged(_ chunk: EntryChunk, cleanThrough flush: UInt64) -> EntryChunk {
             let seq = chunk.first.rawValue
             guard seq.isMultiple(of: 3), seq <= generation else { return chunk }
             return EntryChunk(
-                chat: chunk.chat, first: chunk.first, count: 1, previousSeal: chunk.previousSeal,
+                chat: chunk.chat, first: chunk.first, count: 1, previousFlush: chunk.previousFlush,
                 bytes: "gone")
         }
     }
@@ -30,14 +30,14 @@ struct GroupStory {
 
     var share = GroupShare(ReplicaGroupID(100), partitions: .allPartitions)
     var descent: Descent?
-    var sealsCount: UInt64 = 0
+    var flushesCount: UInt64 = 0
     var generation: UInt64 = 0
     var isEnded = false
     var entryBytes = 0
 
     var scope: RunScope { RunScope(of: share.group, descent: descent) }
     /// Where the group has begun.
-    var firstCount: UInt64 { descent?.parent.lastSeal.number ?? 0 }
+    var firstCount: UInt64 { descent?.parent.lastFlush.number ?? 0 }
 
     /// Ascending.
     var chats: [ChatID] {
@@ -47,15 +47,16 @@ struct GroupStory {
 
     private func has(_ chat: ChatID) -> Bool { share.partitions.contains(.of(chat: chat)) }
 
-    func seal(_ number: UInt64) -> Seal {
+    func flush(_ number: UInt64) -> HistoryFlush {
         guard number > 0 else { return .none }
-        let (first, maker) = (scope.maker(ofSeal: 1), scope.maker(ofSeal: number))
-        return Seal(lineage: UInt64(first.rawValue), number: number, stamp: UInt64(maker.rawValue))
+        let (first, maker) = (scope.maker(ofFlush: 1), scope.maker(ofFlush: number))
+        return HistoryFlush(
+            lineage: UInt64(first.rawValue), number: number, stamp: UInt64(maker.rawValue))
     }
 
     func successors(from number: UInt32) -> [GroupStory] {
         let (start, end) = (share.partitions.lowerBound, share.partitions.upperBound)
-        let parent = Ancestor(share, lastIndex: LogIndex(1), lastSeal: seal(sealsCount))
+        let parent = Ancestor(share, lastIndex: LogIndex(1), lastFlush: flush(flushesCount))
         return zip(number..., [start..<(start + end) / 2, (start + end) / 2..<end]).map {
             var next = self
             next.share = GroupShare(ReplicaGroupID($0), partitions: $1)
@@ -69,19 +70,19 @@ struct GroupStory {
         Bytes("\(chat.rawValue):\(seq)".utf8 + Array(repeating: 32, count: entryBytes))
     }
 
-    func bytes(ofPartAt seal: UInt64) -> Bytes { Bytes(Array("part \(seal)".utf8)) }
+    func bytes(ofPartAt flush: UInt64) -> Bytes { Bytes(Array("part \(flush)".utf8)) }
 
     /// The first part of a successor was open in its parent, and has that one's number.
-    private func part(at seal: UInt64) -> AttachmentPart? {
-        let (id, bytes) = (AttachmentID(1 + seal % Self.chatsCount), bytes(ofPartAt: seal))
+    private func part(at flush: UInt64) -> AttachmentPart? {
+        let (id, bytes) = (AttachmentID(1 + flush % Self.chatsCount), bytes(ofPartAt: flush))
         guard has(id.route) else { return nil }
         return AttachmentPart(
-            group: scope.maker(ofSeal: seal - 1), seal: seal, attachment: id, offset: 0,
+            group: scope.maker(ofFlush: flush - 1), flush: flush, attachment: id, offset: 0,
             bytesCount: UInt32(bytes.count), hash: XXH64.hash(bytes))
     }
 
-    func contents(at number: UInt64) -> SealedContents {
-        var contents = SealedContents()
+    func contents(at number: UInt64) -> FlushedContents {
+        var contents = FlushedContents()
         contents.descent = descent
         contents.parts = (0..<number).map { $0 + 1 }
             .filter { !$0.isMultiple(of: 2) || $0 + 5 > number }.compactMap(part)
@@ -91,8 +92,8 @@ struct GroupStory {
         return contents
     }
 
-    func sealing(_ number: UInt64) -> Sealing {
-        var changes = SealChanges()
+    func pendingFlush(_ number: UInt64) -> Flush {
+        var changes = FlushChanges()
         if let part = part(at: number) { changes.addedParts = [(part, bytes(ofPartAt: number))] }
         if number > 5, !number.isMultiple(of: 2), let part = part(at: number - 5) {
             changes.removedParts = [part]
@@ -100,9 +101,9 @@ struct GroupStory {
         changes.purge = contents(at: number).purge
         let chunks = chats.map {
             EntryChunk(
-                chat: $0, first: SequenceNumber(number), count: 1, previousSeal: number - 1,
+                chat: $0, first: SequenceNumber(number), count: 1, previousFlush: number - 1,
                 bytes: text(of: $0, at: number))
         }
-        return Sealing(seal: seal(number), chunks: chunks, changes: changes)
+        return Flush(flush: flush(number), chunks: chunks, changes: changes)
     }
 }

@@ -27,9 +27,9 @@ struct IndexTests {
 
         var refusal: Bytes { "refused" }
 
-        mutating func narrow(through seal: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {
+        mutating func narrow(through flush: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {
             let keys = words.map { ($0.lowerBound << 56)...($0.upperBound << 56) }
-            candidates = ask(IndexQuestion(words: keys, chats: [ChatID(1)], lastSeal: 10))[0]
+            candidates = ask(IndexQuestion(words: keys, chats: [ChatID(1)], lastFlush: 10))[0]
         }
 
         func run(loading load: ChunkLoader) -> Bytes {
@@ -57,8 +57,8 @@ struct IndexTests {
         return store
     }
 
-    private func indexFile(_ seals: ClosedRange<UInt64>) throws -> FileName {
-        try #require(FileName("search" + TestStore.name(seals).file.text.drop { $0 != "-" }))
+    private func indexFile(_ flushes: ClosedRange<UInt64>) throws -> FileName {
+        try #require(FileName("search" + TestStore.name(flushes).file.text.drop { $0 != "-" }))
     }
 
     @Test(arguments: [false, true])
@@ -76,14 +76,14 @@ struct IndexTests {
     @Test func `serve after a restart, down to the first run without one`() throws {
         var files = indexed().files
         files[try indexFile(4...4)] = nil
-        var store = TestStore(files: files, seals: 10) { $0.runsMerged = 16 }
+        var store = TestStore(files: files, flushes: 10) { $0.runsMerged = 16 }
         #expect(search(9...9, in: &store) == [1, 2, 3, 4, 9])
     }
 
     @Test func `are completed after a restart, before the first search`() throws {
         var files = indexed().files
         files[try indexFile(4...4)] = nil
-        var store = TestStore(files: files, seals: 10, indexer: Indexer()) { $0.runsMerged = 16 }
+        var store = TestStore(files: files, flushes: 10, indexer: Indexer()) { $0.runsMerged = 16 }
         #expect(search(9...9, in: &store) == [9])
     }
 
@@ -112,7 +112,8 @@ struct IndexTests {
         var files = whole
         files[try indexFile(11...11)] = "words"
         files[try #require(FileName(try indexFile(1...8).text + ".5.unfinished"))] = "words"
-        #expect(TestStore(files: files, seals: 10) { $0.runsMerged = 16 }.files.keys == whole.keys)
+        #expect(
+            TestStore(files: files, flushes: 10) { $0.runsMerged = 16 }.files.keys == whole.keys)
     }
 
     @Test func `damage to any byte costs a scan, and the index is built anew`() throws {
@@ -129,7 +130,7 @@ struct IndexTests {
 
     @Test func `those of another version are replaced`() {
         let newer = Indexer(version: 2)
-        var store = TestStore(files: indexed().files, seals: 10, indexer: newer) {
+        var store = TestStore(files: indexed().files, flushes: 10, indexer: newer) {
             $0.runsMerged = 16
         }
         for _ in 1...10 { #expect(search(5...5, in: &store, by: newer) == Self.all) }
@@ -140,7 +141,8 @@ struct IndexTests {
         var store = indexed(by: Indexer(noiseCount: 600))
         store.keep(10)
         for run in store.store.runs(of: TestStore.group) {
-            #expect(try #require(store.files[try indexFile(run.name.seals)]).count <= run.bytes / 3)
+            #expect(
+                try #require(store.files[try indexFile(run.name.flushes)]).count <= run.bytes / 3)
         }
         #expect(search(5...5, in: &store)?.contains(5) == true)
     }

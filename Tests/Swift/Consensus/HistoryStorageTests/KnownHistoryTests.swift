@@ -12,48 +12,49 @@ struct KnownHistoryTests {
     /// Leaves all chunks as they are.
     private struct Purge: HistoryPurge {
         let generation: UInt64
-        func purged(_ chunk: EntryChunk, cleanThrough seal: UInt64) -> EntryChunk { chunk }
+        func purged(_ chunk: EntryChunk, cleanThrough flush: UInt64) -> EntryChunk { chunk }
     }
 
-    private static func abandoned(_ number: UInt64) -> Seal {
-        Seal(lineage: 7, number: number, stamp: number <= 3 ? number : 100 + number)
+    private static func abandoned(_ number: UInt64) -> HistoryFlush {
+        HistoryFlush(lineage: 7, number: number, stamp: number <= 3 ? number : 100 + number)
     }
 
-    private static func abandoned(_ seals: ClosedRange<UInt64>) -> RunName {
-        RunName(group: group, first: seals.lowerBound, last: abandoned(seals.upperBound))
+    private static func abandoned(_ flushes: ClosedRange<UInt64>) -> RunName {
+        RunName(group: group, first: flushes.lowerBound, last: abandoned(flushes.upperBound))
     }
 
     /// A state of format 7.
-    private func contents(through last: UInt64) -> SealedContents {
-        var contents = SealedContents()
-        contents.stamps = SealStamps(Array(1...last), through: last)
+    private func contents(through last: UInt64) -> FlushedContents {
+        var contents = FlushedContents()
+        contents.stamps = FlushStamps(Array(1...last), through: last)
         return contents
     }
 
     private func replica(
         through last: UInt64, merges: Bool = true, purgingAt generation: UInt64 = .max,
-        seal: (UInt64) -> Seal = TestStore.seal
+        flush: (UInt64) -> HistoryFlush = TestStore.flush
     ) -> TestStore {
-        var (replica, changes) = (TestStore { if !merges { $0.runsMerged = 64 } }, SealChanges())
+        var (replica, changes) = (TestStore { if !merges { $0.runsMerged = 64 } }, FlushChanges())
         for number in 1...last {
-            changes.stamps.append(seal(number))
+            changes.stamps.append(flush(number))
             if number == generation { changes.purge = Purge(generation: number) }
             let chunk = EntryChunk(
-                chat: ChatID(1), first: SequenceNumber(number), count: 1, previousSeal: number - 1,
-                bytes: Bytes("text \(seal(number).stamp)"))
-            let sealing = TestStore.Sealing(seal: seal(number), chunks: [chunk], changes: changes)
-            replica.store.write(sealing, of: Self.group, at: replica.now)
+                chat: ChatID(1), first: SequenceNumber(number), count: 1, previousFlush: number - 1,
+                bytes: Bytes("text \(flush(number).stamp)"))
+            let pendingFlush = TestStore.Flush(
+                flush: flush(number), chunks: [chunk], changes: changes)
+            replica.store.write(pendingFlush, of: Self.group, at: replica.now)
         }
         replica.settle()
-        replica.store.keep(seal(last), of: Self.group, at: replica.now)
+        replica.store.keep(flush(last), of: Self.group, at: replica.now)
         replica.pass(.seconds(5))
         return replica
     }
 
     /// The runs of the present history, one for each of these seals.
-    private func files(_ seals: ClosedRange<UInt64>) -> SortedMap<FileName, Bytes> {
-        var files = replica(through: seals.upperBound, merges: false).files
-        for number in 1..<seals.lowerBound { files[TestStore.name(number...number).file] = nil }
+    private func files(_ flushes: ClosedRange<UInt64>) -> SortedMap<FileName, Bytes> {
+        var files = replica(through: flushes.upperBound, merges: false).files
+        for number in 1..<flushes.lowerBound { files[TestStore.name(number...number).file] = nil }
         return files
     }
 
@@ -64,8 +65,10 @@ struct KnownHistoryTests {
 
     @Test func `displace nothing at a start`() {
         var found = files(2...10)
-        for (file, bytes) in replica(through: 8, seal: Self.abandoned).files { found[file] = bytes }
-        var store = TestStore(files: found, seals: 10, contents: contents(through: 10))
+        for (file, bytes) in replica(through: 8, flush: Self.abandoned).files {
+            found[file] = bytes
+        }
+        var store = TestStore(files: found, flushes: 10, contents: contents(through: 10))
         #expect(store.files == files(2...10))
         #expect(store.entry(5, of: 1, at: 10) == "text 5")
         #expect(refusals(of: store) == [Self.abandoned(1...8).file])
@@ -75,58 +78,59 @@ struct KnownHistoryTests {
     @Test(arguments: [false, true]) func `are not fetched`(hasStamps: Bool) {
         let own = files(hasStamps ? 9...10 : 2...10)
         var store = TestStore(
-            files: own, seals: 10, contents: hasStamps ? contents(through: 10) : SealedContents())
-        store.peer = [replica(through: 8, seal: Self.abandoned)]
+            files: own, flushes: 10, contents: hasStamps ? contents(through: 10) : FlushedContents()
+        )
+        store.peer = [replica(through: 8, flush: Self.abandoned)]
         store.pass(.seconds(10))
         #expect(store.files == own && store.shortfall?.isUnsupplied == true)
     }
 
     @Test func `fill no hole, although no run is left to compare them with`() {
-        var store = TestStore(seals: 8, contents: contents(through: 8))
-        store.files = replica(through: 7, seal: Self.abandoned).files
+        var store = TestStore(flushes: 8, contents: contents(through: 8))
+        store.files = replica(through: 7, flush: Self.abandoned).files
         store.pass(.seconds(20))
-        #expect(store.seals == [1...1, 2...2, 3...3])
+        #expect(store.flushes == [1...1, 2...2, 3...3])
         #expect(refusals(of: store) == (4...7).map { Self.abandoned($0...$0).file })
         for (file, bytes) in files(4...8) { store.files[file] = bytes }
         store.pass(.seconds(6))
         #expect(store.shortfall == nil && store.entry(5, of: 1, at: 8) == "text 5")
     }
 
-    @Test func `are refused by name if they go beyond the group's last seal`() {
-        var store = TestStore(files: files(2...3), seals: 3)
-        for (file, bytes) in replica(through: 8, seal: Self.abandoned).files {
+    @Test func `are refused by name if they go beyond the group's last flush`() {
+        var store = TestStore(files: files(2...3), flushes: 3)
+        for (file, bytes) in replica(through: 8, flush: Self.abandoned).files {
             store.files[file] = bytes
         }
         store.pass(.seconds(20))
-        #expect(store.seals == [2...2, 3...3])
+        #expect(store.flushes == [2...2, 3...3])
         #expect(refusals(of: store) == [Self.abandoned(1...8).file])
     }
 
     @Test func `are not taken for the last copies that a snapshot waits for`() {
-        var leader = TestStore(files: files(9...10), seals: 10)
+        var leader = TestStore(files: files(9...10), flushes: 10)
         leader.pass(.seconds(2))
-        var new = TestStore(files: replica(through: 8, seal: Self.abandoned).files)
+        var new = TestStore(files: replica(through: 8, flush: Self.abandoned).files)
         new.store.note(hasOneHistory: true, of: Self.group)
         new.peer = [leader]
-        new.store.expect(TestStore.seal(10), contents(through: 10), of: Self.group, at: new.now)
+        new.store.expect(TestStore.flush(10), contents(through: 10), of: Self.group, at: new.now)
         new.pass(.seconds(10))
         #expect(new.arrived != nil && new.files == files(9...10))
     }
 
     /// Both histories purge the seals that they share at a seal 5.
     @Test(arguments: [4, 6] as [UInt64])
-    func `are told by their purge if the seals are the same`(seals: UInt64) throws {
-        let other = replica(through: 5, purgingAt: 5, seal: Self.abandoned)
+    func `are told by their purge if the flushes are the same`(flushes: UInt64) throws {
+        let other = replica(through: 5, purgingAt: 5, flush: Self.abandoned)
         let foreign = try #require(other.store.runs(of: Self.group).first).name
-        #expect(foreign.last == TestStore.seal(1) && foreign.generation == 5)
-        var found = files(1...seals)
+        #expect(foreign.last == TestStore.flush(1) && foreign.generation == 5)
+        var found = files(1...flushes)
         found[foreign.file] = other.files[foreign.file]
-        let store = TestStore(files: found, seals: seals, contents: contents(through: seals))
-        #expect(store.files == files(1...seals) && refusals(of: store) == [foreign.file])
+        let store = TestStore(files: found, flushes: flushes, contents: contents(through: flushes))
+        #expect(store.files == files(1...flushes) && refusals(of: store) == [foreign.file])
     }
 
     @Test func `differ from the group's own purged runs, which a backup can supply`() {
-        var store = TestStore(seals: 6, contents: contents(through: 6))
+        var store = TestStore(flushes: 6, contents: contents(through: 6))
         store.files = replica(through: 6, purgingAt: 5).files
         #expect(store.files.keys.first?.text == "history-100-7-1-1-1-5-5")
         store.pass(.seconds(8))
@@ -136,17 +140,17 @@ struct KnownHistoryTests {
     /// The group has taken the run before it reached that seal itself, and has no other copy.
     @Test func `a run that was purged in format 6 stays when the group records stamps`() {
         let history = KnownHistory(
-            in: RunScope(of: Self.group, descent: nil), through: TestStore.seal(6),
-            stamps: SealStamps([4, 5, 6], through: 6))
+            in: RunScope(of: Self.group, descent: nil), through: TestStore.flush(6),
+            stamps: FlushStamps([4, 5, 6], through: 6))
         for generation in UInt64(2)...8 {
             let name = RunName(
-                group: Self.group, first: 1, last: TestStore.seal(1), generation: generation)
+                group: Self.group, first: 1, last: TestStore.flush(1), generation: generation)
             #expect(history.verdict(on: name) == .belongs)
         }
     }
 
     @Test func `a damaged copy is refused by name too`() {
-        var store = TestStore(files: files(2...3), seals: 3)
+        var store = TestStore(files: files(2...3), flushes: 3)
         store.files[TestStore.name(1...1).file] = "damaged"
         store.pass(.seconds(20))
         #expect(refusals(of: store) == [TestStore.name(1...1).file])
@@ -158,7 +162,7 @@ struct KnownHistoryTests {
         let merged = replica(through: 8).files
         let larger = TestStore.name(1...8).file
         found[larger] = isIntact ? try #require(merged[larger]) : "damaged"
-        var store = TestStore(files: found, seals: 8)
+        var store = TestStore(files: found, flushes: 8)
         store.pass(.seconds(2))
         #expect(store.files == (isIntact ? merged : found))
         #expect(store.entry(5, of: 1, at: 8) == "text 5")

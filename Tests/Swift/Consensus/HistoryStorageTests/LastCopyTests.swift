@@ -14,7 +14,7 @@ struct LastCopyTests {
         var writer = TestStore()
         writer.advance(from: 1, through: 3)
         if let lost { writer.files[lost.file] = nil }
-        var replica = TestStore(files: writer.files, seals: 3)
+        var replica = TestStore(files: writer.files, flushes: 3)
         replica.pass(.seconds(2))
         return replica
     }
@@ -45,7 +45,7 @@ struct LastCopyTests {
     /// More than one offer looks at.
     private static let parts = (0..<1_200 as Range<UInt64>).map {
         AttachmentPart(
-            group: group, seal: 1 + $0 / 40, attachment: AttachmentID($0 + 1), offset: 0,
+            group: group, flush: 1 + $0 / 40, attachment: AttachmentID($0 + 1), offset: 0,
             bytesCount: 1, hash: 0)
     }
 
@@ -59,10 +59,10 @@ struct LastCopyTests {
     }
 
     @Test func `of many parts, only the one that the leader lacks stays`() {
-        var (former, contents) = (formerReplicaWithParts(), SealedContents())
+        var (former, contents) = (formerReplicaWithParts(), FlushedContents())
         let lacked = Self.parts[700]
         contents.parts = [lacked]
-        former.peer = [TestStore(seals: 30, contents: contents)]
+        former.peer = [TestStore(flushes: 30, contents: contents)]
         offer(&former)
         #expect(former.files.keys == [lacked.file] && former.store.hasFiles)
         #expect(former.store.keptHistory(at: former.now) == [.part(lacked)])
@@ -118,7 +118,7 @@ struct LastCopyTests {
         new.expect(3)
         new.pass(.seconds(3))
         #expect(new.arrived != nil)
-        #expect(new.shortfall?.seals == [2...2])
+        #expect(new.shortfall?.flushes == [2...2])
     }
 
     @Test(arguments: [true, false])
@@ -141,11 +141,11 @@ struct LastCopyTests {
             HistoryMessage(job: HistoryJob(1), .wantPiece(first, offset: 0, count: 1)),
             of: Self.group, from: RunPeer(node: NodeID(2), replica: ReplicaID(2)), at: store.now)
         store.keep(2)
-        #expect(store.seals == [1...2])
+        #expect(store.flushes == [1...2])
         store.files[TestStore.name(1...2).file] = "damaged"
         store.store.beginScrub(at: store.now)
         store.pass(.seconds(30))
         store.measure()
-        #expect(store.files[first.file] != nil && store.shortfall?.seals == [2...2])
+        #expect(store.files[first.file] != nil && store.shortfall?.flushes == [2...2])
     }
 }

@@ -17,7 +17,8 @@ struct RunTests {
 
     @Test func `have one name each`() throws {
         let name = RunName(
-            group: ReplicaGroupID(100), first: 9, last: Seal(lineage: 0xAB, number: 16, stamp: 0xC))
+            group: ReplicaGroupID(100), first: 9,
+            last: HistoryFlush(lineage: 0xAB, number: 16, stamp: 0xC))
         #expect(name.file.text == "history-100-ab-9-16-c")
         #expect(RunName(name.file) == name)
         for text in [
@@ -30,11 +31,11 @@ struct RunTests {
     @Test func `are merged in eights, as far as the snapshot reaches`() {
         var store = TestStore()
         store.write(1...75)
-        #expect(store.seals.count == 75)
+        #expect(store.flushes.count == 75)
         store.keep(71)
-        #expect(store.seals.prefix(3) == [1...64, 65...65, 66...66])
+        #expect(store.flushes.prefix(3) == [1...64, 65...65, 66...66])
         store.keep(75)
-        #expect(store.seals == [1...64, 65...72, 73...73, 74...74, 75...75])
+        #expect(store.flushes == [1...64, 65...72, 73...73, 74...74, 75...75])
         #expect(store.files.count == 5)
         for chat: UInt64 in 1...3 {
             for seq in 1...75 / chat {
@@ -59,7 +60,7 @@ struct RunTests {
     }
 
     @Test func `are not merged beyond the largest size, or on a low disk`() {
-        #expect(merged(64) { $0.runBytesMaximum = 1_200 }.seals.count == 8)
+        #expect(merged(64) { $0.runBytesMaximum = 1_200 }.flushes.count == 8)
         var store = TestStore()
         store.store.measured(freeBytes: 1 << 20, isAmple: false, at: store.now)
         store.write(1...8)
@@ -67,7 +68,7 @@ struct RunTests {
         #expect(store.store.mergeDebtBytes(of: TestStore.group) > 0)
         store.store.measured(freeBytes: 1 << 30, isAmple: true, at: store.now)
         store.pass(.seconds(1))
-        #expect(store.seals == [1...8])
+        #expect(store.flushes == [1...8])
     }
 
     @Test(arguments: [(false, 1), (true, 4)])
@@ -94,7 +95,7 @@ struct RunTests {
             #expect(["2:3", "refused"].contains(store.entry(3, of: 2, at: 8)))
             store.store.beginScrub(at: store.now)
             store.pass(.milliseconds(50))
-            #expect(store.store.missingSeals(of: TestStore.group) == [1...8], "bit \(bit)")
+            #expect(store.store.missingFlushes(of: TestStore.group) == [1...8], "bit \(bit)")
         }
     }
 
@@ -102,22 +103,22 @@ struct RunTests {
         var store = merged(3)
         store.write(4...8)
         store.peer = [merged(8)]
-        store.files[RunName(group: TestStore.group, first: 5, last: TestStore.seal(5)).file] = nil
+        store.files[RunName(group: TestStore.group, first: 5, last: TestStore.flush(5)).file] = nil
         #expect(store.entry(5, of: 1, at: 8) == "1:5")
         store.pass(.seconds(1))
-        #expect(store.seals == [1...8])
-        #expect(TestStore(files: store.files, seals: 3).seals == [1...1, 2...2, 3...3])
+        #expect(store.flushes == [1...8])
+        #expect(TestStore(files: store.files, flushes: 3).flushes == [1...1, 2...2, 3...3])
         store.keep(8)
         #expect(store.files.count == 1)
     }
 
     @Test func `of another cluster, or under another name, are not read`() throws {
         let files = merged(2).files
-        var other = TestStore(files: files, seals: 2, cluster: 2)
+        var other = TestStore(files: files, flushes: 2, cluster: 2)
         #expect(other.entry(1, of: 1, at: 2) == "refused")
         var swapped = files
         (swapped[files.keys[0]], swapped[files.keys[1]]) = (files.values[1], files.values[0])
-        var store = TestStore(files: swapped, seals: 2)
+        var store = TestStore(files: swapped, flushes: 2)
         #expect(store.entry(1, of: 1, at: 2) == "refused")
     }
 
@@ -133,13 +134,14 @@ struct RunTests {
     }
 
     @Test func `are asked for in messages that decode or are refused`() throws {
-        let name = RunName(group: TestStore.group, first: 1, last: TestStore.seal(8))
+        let name = RunName(group: TestStore.group, first: 1, last: TestStore.flush(8))
         let contents: [HistoryMessage.Content] = [
-            .wantRun(seal: 3), .run(Run(name, bytes: 900)), .wantPiece(name, offset: 7, count: 100),
+            .wantRun(flush: 3), .run(Run(name, bytes: 900)),
+            .wantPiece(name, offset: 7, count: 100),
             .piece(name, offset: 7, "bytes"), .chunks("bytes"), .nothing, .searched, .lost(2...5),
-            .suspect(name), .unneeded(atSeal: 3), .offer([.run(name)]),
-            .wantAnyRun(seal: 3), .wantAnyPiece(name, offset: 7, count: 100),
-            .wantChunks(SealedPlace(chat: ChatID(1), seq: SequenceNumber(2), seal: 3)),
+            .suspect(name), .unneeded(atFlush: 3), .offer([.run(name)]),
+            .wantAnyRun(flush: 3), .wantAnyPiece(name, offset: 7, count: 100),
+            .wantChunks(FlushedPlace(chat: ChatID(1), seq: SequenceNumber(2), flush: 3)),
         ]
         for message in contents.map({ HistoryMessage(job: HistoryJob(5), $0) }) {
             let bytes = message.encoded()
@@ -158,7 +160,7 @@ struct RunTests {
         var whole = TestStore()
         whole.advance(from: 1, through: 3)
         whole.files[TestStore.name(2...2).file] = nil
-        var store = TestStore(files: whole.files, seals: 3)
+        var store = TestStore(files: whole.files, flushes: 3)
         _ = store.entry(2, of: 1, at: 3)
         store.pass(.seconds(10))
         #expect(store.results == [nil])
@@ -167,12 +169,12 @@ struct RunTests {
     @Test func `serve a reading that a merge has overtaken`() {
         var store = TestStore()
         store.write(1...8)
-        let place = SealedPlace(chat: ChatID(1), seq: SequenceNumber(2), seal: 8)
+        let place = FlushedPlace(chat: ChatID(1), seq: SequenceNumber(2), flush: 8)
         store.store.read(
             TestStore.Reading(place: place), of: TestStore.group, ticket: 1, at: store.now)
         let held = store.store.takeDirectives()
         store.keep(8)
-        #expect(store.seals == [1...8])
+        #expect(store.flushes == [1...8])
         var worker = HistoryWorker(settings: HistorySettings())
         for case .work(let job, let work) in held {
             let result = worker.run(work, on: store)

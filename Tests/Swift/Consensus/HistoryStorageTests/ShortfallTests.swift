@@ -12,8 +12,8 @@ struct ShortfallTests {
         return store
     }
 
-    private func damage(_ seals: [ClosedRange<UInt64>], of store: inout TestStore) {
-        for file in seals.map({ TestStore.name($0).file }) { store.files[file] = "damaged" }
+    private func damage(_ flushes: [ClosedRange<UInt64>], of store: inout TestStore) {
+        for file in flushes.map({ TestStore.name($0).file }) { store.files[file] = "damaged" }
         store.store.beginScrub(at: store.now)
         store.pass(.seconds(3))
     }
@@ -24,7 +24,7 @@ struct ShortfallTests {
         store.peer = [peer]
         damage([1...1, 2...2], of: &store)
         let shortfall = try #require(store.shortfall)
-        #expect(shortfall.seals == [1...1] && shortfall.unsuppliedSeals == [1...1])
+        #expect(shortfall.flushes == [1...1] && shortfall.unsuppliedFlushes == [1...1])
         #expect(shortfall.damagedRuns == [TestStore.name(1...1)] && !shortfall.isCatchingUp)
         store.peer = [replica(3)]
         store.pass(.seconds(6))
@@ -61,28 +61,28 @@ struct ShortfallTests {
 
     @Test func `comes back with a run that was missing at the start`() {
         let whole = replica(8)
-        var store = TestStore(seals: 8)
+        var store = TestStore(flushes: 8)
         store.pass(.seconds(2))
-        #expect(store.shortfall?.unsuppliedSeals == [1...8])
+        #expect(store.shortfall?.unsuppliedFlushes == [1...8])
         store.files = whole.files
         store.pass(.seconds(6))
-        #expect(store.shortfall == nil && store.seals == [1...8])
+        #expect(store.shortfall == nil && store.flushes == [1...8])
     }
 
     private func part(_ id: UInt64) -> (part: AttachmentPart, bytes: Bytes) {
         let bytes = Bytes("attachment \(id)")
         let part = AttachmentPart(
-            group: TestStore.group, seal: 1, attachment: AttachmentID(id), offset: 0,
+            group: TestStore.group, flush: 1, attachment: AttachmentID(id), offset: 0,
             bytesCount: UInt32(bytes.count), hash: XXH64.hash(bytes))
         return (part, bytes)
     }
 
     /// It needs the parts 1 to 3.
     private func replica(withParts ids: [UInt64]) -> TestStore {
-        var (files, contents) = (replica(1).files, SealedContents())
+        var (files, contents) = (replica(1).files, FlushedContents())
         for (part, bytes) in ids.map(part) { files[part.file] = bytes }
         contents.parts = [1, 2, 3].map { part($0).part }
-        return TestStore(files: files, seals: 1, contents: contents)
+        return TestStore(files: files, flushes: 1, contents: contents)
     }
 
     @Test func `is only the part that each replica lacks, until a backup gives it`() {

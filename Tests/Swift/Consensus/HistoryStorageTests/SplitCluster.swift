@@ -58,9 +58,9 @@ struct SplitCluster {
     private var answer: Bytes?
 
     /// Each node has a replica of the first group.
-    init(nodesCount: Int = 1, seals: UInt64, entryBytes: Int = 0, seed: UInt64 = 1) {
+    init(nodesCount: Int = 1, flushes: UInt64, entryBytes: Int = 0, seed: UInt64 = 1) {
         random = SeededRandom(seed: seed)
-        let story = GroupStory(sealsCount: seals, entryBytes: entryBytes)
+        let story = GroupStory(flushesCount: flushes, entryBytes: entryBytes)
         stories[story.share.group] = story
         for index in 0..<nodesCount {
             nodes.append(Node(store: makeStore(Disk())))
@@ -124,7 +124,7 @@ struct SplitCluster {
         let (story, kept) = (self[group.rawValue], nodes[index].replicas[group]?.kept)
         nodes[index].replicas[group]?.given = kept ?? 0
         nodes[index].store.open(
-            group, at: story.seal(kept ?? 0), kept.map(story.contents) ?? SealedContents())
+            group, at: story.flush(kept ?? 0), kept.map(story.contents) ?? FlushedContents())
         if story.isEnded { nodes[index].store.end(group) }
     }
 
@@ -146,16 +146,16 @@ struct SplitCluster {
     private mutating func feed(_ index: Int, discards: Bool) {
         for (group, replica) in nodes[index].replicas {
             let story = self[group.rawValue]
-            guard replica.given < story.sealsCount else { continue }
-            nodes[index].replicas[group]?.given = story.sealsCount
+            guard replica.given < story.flushesCount else { continue }
+            nodes[index].replicas[group]?.given = story.flushesCount
             if replica.kept == nil {
-                let last = story.sealsCount
+                let last = story.flushesCount
                 nodes[index].store.expect(
-                    story.seal(last), story.contents(at: last), of: group, at: now)
+                    story.flush(last), story.contents(at: last), of: group, at: now)
                 continue
             }
-            for number in replica.given + 1...story.sealsCount {
-                nodes[index].store.write(story.sealing(number), of: group, at: now)
+            for number in replica.given + 1...story.flushesCount {
+                nodes[index].store.write(story.pendingFlush(number), of: group, at: now)
             }
         }
         for orphan in nodes[index].store.orphans where discards {
@@ -234,11 +234,11 @@ struct SplitCluster {
         case .answer(let group, let answer, let peer):
             nodes[Int(peer.node.rawValue) - 1].store.receive(
                 answer, of: group, from: peer, at: now)
-        case .sealed(let group, let seal, _):
-            let isLast = seal.number == self[group.rawValue].sealsCount
-            if isLast || random.below(3) == 0 { keep(seal, of: group, on: index) }
-        case .arrived(let group, let seal):
-            keep(seal, of: group, on: index)
+        case .flushed(let group, let flush, _):
+            let isLast = flush.number == self[group.rawValue].flushesCount
+            if isLast || random.below(3) == 0 { keep(flush, of: group, on: index) }
+        case .arrived(let group, let flush):
+            keep(flush, of: group, on: index)
             nodes[index].store.expect(nil, of: group, at: now)
         case .read(_, let bytes, _): answer = bytes
         case .wantLogCheck: nodes[index].store.scrub(nil, at: now)
@@ -247,12 +247,12 @@ struct SplitCluster {
         }
     }
 
-    private mutating func keep(_ seal: Seal, of group: ReplicaGroupID, on index: Int) {
-        guard let replica = nodes[index].replicas[group], seal.number > replica.kept ?? 0 else {
+    private mutating func keep(_ flush: HistoryFlush, of group: ReplicaGroupID, on index: Int) {
+        guard let replica = nodes[index].replicas[group], flush.number > replica.kept ?? 0 else {
             return
         }
-        nodes[index].replicas[group]?.kept = seal.number
-        nodes[index].store.keep(seal, of: group, at: now)
+        nodes[index].replicas[group]?.kept = flush.number
+        nodes[index].store.keep(flush, of: group, at: now)
     }
 
     private mutating func perform(_ step: StorageDirective, on index: Int) {
@@ -285,7 +285,7 @@ struct SplitCluster {
             })
     }
 
-    mutating func read(_ place: SealedPlace, of group: ReplicaGroupID, on index: Int) -> Bytes? {
+    mutating func read(_ place: FlushedPlace, of group: ReplicaGroupID, on index: Int) -> Bytes? {
         nodes[index].store.read(TestStore.Reading(place: place), of: group, ticket: 1, at: now)
         while answer == nil, step() != nil {}
         return answer.take()
@@ -297,17 +297,17 @@ struct SplitCluster {
             for group in nodes[index].replicas.keys {
                 let story = self[group.rawValue]
                 for chat in story.chats {
-                    for seq in 1..<story.sealsCount + 1 {
-                        let place = SealedPlace(
-                            chat: chat, seq: SequenceNumber(seq), seal: story.sealsCount)
+                    for seq in 1..<story.flushesCount + 1 {
+                        let place = FlushedPlace(
+                            chat: chat, seq: SequenceNumber(seq), flush: story.flushesCount)
                         let isPurged = seq.isMultiple(of: 3) && seq <= story.generation
                         let text = isPurged ? "gone" : story.text(of: chat, at: seq)
                         #expect(read(place, of: group, on: index) == text)
                     }
                 }
-                for part in story.contents(at: story.sealsCount).parts {
-                    let bytes = read(SealedPlace(part), of: group, on: index)
-                    #expect(bytes == story.bytes(ofPartAt: part.seal))
+                for part in story.contents(at: story.flushesCount).parts {
+                    let bytes = read(FlushedPlace(part), of: group, on: index)
+                    #expect(bytes == story.bytes(ofPartAt: part.flush))
                 }
             }
         }
@@ -323,7 +323,7 @@ struct SplitCluster {
                 #expect(node.store.sharedRunsCount(of: group) == 0)
                 #expect(node.store.unpurgedRunsCount(of: group) == 0)
                 let runs = node.store.runs(of: group)
-                #expect(runs.holes(through: story.seal(story.sealsCount), in: story.scope) == [])
+                #expect(runs.holes(through: story.flush(story.flushesCount), in: story.scope) == [])
             }
         }
         expectWhole()

@@ -13,7 +13,8 @@ struct SuccessionTests {
     @Test(arguments: [0, 5] as [UInt64])
     func `has its partitions in the names of trimmed runs`(generation: UInt64) throws {
         let name = RunName(
-            group: ReplicaGroupID(100), first: 1, last: Seal(lineage: 0xAB, number: 8, stamp: 0xC),
+            group: ReplicaGroupID(100), first: 1,
+            last: HistoryFlush(lineage: 0xAB, number: 8, stamp: 0xC),
             generation: generation, partitions: 512..<1_024)
         #expect(name.file.text == "history-100-ab-1-8-c\(generation > 0 ? "-5" : "")-p512-1023")
         #expect(RunName(name.file) == name)
@@ -23,8 +24,8 @@ struct SuccessionTests {
         }
     }
 
-    @Test func `lies only in runs of their ancestors' seals and of their partitions`() throws {
-        let scope = GroupStory(sealsCount: 8).successors(from: 2_000)[0].scope
+    @Test func `lies only in runs of their ancestors' flushes and of their partitions`() throws {
+        let scope = GroupStory(flushesCount: 8).successors(from: 2_000)[0].scope
         func includes(_ text: String) throws -> Bool {
             scope.includes(try #require(RunName(try file("history-" + text))))
         }
@@ -40,10 +41,10 @@ struct SuccessionTests {
     }
 
     @Test func `stays as it is while the parent has a replica`() {
-        var cluster = SplitCluster(seals: 23)
+        var cluster = SplitCluster(flushes: 23)
         let before = cluster.nodes[0].disk.files
         cluster.split(100, for: 2_000, on: [0])
-        (cluster[2_000].sealsCount, cluster[2_001].sealsCount) = (33, 33)
+        (cluster[2_000].flushesCount, cluster[2_001].flushesCount) = (33, 33)
         cluster.settle()
         cluster.crash(0)
         cluster.settle(discards: true)
@@ -58,7 +59,7 @@ struct SuccessionTests {
     }
 
     @Test func `is trimmed with room for one run, and takes no more space then`() {
-        var cluster = SplitCluster(seals: 60, entryBytes: 200)
+        var cluster = SplitCluster(flushes: 60, entryBytes: 200)
         let before = cluster.nodes[0].runBytes
         let largest = cluster.nodes[0].store.runs(of: ReplicaGroupID(100))[0].bytes
         cluster.split(100, for: 2_000, on: [0])
@@ -70,7 +71,7 @@ struct SuccessionTests {
     }
 
     @Test func `waits for a successor that is opened after its parent was closed`() {
-        var cluster = SplitCluster(seals: 9)
+        var cluster = SplitCluster(flushes: 9)
         cluster.end(100, for: 2_000)
         cluster.open(2_000, on: 0)
         cluster.close(100, on: 0)
@@ -83,7 +84,7 @@ struct SuccessionTests {
     }
 
     @Test func `is not fetched for a snapshot if the parent has left it here`() {
-        var cluster = SplitCluster(nodesCount: 2, seals: 9)
+        var cluster = SplitCluster(nodesCount: 2, flushes: 9)
         cluster.split(100, for: 2_000, on: [0])
         cluster.close(100, on: 1)
         for group: UInt32 in [2_000, 2_001] { cluster.openEmpty(group, on: 1) }
@@ -95,7 +96,7 @@ struct SuccessionTests {
 
     @Test(arguments: 1...2 as ClosedRange<UInt64>)
     func `is fetched once for a parent and its successors`(seed: UInt64) {
-        var cluster = SplitCluster(nodesCount: 2, seals: 21, entryBytes: 100, seed: seed)
+        var cluster = SplitCluster(nodesCount: 2, flushes: 21, entryBytes: 100, seed: seed)
         cluster.split(100, for: 2_000, on: [0])
         cluster.close(100, on: 1)
         cluster.settle(discards: true)
@@ -107,7 +108,7 @@ struct SuccessionTests {
     }
 
     @Test func `is not trimmed after a fetch until the other successor can do without it`() {
-        var cluster = SplitCluster(nodesCount: 2, seals: 23)
+        var cluster = SplitCluster(nodesCount: 2, flushes: 23)
         cluster.split(100, for: 2_000, on: [0])
         cluster.open(2_000, on: 1)
         let run = cluster.nodes[1].store.runs(of: left)[0].name.file
@@ -123,7 +124,7 @@ struct SuccessionTests {
     }
 
     @Test func `keeps of a removed successor nothing`() {
-        var cluster = SplitCluster(seals: 9)
+        var cluster = SplitCluster(flushes: 9)
         cluster.split(100, for: 2_000, on: [0])
         cluster.close(2_001, on: 0)
         cluster.retire(100)
@@ -133,7 +134,7 @@ struct SuccessionTests {
     }
 
     @Test func `is scrubbed and repaired once for all its readers`() throws {
-        var cluster = SplitCluster(nodesCount: 2, seals: 9)
+        var cluster = SplitCluster(nodesCount: 2, flushes: 9)
         cluster.split(100, for: 2_000, on: [0, 1])
         let before = cluster.nodes[0].disk.files
         let run = cluster.nodes[0].store.runs(of: left)[0].name.file
@@ -151,7 +152,7 @@ struct SuccessionTests {
     }
 
     @Test func `is repaired from a copy that an operator puts there`() {
-        var cluster = SplitCluster(seals: 9)
+        var cluster = SplitCluster(flushes: 9)
         cluster.split(100, for: 2_000, on: [0])
         let before = cluster.nodes[0].disk.files
         cluster.nodes[0].disk.files = SortedMap()
@@ -165,9 +166,9 @@ struct SuccessionTests {
     }
 
     @Test func `counts as unpurged until no file has the texts`() {
-        var cluster = SplitCluster(seals: 9)
+        var cluster = SplitCluster(flushes: 9)
         cluster.split(100, for: 2_000, on: [0])
-        (cluster[2_000].sealsCount, cluster[2_000].generation) = (10, 10)
+        (cluster[2_000].flushesCount, cluster[2_000].generation) = (10, 10)
         cluster.settle()
         #expect(cluster.nodes[0].store.unpurgedRunsCount(of: left) == 4)
         #expect(cluster.nodes[0].store.unpurgedRunsCount(of: right) == 0)
@@ -176,12 +177,13 @@ struct SuccessionTests {
         #expect(cluster.observations.count { $0 == .purged } == 1)
     }
 
-    @Test func `loses the runs of a branch before a snapshot covers their seals`() {
-        var cluster = SplitCluster(nodesCount: 2, seals: 9)
+    @Test func `loses the runs of a branch before a snapshot covers their flushes`() {
+        var cluster = SplitCluster(nodesCount: 2, flushes: 9)
         cluster.split(100, for: 2_000, on: [0])
         cluster.close(100, on: 1)
         let branch = RunName(
-            group: ReplicaGroupID(100), first: 1, last: Seal(lineage: 100, number: 8, stamp: 7))
+            group: ReplicaGroupID(100), first: 1,
+            last: HistoryFlush(lineage: 100, number: 8, stamp: 7))
         cluster.nodes[1].disk.files[branch.file] = "another history"
         cluster.crash(1)
         cluster.openEmpty(2_000, on: 1)
@@ -194,21 +196,21 @@ struct SuccessionTests {
     /// The parent has no seal for some seeds. One node gets the successors by snapshots.
     @Test(arguments: 0..<4 as Range<UInt64>)
     func `survives crashes through two generations`(seed: UInt64) {
-        var cluster = SplitCluster(nodesCount: 3, seals: seed % 4 * 5, seed: seed)
+        var cluster = SplitCluster(nodesCount: 3, flushes: seed % 4 * 5, seed: seed)
         cluster.crashInterval = 60
         cluster.split(100, for: 2_000, on: [0, 1])
-        cluster[2_000].sealsCount += 3
-        cluster[2_001].sealsCount += 6
-        cluster[2_001].generation = cluster[2_001].sealsCount
+        cluster[2_000].flushesCount += 3
+        cluster[2_001].flushesCount += 6
+        cluster[2_001].generation = cluster[2_001].flushesCount
         cluster.settle()
         for group: UInt32 in [2_000, 2_001] { cluster.openEmpty(group, on: 2) }
         // Node 0 keeps the first parent, so it has not trimmed when the second one ends.
         for index in 1...2 { cluster.close(100, on: index) }
         cluster.settle(discards: true)
         cluster.split(2_000, for: 2_002, on: [0, 1])
-        cluster[2_002].sealsCount += 7
-        cluster[2_003].sealsCount += 1
-        cluster[2_003].generation = cluster[2_003].sealsCount
+        cluster[2_002].flushesCount += 7
+        cluster[2_003].flushesCount += 1
+        cluster[2_003].generation = cluster[2_003].flushesCount
         cluster.settle()
         for group: UInt32 in [2_002, 2_003] { cluster.openEmpty(group, on: 2) }
         cluster.retire(100)

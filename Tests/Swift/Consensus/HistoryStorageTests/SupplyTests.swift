@@ -62,8 +62,8 @@ struct SupplyTests {
     }
 
     @Test func `replace the runs of a lost history, but only on the order`() throws {
-        let seal = Seal(lineage: 7, number: 2, stamp: 99)
-        let lost = RunName(group: TestStore.group, first: 2, last: seal).file
+        let flush = HistoryFlush(lineage: 7, number: 2, stamp: 99)
+        let lost = RunName(group: TestStore.group, first: 2, last: flush).file
         var files = SortedMap<FileName, Bytes>()
         files[lost] = "of another history"
         var store = store(with: files)
@@ -71,7 +71,7 @@ struct SupplyTests {
         #expect(store.files[lost] != nil)
         order(.clear, &store)
         #expect(store.supplyReport == .cleared && store.files == backup.files)
-        store.store.open(TestStore.group, at: TestStore.seal(3))
+        store.store.open(TestStore.group, at: TestStore.flush(3))
         #expect(store.entry(2, of: 1, at: 3) == "1:2")
     }
 

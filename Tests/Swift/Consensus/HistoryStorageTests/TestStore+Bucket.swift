@@ -10,13 +10,13 @@ extension TestStore {
 
     static func part(_ id: UInt64) -> AttachmentPart {
         AttachmentPart(
-            group: group, seal: 1, attachment: AttachmentID(id), offset: 0,
+            group: group, flush: 1, attachment: AttachmentID(id), offset: 0,
             bytesCount: UInt32(content(id).count), hash: XXH64.hash(content(id)))
     }
 
     /// A replica at its first seal, with the parts 1 to 3.
     static func withParts() -> TestStore {
-        var (store, changes) = (TestStore(), SealChanges())
+        var (store, changes) = (TestStore(), FlushChanges())
         changes.addedParts = (1...3).map { (part($0), content($0)) }
         store.write(1...1, changes: changes)
         store.keep(1)
@@ -26,7 +26,7 @@ extension TestStore {
     /// A replica whose second seal has made the parts 1 and 2 cold.
     static func withColdParts() -> TestStore {
         var store = withParts()
-        store.seal(2, cooling: [1, 2])
+        store.flush(2, cooling: [1, 2])
         store.keep(2)
         return store
     }
@@ -35,8 +35,8 @@ extension TestStore {
         files.keys.compactMap { AttachmentPart($0)?.attachment.rawValue }.sorted()
     }
 
-    mutating func seal(_ number: UInt64, cooling: [UInt64] = [], returning: [UInt64] = []) {
-        var changes = SealChanges()
+    mutating func flush(_ number: UInt64, cooling: [UInt64] = [], returning: [UInt64] = []) {
+        var changes = FlushChanges()
         changes.bucket = Self.address
         changes.cooledParts = cooling.map(Self.part)
         changes.returnedParts = returning.map(Self.part)

@@ -5,22 +5,22 @@ import Settings
 
 /// A store whose disk and workers take no time. `simulate --history` has the crashes.
 struct TestStore: ListedRunFiles {
-    struct Sealing: MachineSealing {
-        let seal: Seal
+    struct Flush: PendingFlush {
+        let flush: HistoryFlush
         var chunks: [EntryChunk]
-        var changes = SealChanges()
+        var changes = FlushChanges()
 
         mutating func nextChunk() -> EntryChunk? { chunks.isEmpty ? nil : chunks.removeFirst() }
-        func packRows() -> any Sendable { seal }
+        func packRows() -> any Sendable { flush }
     }
 
     /// The bytes of the chunk with one entry.
     struct Reading: HistoryReading {
-        let place: SealedPlace
+        let place: FlushedPlace
 
         var refusal: Bytes { "refused" }
 
-        func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
+        func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {
             try load(place).first { $0.contains(place.seq) }?.bytes ?? "missing"
         }
     }
@@ -39,7 +39,7 @@ struct TestStore: ListedRunFiles {
     /// Entries are filled up to this size.
     var entryBytes = 0
     var filler: UInt8 = 0
-    private(set) var arrived: Seal?
+    private(set) var arrived: HistoryFlush?
     private(set) var supplyReport: SupplyReport?
     /// What the silent replica was asked for.
     private(set) var ignoredRuns: Set<RunName> = []
@@ -58,8 +58,9 @@ struct TestStore: ListedRunFiles {
     var results: [Bytes?] = []
 
     init(
-        files: SortedMap<FileName, Bytes> = SortedMap(), seals: UInt64 = 0, cluster: UInt64 = 1,
-        transfer: ReplicaSettings = ReplicaSettings(), contents: SealedContents = SealedContents(),
+        files: SortedMap<FileName, Bytes> = SortedMap(), flushes: UInt64 = 0, cluster: UInt64 = 1,
+        transfer: ReplicaSettings = ReplicaSettings(),
+        contents: FlushedContents = FlushedContents(),
         indexer: (any ChunkIndexer)? = nil, _ change: (inout HistorySettings) -> Void = { _ in }
     ) {
         var settings = HistorySettings()
@@ -71,21 +72,23 @@ struct TestStore: ListedRunFiles {
         store = HistoryStore(
             files: StoredFiles(files), cluster: cluster, settings: settings,
             transfer: transfer, indexer: indexer, random: SeededRandom(seed: 1))
-        store.open(Self.group, at: Self.seal(seals), contents)
+        store.open(Self.group, at: Self.flush(flushes), contents)
         store.begin(at: now)
         settle()
     }
 
-    static func seal(_ number: UInt64) -> Seal { Seal(lineage: 7, number: number, stamp: number) }
+    static func flush(_ number: UInt64) -> HistoryFlush {
+        HistoryFlush(lineage: 7, number: number, stamp: number)
+    }
 
-    var seals: [ClosedRange<UInt64>] { store.runs(of: Self.group).map(\.name.seals) }
+    var flushes: [ClosedRange<UInt64>] { store.runs(of: Self.group).map(\.name.flushes) }
 
     var bytes: Int { files.values.reduce(0) { $0 + $1.count } }
     var fetchedBytes: Int { Int(store.counts.fetchedBytes) }
     var shortfall: HistoryShortfall? { store.shortfall(of: Self.group) }
 
-    static func name(_ seals: ClosedRange<UInt64>) -> RunName {
-        RunName(group: group, first: seals.lowerBound, last: seal(seals.upperBound))
+    static func name(_ flushes: ClosedRange<UInt64>) -> RunName {
+        RunName(group: group, first: flushes.lowerBound, last: flush(flushes.upperBound))
     }
 
     func fileNames() -> [FileName] { files.keys }
@@ -97,15 +100,15 @@ struct TestStore: ListedRunFiles {
     }
 
     /// Chat c gets one entry in each seal whose number is a multiple of c.
-    mutating func write(_ numbers: ClosedRange<UInt64>, changes: SealChanges = SealChanges()) {
+    mutating func write(_ numbers: ClosedRange<UInt64>, changes: FlushChanges = FlushChanges()) {
         for number in numbers {
             let chunks = (1...3).filter(number.isMultiple).map { chat in
                 EntryChunk(
                     chat: ChatID(chat), first: SequenceNumber(number / chat), count: 1,
-                    previousSeal: number - chat, bytes: filled("\(chat):\(number / chat)"))
+                    previousFlush: number - chat, bytes: filled("\(chat):\(number / chat)"))
             }
             store.write(
-                Sealing(seal: Self.seal(number), chunks: chunks, changes: changes), of: Self.group,
+                Flush(flush: Self.flush(number), chunks: chunks, changes: changes), of: Self.group,
                 at: now)
         }
         settle()
@@ -121,7 +124,7 @@ struct TestStore: ListedRunFiles {
     }
 
     mutating func expect(_ number: UInt64?) {
-        store.expect(number.map(Self.seal), of: Self.group, at: now)
+        store.expect(number.map(Self.flush), of: Self.group, at: now)
         settle()
     }
 
@@ -131,13 +134,13 @@ struct TestStore: ListedRunFiles {
     }
 
     mutating func keep(_ number: UInt64) {
-        store.keep(Self.seal(number), of: Self.group, at: now)
+        store.keep(Self.flush(number), of: Self.group, at: now)
         pass(.seconds(1))
     }
 
-    mutating func entry(_ seq: UInt64, of chat: UInt64, at seals: UInt64) -> String? {
-        let place = SealedPlace(
-            chat: ChatID(chat), seq: SequenceNumber(seq), seal: seals / chat * chat)
+    mutating func entry(_ seq: UInt64, of chat: UInt64, at flushes: UInt64) -> String? {
+        let place = FlushedPlace(
+            chat: ChatID(chat), seq: SequenceNumber(seq), flush: flushes / chat * chat)
         return read(Reading(place: place))?.text
     }
 
@@ -178,9 +181,9 @@ struct TestStore: ListedRunFiles {
                 case .bucket(let job, let request): requests.append((job, request))
                 case .wantLogCheck: store.scrub(nil, at: now)
                 case .observe(let observation): observations.append(observation)
-                case .arrived(_, let seal): arrived = seal
+                case .arrived(_, let flush): arrived = flush
                 case .supply(let report): supplyReport = report
-                case .sealed, .outdated, .logChecked: break
+                case .flushed, .outdated, .logChecked: break
                 }
             }
         }

@@ -29,11 +29,11 @@ struct HeldCommandTests {
         #expect(leader.repliesCount == 5)
     }
 
-    @Test func `is looked up again after a seal, and keeps its place`() throws {
+    @Test func `is looked up again after a flush, and keeps its place`() throws {
         var leader = try LoneLeader()
         leader.propose(["1 old a", "1 old b"])
         try leader.endLookup(of: "1 old b")
-        leader.replica.machine.probe.sealsCount.add(1, ordering: .relaxed)
+        leader.replica.machine.probe.flushesCount.add(1, ordering: .relaxed)
         try leader.endLookup(of: "1 old a")
         try leader.endLookup(of: "1 old b")
         #expect(leader.applied.isEmpty)
@@ -53,7 +53,7 @@ struct HeldCommandTests {
 
 /// The only voter of a group. Its disk is instant, and its lookups end when a test says so.
 private struct LoneLeader {
-    private(set) var replica: ReplicaInstance<SealedChats>
+    private(set) var replica: ReplicaInstance<FlushedChats>
     private(set) var repliesCount = 0
     private var lookups: [Bytes: RequestID] = [:]
     private var lastRequest: UInt64 = 0
@@ -94,7 +94,7 @@ private struct LoneLeader {
     private mutating func tell(_ event: ReplicaEvent) {
         var directives: [ReplicaDirective] = []
         replica.handle(event, at: Instant(nanoseconds: 0) + .seconds(1), into: &directives)
-        for case .lookUp(let lookup, let reading as SealedChats.Search) in directives {
+        for case .lookUp(let lookup, let reading as FlushedChats.Search) in directives {
             lookups[reading.command] = lookup
         }
         for case .reply in directives { repliesCount += 1 }
@@ -103,9 +103,9 @@ private struct LoneLeader {
 }
 
 /// A machine whose commands may begin with a chat's number. Those with "old" need a lookup.
-private struct SealedChats: ReplicatedMachine {
+private struct FlushedChats: ReplicatedMachine {
     final class Probe: Sendable {
-        let sealsCount = Atomic<UInt64>(1)
+        let flushesCount = Atomic<UInt64>(1)
         let examinedCount = Atomic<Int>(0)
     }
 
@@ -124,8 +124,8 @@ private struct SealedChats: ReplicatedMachine {
     var commands: [String] { ledger.lines.map(\.text) }
     var snapshot: any MachineSnapshot { ledger.snapshot }
     var digest: UInt64 { ledger.digest }
-    var lastSeal: Seal {
-        Seal(lineage: 1, number: probe.sealsCount.load(ordering: .relaxed), stamp: 1)
+    var lastFlush: HistoryFlush {
+        HistoryFlush(lineage: 1, number: probe.flushesCount.load(ordering: .relaxed), stamp: 1)
     }
 
     init(group: ReplicaGroupID) { ledger = Ledger(group: group) }
@@ -142,7 +142,7 @@ private struct SealedChats: ReplicatedMachine {
 
     func answer(_ query: Bytes) -> Bytes { ledger.answer(query) }
 
-    func successor(_ share: GroupShare) -> SealedChats { self }
+    func successor(_ share: GroupShare) -> FlushedChats { self }
 
     func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
         probe.examinedCount.add(1, ordering: .relaxed)

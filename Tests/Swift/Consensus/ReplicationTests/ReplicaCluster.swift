@@ -175,7 +175,7 @@ struct ReplicaCluster {
         case .save(let material): members[index].saves.append(material)
         case .ended, .makeSuccessor, .read, .release, .reply, .observe, .observeSnapshotFailure,
             .observeUnknownRules,
-            .observeCorrectedTime, .lookUp, .seal, .keepRuns, .awaitRuns:
+            .observeCorrectedTime, .lookUp, .flushHistory, .keepRuns, .awaitRuns:
             break
         }
     }
@@ -350,7 +350,7 @@ extension ReplicaDirective {
         case .restore: "restore"
         case .release: "release"
         case .read: "read"
-        case .lookUp, .seal, .keepRuns, .awaitRuns: "history"
+        case .lookUp, .flushHistory, .keepRuns, .awaitRuns: "history"
         case .ended: "ended"
         case .makeSuccessor(let group, _): "make(\(group))"
         case .save: "save"

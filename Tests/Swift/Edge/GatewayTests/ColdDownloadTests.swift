@@ -12,7 +12,7 @@ struct ColdDownloadTests {
     private static let cold = ColdRange(
         0..<4,
         of: AttachmentPart(
-            group: Rig.group, seal: 1, attachment: id, offset: 0, bytesCount: 4, hash: 0),
+            group: Rig.group, flush: 1, attachment: id, offset: 0, bytesCount: 4, hash: 0),
         following: [], at: "s3://files/chat")
 
     private var rig = Rig()

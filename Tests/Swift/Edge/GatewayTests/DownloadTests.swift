@@ -191,10 +191,10 @@ struct DownloadTests {
         for _ in 0..<editsCount { post(.edit, of: 2, files: [Self.file.text]) }
         let group = Self.partitions.group(of: ChatID(1))
         try #require(group != Self.partitions.group(of: Self.file.route))
-        apply(try #require(machines[group]).sealCommand(stamp: index), in: group)
-        var sealing = try #require(machines[group]?.sealing)
-        while sealing.nextChunk() != nil {}
-        let rows = sealing.packRows()
+        apply(try #require(machines[group]).flushCommand(stamp: index), in: group)
+        var pendingFlush = try #require(machines[group]?.pendingFlush)
+        while pendingFlush.nextChunk() != nil {}
+        let rows = pendingFlush.packRows()
         machines.update(group) { _ = $0.adopt(rows: rows) }
         let found = try download(by: 1_001)
         #expect(found.status == 200 && found.requestsCount == 3)

@@ -187,9 +187,9 @@ struct BucketOrderTests {
     @Test("only strays are deleted, and only on request", arguments: [false, true])
     mutating func strays(deletes: Bool) throws {
         let part = try cool()
-        let others = [part.seal, part.seal + 100].map {
+        let others = [part.flush, part.flush + 100].map {
             AttachmentPart(
-                group: part.group, seal: $0, attachment: part.attachment, offset: 100,
+                group: part.group, flush: $0, attachment: part.attachment, offset: 100,
                 bytesCount: 1, hash: 1)
         }
         for other in others { cluster.bucket.objects[place(of: other)] = "x" }

@@ -22,7 +22,7 @@ struct BucketUpkeepTests {
     /// Further led groups, which have no files.
     private var otherGroups: [MessageMachine] = []
     private var ownerReadsCount = 0
-    private var writesSeals = true
+    private var writesFlushes = true
     private var mayDelete = true
     private var writesCount = 0
     private var seconds: Int64 = 0
@@ -58,13 +58,13 @@ struct BucketUpkeepTests {
         var effects: [AppliedChange] = []
         _ = machine.apply(
             MessageCommand.attachment(command).encoded(), at: position, into: &effects)
-        guard machine.wantsSeal else { return }
-        _ = machine.apply(machine.sealCommand(stamp: index), at: position, into: &effects)
-        if writesSeals { writeSeal() }
+        guard machine.wantsFlush else { return }
+        _ = machine.apply(machine.flushCommand(stamp: index), at: position, into: &effects)
+        if writesFlushes { writeFlush() }
     }
 
-    private mutating func writeSeal() {
-        if let rows = machine.sealing?.packRows() { _ = machine.adopt(rows: rows) }
+    private mutating func writeFlush() {
+        if let rows = machine.pendingFlush?.packRows() { _ = machine.adopt(rows: rows) }
     }
 
     private mutating func upload(_ numbers: ClosedRange<UInt64>) {
@@ -100,7 +100,8 @@ struct BucketUpkeepTests {
                 .answered(perform(request.action), expiry: expires(key) ? "in May" : nil), ticket
             )
         case .load(let part, _, let ticket):
-            let hasFile = part.attachment != unreadable && part.seal != machine.sealing?.seal.number
+            let hasFile =
+                part.attachment != unreadable && part.flush != machine.pendingFlush?.flush.number
             return (.loaded(hasFile ? Self.content : Bytes()), ticket)
         case .propose(let command, _, let ticket):
             apply(.bucket(command))
@@ -136,37 +137,37 @@ struct BucketUpkeepTests {
     /// Leaves 99 parts copied, and none cold.
     private mutating func copyAllButTheFirst() {
         apply(.bucket(.step(.cool, epoch: machine.bucket?.epoch ?? 0)))
-        let write = ObjectRequest.Action.write(key: machine.sealedParts[0].objectKey, Self.content)
+        let write = ObjectRequest.Action.write(key: machine.flushedParts[0].objectKey, Self.content)
         fault = { $0 == write ? .failure("refused") : nil }
         pass(seconds: 20)
         #expect(machine.bucketLedger?.copied.count == 99 && coldCount == 0)
     }
 
-    @Test mutating func `seals a quiet group, and moves only what is old enough`() {
+    @Test mutating func `flushes a quiet group, and moves only what is old enough`() {
         settings.after = .seconds(50)
         pass(seconds: 40)
-        #expect(writesCount == 0 && machine.lastSeal.number == 0)
+        #expect(writesCount == 0 && machine.lastFlush.number == 0)
         upload(101...101)
         pass(seconds: 30)
-        #expect(coldCount == 100 && writesCount == 100 && machine.lastSeal.number == 2)
+        #expect(coldCount == 100 && writesCount == 100 && machine.lastFlush.number == 2)
         pass(seconds: 80)
         #expect(coldCount == 100 && upkeep.reports.map(\.waitingBytes) == [3])
         pass(seconds: 20)
         #expect(coldCount == 101 && failure.isEmpty)
     }
 
-    @Test mutating func `waits until the files of a seal are written`() {
-        writesSeals = false
+    @Test mutating func `waits until the files of a flush are written`() {
+        writesFlushes = false
         pass(seconds: 3)
-        #expect(machine.lastSeal.number == 1 && failure.isEmpty)
-        writesSeals = true
-        writeSeal()
+        #expect(machine.lastFlush.number == 1 && failure.isEmpty)
+        writesFlushes = true
+        writeFlush()
         pass(seconds: 2)
         #expect(coldCount == 100)
     }
 
     @Test mutating func `reports a day without progress, although no request has failed`() {
-        writesSeals = false
+        writesFlushes = false
         pass(seconds: 3)
         seconds += 24 * 60 * 60
         pass(seconds: 1)

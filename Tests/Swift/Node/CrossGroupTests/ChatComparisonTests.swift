@@ -60,9 +60,9 @@ private struct Groups {
         return try MessageReply(decoding: outcome.encoded())
     }
 
-    mutating func seal() {
+    mutating func flush() {
         var effects: [AppliedChange] = []
-        _ = messages.apply(messages.sealCommand(stamp: 7), at: position(), into: &effects)
+        _ = messages.apply(messages.flushCommand(stamp: 7), at: position(), into: &effects)
     }
 
     mutating func add(_ user: UInt64, as role: ChatRole? = nil) throws {
@@ -146,9 +146,9 @@ struct ChatComparisonTests {
 
     @Test(
         "a message group gets back what it has lost, and a stuck change", arguments: [false, true])
-    func messagesLost(isSealed: Bool) throws {
+    func messagesLost(isFlushed: Bool) throws {
         var groups = try Groups()
-        if isSealed { groups.seal() }
+        if isFlushed { groups.flush() }
         let earlier = groups.messages
         try changeEverything(&groups)
         groups.messages = earlier
@@ -164,11 +164,11 @@ struct ChatComparisonTests {
     }
 
     @Test("a message group gives up what the membership group has lost", arguments: [false, true])
-    func accountsLost(isSealed: Bool) throws {
+    func accountsLost(isFlushed: Bool) throws {
         var groups = try Groups()
         let earlier = groups.accounts
         try changeEverything(&groups)
-        if isSealed { groups.seal() }
+        if isFlushed { groups.flush() }
         groups.accounts = earlier
         groups.accounts.follow(Groups.rules(2, .recovery))
         try groups.add(5)

@@ -42,7 +42,7 @@ struct ReplicaSetTests {
                         replicas.handle(.recordsPersisted(awaited), in: group, at: now)
                     case .reply(_, let result): results.append(result)
                     case .record, .send, .wantPiece, .sendPiece, .sendPieceResult, .encode, .save,
-                        .restore, .release, .read, .lookUp, .seal, .keepRuns, .awaitRuns,
+                        .restore, .release, .read, .lookUp, .flushHistory, .keepRuns, .awaitRuns,
                         .observe, .observeSnapshotFailure, .observeUnknownRules,
                         .observeCorrectedTime, .ended, .makeSuccessor:
                         break

@@ -94,7 +94,8 @@ struct LogEventTests {
 
     private static func node() throws -> [Observation] {
         let file = try #require(FileName("wal-1"))
-        let run = Run(RunName(group: group, first: 1, last: Seal.none.next(stamp: 7)), bytes: 9)
+        let run = Run(
+            RunName(group: group, first: 1, last: HistoryFlush.none.next(stamp: 7)), bytes: 9)
         let verdict = RollbackVerdict(
             number: 5, witness: peer, remembered: LogMark(log: 1, frame: 9))
         return [
@@ -103,7 +104,7 @@ struct LogEventTests {
             .history(.scrubbed(bytes: 9)), .history(.purged),
             .history(.indexDropped(file, what: "x")), .history(.refused(file, reason: "x")),
             .history(.coldReadFailed(file, what: "x")),
-            .history(.unreadable(group, SealedPlace(chat: ChatID(1), seq: .zero, seal: 1))),
+            .history(.unreadable(group, FlushedPlace(chat: ChatID(1), seq: .zero, flush: 1))),
             .started(NodeID(1), Incarnation(1), id), .identified(id), .stopping, .fenced, .unfenced,
             .ringFollowed(RingEpoch(2), arcsHere: 5), .clockOff(milliseconds: -6_000),
             .answerUndecodable(ReplicaGroupID(100), failure),

@@ -149,27 +149,27 @@ struct BackupManifestTests {
         }
     }
 
-    @Test("a state needs runs for all its seals, of its own history")
+    @Test("a state needs runs for all its flushes, of its own history")
     func runs() throws {
         var groups = Groups()
         var effects: [AppliedChange] = []
         for stamp in [5, 6] as [UInt64] {
             let position = AppliedPosition(index: LogIndex(stamp), time: Groups.now)
-            let seal = groups.messages.sealCommand(stamp: stamp)
-            _ = groups.messages.apply(seal, at: position, into: &effects)
+            let flush = groups.messages.flushCommand(stamp: stamp)
+            _ = groups.messages.apply(flush, at: position, into: &effects)
         }
         var listed = try Cut(groups.accounts, groups.messages).manifest.groups
-        let (id, seal) = (listed[1].id, listed[1].seal)
-        func read(from first: UInt64, to last: Seal) throws -> BackupManifest {
+        let (id, flush) = (listed[1].id, listed[1].flush)
+        func read(from first: UInt64, to last: HistoryFlush) throws -> BackupManifest {
             listed[1].runs = [Run(RunName(group: id, first: first, last: last), bytes: 99)]
             let manifest = BackupManifest(cluster: "harbor", time: Groups.now, groups: listed)
             return try BackupManifest(decoding: manifest.encoded())
         }
-        #expect(throws: BackupFailure.self) { try read(from: 2, to: seal) }
+        #expect(throws: BackupFailure.self) { try read(from: 2, to: flush) }
         #expect(throws: BackupFailure.self) {
-            try read(from: 1, to: Seal(lineage: 5, number: 2, stamp: 7))
+            try read(from: 1, to: HistoryFlush(lineage: 5, number: 2, stamp: 7))
         }
-        let manifest = try read(from: 1, to: seal)
+        let manifest = try read(from: 1, to: flush)
         try manifest.expectContinuation(of: id, at: LogIndex(50), lineage: 5)
         #expect(throws: BackupFailure.otherHistory(id)) {
             try manifest.expectContinuation(of: id, at: LogIndex(99), lineage: 4)
@@ -282,7 +282,7 @@ struct ContinuationTests {
         let position = AppliedPosition(index: LogIndex(50), time: Groups.now, rules: rules)
         for stamp in stamps {
             var effects: [AppliedChange] = []
-            let command = groups.messages.sealCommand(stamp: stamp)
+            let command = groups.messages.flushCommand(stamp: stamp)
             _ = groups.messages.apply(command, at: position, into: &effects)
         }
         var check = CutCheck(of: try Groups.layout(), continuing: previous)
@@ -309,7 +309,7 @@ struct ContinuationTests {
     func purged() throws {
         var groups = try backUp(stamps: [1, 2, 3]).groups
         let name = RunName(
-            group: groups[1].id, first: 1, last: groups[1].seal, generation: 3, purgeStamp: 3)
+            group: groups[1].id, first: 1, last: groups[1].flush, generation: 3, purgeStamp: 3)
         groups[1].runs = [Run(name, bytes: 99)]
         let manifest = BackupManifest(cluster: "harbor", time: Groups.now, groups: groups)
         #expect(try BackupManifest(decoding: manifest.encoded()) == manifest)

@@ -41,16 +41,16 @@ struct ColdBackup {
             order(.append(id, by: user, offset: 0, content(of: id), chunkEnd: 6))
         }
         order(.bucket(.turnOn(address: Self.address)))
-        apply(machine.sealCommand(stamp: 5))
-        let (parts, epoch) = (machine.sealedParts, try #require(machine.bucket).epoch)
+        apply(machine.flushCommand(stamp: 5))
+        let (parts, epoch) = (machine.flushedParts, try #require(machine.bucket).epoch)
         try #require(parts.count == 4)
         order(.bucket(.step(.copied(Array(parts[..<3])), epoch: epoch)))
         order(.bucket(.step(.cool, epoch: epoch)))
-        apply(machine.sealCommand(stamp: 6))
+        apply(machine.flushCommand(stamp: 6))
         order(.delete(parts[2].attachment, by: user))
         if isLeaving {
             order(.bucket(.turnOff))
-            apply(machine.sealCommand(stamp: 7))
+            apply(machine.flushCommand(stamp: 7))
         }
         try #require(machine.doomedParts == [parts[2]])
         let state = CapturedState(of: machine, at: index, time: time, rules: Self.rules).encode()

@@ -29,7 +29,7 @@ struct ColdRestoreTests {
         let (plan, _, machine) = try restore(backup, files: nil)
         let (group, all) = (backup.manifest.groups[0], backup.cold.map(\.part) + [backup.local])
         #expect(group.parts == all && plan.localParts(of: group) == all)
-        #expect(machine.bucket == nil && machine.sealedContents.parts == all)
+        #expect(machine.bucket == nil && machine.flushedContents.parts == all)
     }
 
     @Test(

@@ -17,12 +17,12 @@ struct Capture {
         at time: WallTime, runs ends: [UInt64], purge: (UInt64, removed: UInt8) = (0, 0),
         cluster: String = "harbor"
     ) throws {
-        let seals = ends.map { Seal(lineage: 7, number: $0, stamp: $0) }
+        let flushes = ends.map { HistoryFlush(lineage: 7, number: $0, stamp: $0) }
         var groups = [
-            try Self.group(1, at: time, seal: .none),
-            try Self.group(100, at: time, seal: seals.last ?? .none),
+            try Self.group(1, at: time, flush: .none),
+            try Self.group(100, at: time, flush: flushes.last ?? .none),
         ]
-        groups[1].runs = zip([0] + ends, seals).map { before, last in
+        groups[1].runs = zip([0] + ends, flushes).map { before, last in
             let name = RunName(
                 group: ReplicaGroupID(100), first: before + 1, last: last, generation: purge.0)
             return Run(name, bytes: 2)
@@ -36,8 +36,8 @@ struct Capture {
     /// The same with the three parts of `ColdBackup`.
     init(withPartsAt time: WallTime) throws {
         var group = try ColdBackup(at: time).manifest.groups[0]
-        group.runs = [Run(RunName(group: group.id, first: 1, last: group.seal), bytes: 2)]
-        let groups = [try Self.group(1, at: time, seal: .none), group]
+        group.runs = [Run(RunName(group: group.id, first: 1, last: group.flush), bytes: 2)]
+        let groups = [try Self.group(1, at: time, flush: .none), group]
         manifest = BackupManifest(cluster: "harbor", time: time, groups: groups)
         for file in manifest.contents {
             contents[file.name.text] = Bytes([UInt8](repeating: 1, count: file.bytes))
@@ -46,11 +46,11 @@ struct Capture {
 
     /// Each time gives another state.
     private static func group(
-        _ id: UInt32, at time: WallTime, seal: Seal
+        _ id: UInt32, at time: WallTime, flush: HistoryFlush
     ) throws -> BackupManifest.Group {
         var writer = ByteWriter()
-        writer.write(id, LogIndex(50), seal, UInt64(time.milliseconds), UInt64(1))
-        writer.write(list: [Seal]())
+        writer.write(id, LogIndex(50), flush, UInt64(time.milliseconds), UInt64(1))
+        writer.write(list: [HistoryFlush]())
         var reader = ByteReader(writer.take())
         return try BackupManifest.Group(from: &reader)
     }

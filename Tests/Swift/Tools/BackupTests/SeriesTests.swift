@@ -279,9 +279,9 @@ struct InterruptedSeriesTests {
     )
     func interrupted(seed: UInt64) throws {
         var (random, bucket) = (SeededRandom(seed: seed), MemoryBucket())
-        for seal: UInt64 in 2...4 {
-            let (runs, kept) = (Self.runs(through: seal, &random), Int(seed % 2) + 1)
-            let purge = (seal / 3, removed: UInt8(seal / 3))
+        for flush: UInt64 in 2...4 {
+            let (runs, kept) = (Self.runs(through: flush, &random), Int(seed % 2) + 1)
+            let purge = (flush / 3, removed: UInt8(flush / 3))
             let whole = try bucket.copy().next(runs, purge: purge)
             try whole.run(keeping: kept)
             var outcomes: [MemoryBucket] = []

@@ -36,7 +36,7 @@ private struct Split {
     init(timeline: UInt32 = 7) {
         var effects: [AppliedChange] = []
         let position = AppliedPosition(index: LogIndex(5), time: Self.now)
-        _ = messages.apply(messages.sealCommand(stamp: 5), at: position, into: &effects)
+        _ = messages.apply(messages.flushCommand(stamp: 5), at: position, into: &effects)
         rules.timelines.begin(
             Timeline(
                 id: TimelineID(timeline), cause: .creation, era: .first, shared: .zero,
@@ -44,7 +44,7 @@ private struct Split {
     }
 
     func run(of group: ReplicaGroupID = parent.group, _ partitions: PartitionRange? = nil) -> Run {
-        let name = RunName(group: group, first: 1, last: messages.lastSeal, partitions: partitions)
+        let name = RunName(group: group, first: 1, last: messages.lastFlush, partitions: partitions)
         return Run(name, bytes: 99)
     }
 
@@ -61,7 +61,7 @@ private struct Split {
         states = []
         for share in accounts {
             var rules = rules
-            let ancestor = Ancestor(Self.firstAccounts, lastIndex: LogIndex(60), lastSeal: .none)
+            let ancestor = Ancestor(Self.firstAccounts, lastIndex: LogIndex(60), lastFlush: .none)
             if share != Self.firstAccounts { rules.descent = Descent(of: share, from: [ancestor]) }
             let part = machine.successor(share)
             let state = CapturedState(of: part, at: index, time: Self.now, rules: rules).encode()
@@ -72,7 +72,7 @@ private struct Split {
         for (place, share) in shares.enumerated() {
             var rules = rules
             let ancestor = Ancestor(
-                Self.parent, lastIndex: LogIndex(60), lastSeal: messages.lastSeal)
+                Self.parent, lastIndex: LogIndex(60), lastFlush: messages.lastFlush)
             if share != Self.parent { rules.descent = Descent(of: share, from: [ancestor]) }
             let state = CapturedState(of: messages, at: index, time: Self.now, rules: rules)
                 .encode()

@@ -36,16 +36,16 @@ struct BucketCommandTests {
             .filter { $0.target.text.hasPrefix("/admin/v1/bucket/\(step)") }.map(\.body)
     }
 
-    private func part(_ seal: UInt64) -> AttachmentPart {
+    private func part(_ flush: UInt64) -> AttachmentPart {
         var id = AttachmentID(1)
         while PartitionID.of(chat: id.route).rawValue < 512 { id = AttachmentID(id.rawValue + 1) }
         return AttachmentPart(
-            group: ReplicaGroupID(100), seal: seal, attachment: id, offset: 0, bytesCount: 3,
+            group: ReplicaGroupID(100), flush: flush, attachment: id, offset: 0, bytesCount: 3,
             hash: 1)
     }
 
-    private func object(_ seal: UInt64, bytes: Int = 3) -> ListedObject {
-        ListedObject(key: part(seal).objectKey, bytesCount: bytes)
+    private func object(_ flush: UInt64, bytes: Int = 3) -> ListedObject {
+        ListedObject(key: part(flush).objectKey, bytesCount: bytes)
     }
 
     @Test(arguments: ["files", "s3://files", "s3://F/chat"])
@@ -159,10 +159,10 @@ struct BucketCommandTests {
         var answers: [String: [any AdminShape]] = [
             "/test": [access], "/standings": [standings],
             "/parts": [ColdPartsPage(parts, lastPartition: 1_023, next: nil)],
-            "/objects": [ObjectsPage(parts.map { object($0.seal) }, next: nil)],
+            "/objects": [ObjectsPage(parts.map { object($0.flush) }, next: nil)],
         ]
         for part in parts {
-            let verdict = ContentVerdict(part.seal == 7 ? .unreadable : .intact)
+            let verdict = ContentVerdict(part.flush == 7 ? .unreadable : .intact)
             answers["/verify?key=\(part.objectKey)"] = [verdict]
         }
         let cluster = try TestCluster([script(answers)])

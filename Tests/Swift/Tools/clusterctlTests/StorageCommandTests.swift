@@ -13,7 +13,7 @@ struct StorageCommandTests {
         (status.freeBytes, status.totalBytes) = (3 << 30, 8 << 30)
         status.groups = [UInt32(100), 101].map { number in
             var group = StorageStatus.Group(group: ReplicaGroupID(number))
-            (group.seals, group.runs, group.runBytes) = (9, 2, 3 << 20)
+            (group.flushes, group.runs, group.runBytes) = (9, 2, 3 << 20)
             (group.openBytes, group.rowBytes, group.chats) = (512, 660, 10)
             return group
         }
@@ -55,8 +55,8 @@ struct StorageCommandTests {
         (third.cacheHits, third.cacheMisses) = (3, 1)
         (third.scrubbedBytes, third.scrubBytes, third.scrubsCompleted) = (1, 10, 4)
         (third.damagedCount, third.repairedCount, third.peerReads) = (2, 1, 7)
-        (third.groups[1].missingSeals, third.groups[1].mergeDebtBytes) = (8, 2_048)
-        third.groups[0].unwrittenSeals = 1
+        (third.groups[1].missingFlushes, third.groups[1].mergeDebtBytes) = (8, 2_048)
+        third.groups[0].unwrittenFlushes = 1
         let first = Self.status(1, events: [(2_000, "missing\u{1B}[J")])
         let cluster = try TestCluster([
             Self.script(Self.show, first), nil, Self.script(Self.show, third),

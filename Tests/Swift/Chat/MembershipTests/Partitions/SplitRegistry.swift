@@ -97,7 +97,7 @@ struct SplitRegistry {
         guard whole.count > 1 else { return }
         let middle = whole.lowerBound + UInt16(whole.count / 2)
         let ancestor = Ancestor(
-            parent.share, lastIndex: LogIndex(parent.registry.index + 1), lastSeal: .none)
+            parent.share, lastIndex: LogIndex(parent.registry.index + 1), lastFlush: .none)
         let ancestors = (parent.registry.rules.descent?.ancestors ?? []) + [ancestor]
         var successors: [Group] = []
         for partitions in [whole.lowerBound..<middle, middle..<whole.upperBound] {

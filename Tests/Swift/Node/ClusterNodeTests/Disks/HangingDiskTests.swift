@@ -77,7 +77,7 @@ struct HangingDiskTests {
         #expect(story.events(on: 0) == ["storage.detected_stall", "storage.ended_stall"])
     }
 
-    @Test(.needsOptimizer, arguments: [DiskWork.writing, .sealing, .measuring])
+    @Test(.needsOptimizer, arguments: [DiskWork.writing, .flushingHistory, .measuring])
     func `gives up its leaderships`(kind: DiskWork) throws {
         var story = try Story()
         story.cluster.hang(kind, on: 0)

@@ -79,7 +79,7 @@ struct HistoryTests {
         var story = try Story()
         #expect(story.runs(at: 0) == story.runs(at: 1) && story.runs(at: 0) == story.runs(at: 2))
         let group = try #require(try story.status(at: 1).groups.first)
-        #expect(group.seals >= 5 && group.runs < group.seals && group.openBytes < 600)
+        #expect(group.flushes >= 5 && group.runs < group.flushes && group.openBytes < 600)
         for node in 0..<3 { story.cluster.kill(node) }
         for node in 0..<3 { try story.cluster.start(node) }
         #expect(try story.isWhole())
@@ -130,8 +130,8 @@ struct HistoryTests {
         #expect(isVoter)
         // Each node merges its runs at a time of its own.
         let (new, old) = (story.runs(at: 2), story.runs(at: 0))
-        let seals = [new, old].map { Set($0.keys.compactMap(RunName.init).flatMap(\.seals)) }
-        #expect(seals[0] == seals[1] && !seals[0].isEmpty)
+        let flushes = [new, old].map { Set($0.keys.compactMap(RunName.init).flatMap(\.flushes)) }
+        #expect(flushes[0] == flushes[1] && !flushes[0].isEmpty)
         #expect(new.allSatisfy { old[$0.key] ?? $0.value == $0.value })
     }
 
@@ -311,7 +311,7 @@ struct HistoryTests {
     func `of an abandoned history displaces nothing at a start`(format: ClusterFormat) throws {
         var story = try Story(formats: ClusterFormat.supported.lowerBound...format)
         let own = try #require(RunName(try story.oldestRun(at: 1)))
-        let other = Seal(lineage: own.last.lineage, number: own.last.number, stamp: 0)
+        let other = HistoryFlush(lineage: own.last.lineage, number: own.last.number, stamp: 0)
         let foreign = RunName(group: own.group, first: own.first, last: other).file
         story.cluster.kill(1)
         story.cluster.nodes[1].files[foreign] = "entries"

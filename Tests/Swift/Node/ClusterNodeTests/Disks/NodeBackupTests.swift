@@ -15,7 +15,7 @@ struct NodeBackupTests {
     private static let group = GroupNumbers.messages(of: ShardID(0))
     private static let content = Bytes([UInt8](repeating: 7, count: 5_000))
 
-    enum Obstacle: CaseIterable { case fullDisk, hangingWrites, hangingSeals }
+    enum Obstacle: CaseIterable { case fullDisk, hangingWrites, hangingFlushes }
 
     private var cluster: Cluster
     private let anna: Person
@@ -57,7 +57,7 @@ struct NodeBackupTests {
         switch obstacle {
         case .fullDisk: cluster.nodes[0].lacksInodes = true
         case .hangingWrites: cluster.hang(.writing, on: 0)
-        case .hangingSeals: cluster.hang(.sealing, on: 0)
+        case .hangingFlushes: cluster.hang(.flushingHistory, on: 0)
         }
         let id = try #require(AttachmentID(text: try cluster.upload(Self.content, by: anna)))
         try cluster.send([id.text], number: 2, to: chat, by: anna)
@@ -73,7 +73,7 @@ struct NodeBackupTests {
         #expect(listed.count == 3)
         #expect(try runs(.runs(Self.group)) == listed)
         let part = AttachmentPart(
-            group: Self.group, seal: 2, attachment: id, offset: 0,
+            group: Self.group, flush: 2, attachment: id, offset: 0,
             bytesCount: UInt32(Self.content.count), hash: XXH64.hash(Self.content))
         var served = [part.name: try take(.run(part.name, offset: 0)).body]
         for run in listed {

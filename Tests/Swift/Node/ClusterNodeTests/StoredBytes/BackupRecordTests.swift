@@ -44,7 +44,7 @@ struct BackupRecordTests {
         #expect(throws: DecodeFailure.self) { try BackupTable(decoding: Bytes(text)) }
     }
 
-    @Test("deleted messages are listed in pages, across seals, and only by the leader")
+    @Test("deleted messages are listed in pages, across flushes, and only by the leader")
     func pages() throws {
         var cluster = try Cluster(plans: Cluster.plans(3, shards: 1) { $0.replica.sealBytes = 600 })
         let anna = try cluster.register("anna")

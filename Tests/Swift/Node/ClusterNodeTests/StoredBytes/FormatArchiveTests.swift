@@ -52,7 +52,7 @@ struct FormatArchiveTests {
         posts[1].extras?.thread = SequenceNumber(2)
         for post in posts {
             try replica.apply(.post(post))
-            try replica.seal()
+            try replica.flush()
         }
         try replica.recording.compare(with: "first-mention-rows.txt", of: .fifth)
     }

@@ -84,10 +84,10 @@ struct FormatCaseTests {
         var replica = RecordedReplica(rules: MachineRules())
         for command in FormatValues.messageHistory { try replica.apply(command) }
         try replica.recordSnapshot("whole")
-        try replica.seal()
-        for command in FormatValues.messageHistoryAfterSeal { try replica.apply(command) }
+        try replica.flush()
+        for command in FormatValues.messageHistoryAfterFlush { try replica.apply(command) }
         try replica.recordSnapshot("open")
-        try replica.seal()
+        try replica.flush()
         try replica.recording.compare(with: "messages-rows.txt", of: .second)
     }
 }

@@ -40,7 +40,7 @@ struct FormatDeletionTests {
         try replica.apply(change(2, .delete(members: [anna, ben])))
         try replica.recordSnapshot("deleted")
         try replica.apply(.purge)
-        try replica.seal()
+        try replica.flush()
 
         var (machine, effects) = (MembershipMachine(group: ReplicaGroupID(1)), [MembershipEffect]())
         let commands: [MembershipCommand] = [

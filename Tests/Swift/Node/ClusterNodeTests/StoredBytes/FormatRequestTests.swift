@@ -80,7 +80,7 @@ struct FormatRequestTests {
             try replica.apply(.change(change))
         }
         try replica.recordSnapshot("open")
-        try replica.seal()
+        try replica.flush()
         try replica.recording.compare(with: "requests-rows.txt", of: .fourth)
     }
 }

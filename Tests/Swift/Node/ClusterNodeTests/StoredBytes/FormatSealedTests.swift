@@ -77,7 +77,7 @@ struct FormatSealedTests {
             ))
         for command in Self.commands { try replica.apply(command) }
         try replica.recordSnapshot("open")
-        try replica.seal()
+        try replica.flush()
         try replica.recording.compare(with: "sealed-rows.txt", of: .fourth)
     }
 

@@ -126,7 +126,7 @@ struct FormatThirdTests {
         let own = share(2_001, 128..<256)
         let parent = Ancestor(
             share(100, 0..<256), lastIndex: LogIndex(52),
-            lastSeal: Seal(lineage: 53, number: 54, stamp: 55))
+            lastFlush: HistoryFlush(lineage: 53, number: 54, stamp: 55))
         var rules = MachineRules(
             version: MachineRules.newestVersion(in: .third), revision: 3, shardsCount: 4)
         rules.descent = Descent(of: own, from: [parent])
@@ -154,7 +154,7 @@ struct FormatThirdTests {
         for commands in FormatValues.expiryHistory {
             for command in commands { try replica.apply(command) }
             try replica.recordSnapshot("open")
-            try replica.seal()
+            try replica.flush()
         }
         try replica.recording.compare(with: "expiry-rows.txt", of: .third)
     }
@@ -167,10 +167,10 @@ struct FormatThirdTests {
             try replica.apply(command)
         }
         try replica.recordSnapshot("whole")
-        try replica.seal()
-        for command in FormatValues.messageHistoryAfterSeal { try replica.apply(command) }
+        try replica.flush()
+        for command in FormatValues.messageHistoryAfterFlush { try replica.apply(command) }
         try replica.recordSnapshot("open")
-        try replica.seal()
+        try replica.flush()
         var machine = MembershipMachine(group: ReplicaGroupID(1))
         var effects: [MembershipEffect] = []
         for (index, command) in zip(

@@ -163,7 +163,7 @@ struct FormatUnreadTests {
         for commands in Self.history {
             for command in commands { try replica.apply(command) }
             try replica.recordSnapshot("open")
-            try replica.seal()
+            try replica.flush()
         }
         try replica.recording.compare(with: "unread-rows.txt", of: .fourth)
     }
@@ -179,7 +179,7 @@ struct FormatUnreadTests {
             switch machine.respond(to: query.encoded()) {
             case .now(let answer): bytes = answer
             case .reading(let reading):
-                bytes = try reading.run { (place) throws(SealedPlace) in throw place }
+                bytes = try reading.run { (place) throws(FlushedPlace) in throw place }
             }
             return if case .totals(let all) = try MessageAnswer(decoding: bytes) { all } else { [] }
         }

@@ -173,7 +173,7 @@ extension FormatValues {
     ]
 
     /// Follows a seal of `messageHistory`, so the leader looks things up in runs first.
-    static let messageHistoryAfterSeal: [MessageCommand] = [
+    static let messageHistoryAfterFlush: [MessageCommand] = [
         message(1, MessageBody(text: "one", mentions: [ben])),
         .post(
             with(

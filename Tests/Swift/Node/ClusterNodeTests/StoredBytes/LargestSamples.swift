@@ -350,7 +350,8 @@ enum LargestSamples {
     private static let part = bytes(AttachmentPart.bytesMaximum)
     private static let parts = [AttachmentPart](
         repeating: AttachmentPart(
-            group: ReplicaGroupID(100), seal: 1, attachment: file, offset: 0, bytesCount: 1, hash: 0
+            group: ReplicaGroupID(100), flush: 1, attachment: file, offset: 0, bytesCount: 1,
+            hash: 0
         ),
         count: BucketCommand.partsMaximum)
     private static let claims = [AttachmentClaim](

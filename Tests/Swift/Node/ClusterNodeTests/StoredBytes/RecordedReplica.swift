@@ -29,7 +29,7 @@ struct RecordedReplica {
             if logged != bytes { recording.add("findings", logged) }
             try apply(logged: logged)
         case .reading(let reading):
-            let logged = try reading.run { (place) throws(SealedPlace) in
+            let logged = try reading.run { (place) throws(FlushedPlace) in
                 let found = chunks.filter { $0.chat == place.chat && $0.contains(place.seq) }
                 if found.isEmpty { throw place }
                 return found
@@ -39,16 +39,16 @@ struct RecordedReplica {
         }
     }
 
-    mutating func seal() throws {
-        let command = machine.sealCommand(stamp: UInt64(index))
+    mutating func flush() throws {
+        let command = machine.flushCommand(stamp: UInt64(index))
         recording.add("seal", command)
         try apply(logged: command)
-        var sealing = try #require(machine.sealing)
-        while let chunk = sealing.nextChunk() {
+        var pendingFlush = try #require(machine.pendingFlush)
+        while let chunk = pendingFlush.nextChunk() {
             chunks.append(chunk)
             recording.add("chunk", chunk.bytes)
         }
-        _ = machine.adopt(rows: sealing.packRows())
+        _ = machine.adopt(rows: pendingFlush.packRows())
         try recordSnapshot("sealed")
     }
 

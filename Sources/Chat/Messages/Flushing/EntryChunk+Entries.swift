@@ -35,7 +35,7 @@ extension EntryChunk {
         }
         self.init(
             chat: chat, first: first, count: Int(seq.rawValue - before.rawValue),
-            previousSeal: log.base.seal, bytes: writer.take())
+            previousFlush: log.base.flush, bytes: writer.take())
     }
 
     private static func pack(
@@ -122,7 +122,8 @@ extension EntryChunk {
             Self.pack(purged: rest, after: before, into: &writer)
         }
         return EntryChunk(
-            chat: chat, first: first, count: count, previousSeal: previousSeal, bytes: writer.take()
+            chat: chat, first: first, count: count, previousFlush: previousFlush,
+            bytes: writer.take()
         )
     }
 }

@@ -18,15 +18,15 @@ extension MessageMachine {
     }
 
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
-        guard chats.lastSeal.number > 0 else { return nil }
+        guard chats.lastFlush.number > 0 else { return nil }
         let plain: (ChatID, MessageKey, ClientMessageID?)? = command.withUnsafeBytes {
             guard let post = PlainPost($0), post.seen == nil else { return nil }
             return (post.chat, post.key, post.follows)
         }
         if let (chat, key, follows) = plain {
-            if min(key.id.time, (follows ?? key.id).time) > newestSealedID { return nil }
-            if !mayBeSealed(key.id, of: key.sender, in: chat),
-                !mayBeSealed(follows, of: key.sender, in: chat)
+            if min(key.id.time, (follows ?? key.id).time) > newestFlushedID { return nil }
+            if !mayBeFlushed(key.id, of: key.sender, in: chat),
+                !mayBeFlushed(follows, of: key.sender, in: chat)
             {
                 return nil
             }
@@ -35,11 +35,12 @@ extension MessageMachine {
     }
 
     /// False for nearly all ids: they are newer than their sender's sealed ones, or in no filter.
-    @inline(never) private func mayBeSealed(
+    @inline(never) private func mayBeFlushed(
         _ id: ClientMessageID?, of sender: UserID, in chat: ChatID
     ) -> Bool {
-        guard let id, id.time <= newestSealedID, recentIDs.mayContain(id) else { return false }
-        return chats.withChat(chat) { id.time <= $0.newestSealedID(of: sender, isOpen: $1) } == true
+        guard let id, id.time <= newestFlushedID, recentIDs.mayContain(id) else { return false }
+        return chats.withChat(chat) { id.time <= $0.newestFlushedID(of: sender, isOpen: $1) }
+            == true
     }
 
     @inline(never) private func lookUp(decoding command: Bytes, at now: WallTime)
@@ -62,7 +63,7 @@ extension MessageMachine {
         }
         guard lookup.isNeeded else { return nil }
         guard lookup.searches.isEmpty, lookup.imported == nil else { return .reading(lookup) }
-        do throws(SealedPlace) {
+        do throws(FlushedPlace) {
             return .now(try lookup.run(loading: ChatHistory.loadNothing))
         } catch {
             return .reading(lookup)
@@ -94,7 +95,7 @@ extension MessageMachine {
     private func plan(
         _ id: ClientMessageID, of post: Post, at now: WallTime, in lookup: inout Lookup
     ) {
-        guard !id.isExpired(at: now), mayBeSealed(id, of: post.sender, in: post.chat) else {
+        guard !id.isExpired(at: now), mayBeFlushed(id, of: post.sender, in: post.chat) else {
             return
         }
         let key = MessageKey(sender: post.sender, id: id)
@@ -119,11 +120,11 @@ extension MessageMachine {
         chats.withChat(batch.chat) { state, isOpen -> Void? in
             guard !state.isDeleted else { return () }
             let history = chats.history(of: state)
-            let sealed = isOpen ? state.entries.base : state.entries.end
+            let flushed = isOpen ? state.entries.base : state.entries.end
             let hasTree = state.usesTree(under: rules) || batch.hasThreads
             let search = ImportLookup(
-                entries: batch.entries, history: history, sealed: sealed,
-                amendments: hasTree ? nil : sealed.amendments)
+                entries: batch.entries, history: history, flushed: flushed,
+                amendments: hasTree ? nil : flushed.amendments)
             if search.isNeeded { lookup.imported = search }
             let targets = batch.entries.compactMap(\.extras.target)
             let paths = AmendmentLookup(of: targets, in: history, isOpen: isOpen)
@@ -140,27 +141,27 @@ extension MessageMachine {
     ) {
         let extras = post?.extras
         chats.withChat(chat) { state, isOpen -> Void? in
-            let sealed = isOpen ? state.entries.base : state.entries.end
+            let flushed = isOpen ? state.entries.base : state.entries.end
             let needsRoom =
                 extras?.amendment?.action == .pin(isOn: true)
                 && state.pins.count >= Amendment.pinsMaximum && chats.expiry.isUsed
             guard target > .zero, !state.isDeleted,
                 post?.isByKey == true || state.memberIndex(of: user) != nil,
-                target <= sealed.head || sealed.amendments.hasTree || needsRoom
+                target <= flushed.head || flushed.amendments.hasTree || needsRoom
             else { return () }
             let history = chats.history(of: state)
             let hasTree = state.usesTree(under: rules) || extras?.hasExtendedFields == true
-            if target <= sealed.head {
-                lookup.target = SealedTarget(
+            if target <= flushed.head {
+                lookup.target = FlushedTarget(
                     seq: target, user: user, history: history,
-                    end: hasTree ? nil : sealed.amendments,
+                    end: hasTree ? nil : flushed.amendments,
                     tellsImports: rules.has(.importedTargets))
             }
             var path = AmendmentLookup(of: [target], in: history, isOpen: isOpen)
             let given = extras?.editedFields.intersection(.anyMentions) ?? []
             path.needsMentions = !given.isEmpty && given != .anyMentions
             path.mayBeginThread =
-                rules.has(.followersByMention) && extras?.thread != nil && target <= sealed.head
+                rules.has(.followersByMention) && extras?.thread != nil && target <= flushed.head
             let hasThreads = state.rare.lastReply != nil
             path.needsThreads = hasThreads && extras?.amendment?.action == .delete
             if needsRoom { path.pins = state.pins }
@@ -174,8 +175,8 @@ extension MessageMachine {
         read seq: SequenceNumber, of chat: ChatID, by user: UserID, in lookup: inout Lookup
     ) {
         let history: ChatHistory? = chats.withChat(chat) { state, isOpen in
-            let sealed = isOpen ? state.entries.base : state.entries.end
-            guard seq < sealed.lastOther, let member = state.memberIndex(of: user),
+            let flushed = isOpen ? state.entries.base : state.entries.end
+            guard seq < flushed.lastOther, let member = state.memberIndex(of: user),
                 seq > state.members[member].read
             else { return nil }
             return chats.history(of: state)
@@ -199,7 +200,7 @@ struct Lookup: HistoryReading {
         var start = ChatPosition()
 
         /// Decodes no message with another id, since most searches pass many entries and find none.
-        func find(_ load: ChunkLoader) throws(SealedPlace) -> ChatEntry? {
+        func find(_ load: ChunkLoader) throws(FlushedPlace) -> ChatEntry? {
             var (cursor, last) = (EntryCursor(history), start.head)
             while last > .zero {
                 let scanned = try cursor.withChunk(at: last, load) {
@@ -242,7 +243,7 @@ struct Lookup: HistoryReading {
     var isNeeded = false
     var findings = Findings()
     var searches: [IDSearch] = []
-    var target: SealedTarget?
+    var target: FlushedTarget?
     /// On the heap, so that the lookup of a plain message stays small.
     @OnHeap var amendments: AmendmentLookup?
     var imported: ImportLookup?
@@ -250,11 +251,11 @@ struct Lookup: HistoryReading {
 
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
 
-    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
+    func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {
         try allFindings(load).prepended(to: command)
     }
 
-    func allFindings(_ load: ChunkLoader) throws(SealedPlace) -> Findings {
+    func allFindings(_ load: ChunkLoader) throws(FlushedPlace) -> Findings {
         var findings = findings
         for search in searches {
             if let entry = try search.find(load) { search.note(entry, in: &findings) }

@@ -190,12 +190,12 @@ extension ChatState {
             endedMemberships.all.last?.left ?? .zero <= end.head, "ended memberships of \(chat)")
     }
 
-    /// The chat after `seal` has taken its entries: what its row unpacks to.
-    func sealed(by seal: UInt64) -> ChatState {
+    /// The chat after `flush` has taken its entries: what its row unpacks to.
+    func flushed(by flush: UInt64) -> ChatState {
         var chat = self
         var end = entries.end
-        if entries.count > 0 { end.seal = seal }
-        if entries.hasIndex { end.amendments.seal = seal }
+        if entries.count > 0 { end.flush = flush }
+        if entries.hasIndex { end.amendments.flush = flush }
         chat.entries = EntryLog(after: end)
         chat.index = MessageIndex()
         if changes.count > Self.changesKept { chat.changes = changes.suffix(Self.changesKept) }

@@ -5,8 +5,8 @@ import Messages
 import TestSupport
 import Testing
 
-@Suite("Seals")
-struct SealTests {
+@Suite("Flushes of history")
+struct HistoryFlushTests {
     /// The same commands go to a group that keeps everything in memory and to two that seal. These
     /// write their runs at different times, and one is restored now and then.
     struct Shadow {
@@ -53,7 +53,7 @@ struct SealTests {
                 for index in groups.indices { groups[index].now += step }
             case 33..<35:
                 _ = groups[0].apply(bytes: [99])
-                for index in 1...2 { groups[index].seal() }
+                for index in 1...2 { groups[index].flush() }
             case 35..<38: groups[1 + random.below(2)].writeRun()
             case 38:
                 while groups[2].writeRun() {}
@@ -138,7 +138,7 @@ struct SealTests {
             try shadow.step()
             if step % 60 == 0 { try shadow.check() }
         }
-        #expect(shadow.groups[2].machine.lastSeal.number > 10)
+        #expect(shadow.groups[2].machine.lastFlush.number > 10)
         #expect(shadow.groups[2].loadsCount > 0)
     }
 
@@ -146,7 +146,7 @@ struct SealTests {
     private func idle(_ fill: (inout TestGroup) throws -> Void) throws -> TestGroup {
         var group = try TestGroup(users: [1, 2])
         try fill(&group)
-        group.seal()
+        group.flush()
         group.writeRun()
         return try group.restored()
     }
@@ -208,7 +208,7 @@ struct SealTests {
                 _ = try group.post(by: chat + number % 2, seen: .max, in: ChatID(chat))
             }
         }
-        group.seal()
+        group.flush()
         group.writeRun()
         #expect(group.machine.rowBytes < 500 * 100)
         #expect(group.machine.openBytes == 0)
@@ -220,7 +220,7 @@ struct SealTests {
         _ = try group.post(by: 7)
         let totals = MessageQuery.totals([CountedChats(user: UserID(300), except: [])])
         for version: UInt64 in 2...3 {
-            group.seal()
+            group.flush()
             group.writeRun()
             group = try group.restored()
             #expect(try group.ask(totals) == .totals([UnreadTotals(messages: 1, chats: 1)]))
@@ -234,7 +234,7 @@ struct SealTests {
     func damage(seed: UInt64) throws {
         var values = RandomValues(seed: seed)
         var whole = try TotalityTests.full()
-        whole.seal()
+        whole.flush()
         whole.writeRun()
         _ = try whole.post(by: 2)
         let bytes = whole.machine.snapshot.encode()
@@ -249,7 +249,7 @@ struct SealTests {
             group.machine = machine
             group.chunks = whole.chunks.map {
                 EntryChunk(
-                    chat: $0.chat, first: $0.first, count: $0.count, previousSeal: 0,
+                    chat: $0.chat, first: $0.first, count: $0.count, previousFlush: 0,
                     bytes: values.damaged($0.bytes))
             }
             for user: UInt64 in 1...3 {
@@ -257,7 +257,7 @@ struct SealTests {
                 _ = try group.page(of: user)
                 _ = try group.list(of: user, limit: 9)
             }
-            group.seal()
+            group.flush()
             group.writeRun()
         }
         #expect(restoredCount > 0)

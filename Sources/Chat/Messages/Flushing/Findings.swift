@@ -37,7 +37,7 @@ struct Findings: Sendable {
     var hasPrevious = false
     /// The message of an amendment, or the first one of a thread, if it is sealed.
     @OnHeap var target: TargetState?
-    @OnHeap var amendments: SealedAmendments?
+    @OnHeap var amendments: FlushedAmendments?
     /// For each entry of an import, or none.
     var imported: [Imported] = []
     /// Ascending.

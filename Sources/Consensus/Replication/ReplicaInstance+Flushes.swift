@@ -3,10 +3,10 @@ public import Raft
 import Settings
 
 /// What a replica knows of its seals.
-struct SealState: Sendable {
+struct FlushState: Sendable {
     /// An applied seal without a run, with what a snapshot there needs.
     struct Unwritten: Sendable {
-        let seal: Seal
+        let flush: HistoryFlush
         let position: SnapshotPosition
         let configuration: RaftConfiguration
         let time: WallTime
@@ -30,9 +30,9 @@ extension ReplicaInstance {
     private static var snapshotsBehindMaximum: Int { 3 }
 
     /// Applied seals whose runs are not written yet. Each holds its entries in memory.
-    public var unwrittenSealsCount: Int { seals.unwritten.count }
+    public var unwrittenFlushesCount: Int { flushes.unwritten.count }
 
-    var isBackedUp: Bool { seals.unwritten.count >= 3 }
+    var isBackedUp: Bool { flushes.unwritten.count >= 3 }
 
     /// The other replicas that have the runs which this one needs.
     public var runSources: [RaftMember] {
@@ -43,57 +43,61 @@ extension ReplicaInstance {
     }
 
     /// Whether commands wait for a seal or an end in flight.
-    var awaitsSeal: Bool {
+    var awaitsFlush: Bool {
         if isPlanted(.commandPassesSeal) { return false }
-        return applied < (Machine.keepsHistory ? seals.barrier : seals.proposedEnd) && isLeader
+        return applied < (Machine.keepsHistory ? flushes.barrier : flushes.proposedEnd) && isLeader
     }
 
     /// A seal waits for the rules, like any other command.
-    mutating func proposeSealIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
-        guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsSeal,
-            isLeader, applied >= seals.barrier, loggedRules != nil, end == nil, !awaitsTimeline,
+    mutating func proposeFlushIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
+        guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsFlush,
+            isLeader, applied >= flushes.barrier, loggedRules != nil, end == nil, !awaitsTimeline,
             !awaitsServedRules
         else { return }
         let time = stamped
         let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]
         let stamp = words.reduce(raft.identity.replica.rawValue) { XXH64.hash($1, seed: $0) }
-        let payload = CommandEnvelope.wrap(machine.sealCommand(stamp: stamp), at: time)
+        let payload = CommandEnvelope.wrap(machine.flushCommand(stamp: stamp), at: time)
         guard case .accepted(let index, _) = raft.propose([payload], at: now, into: &raftDirectives)
         else { return }
-        seals.barrier = index
+        flushes.barrier = index
         translate(at: now, into: &directives)
     }
 
     /// The entry that was just applied is a seal.
-    mutating func noteSeal(of entry: LogEntry, into directives: inout [ReplicaDirective]) {
-        seals.unwritten.append(
-            SealState.Unwritten(
-                seal: machine.lastSeal,
+    mutating func noteFlush(of entry: LogEntry, into directives: inout [ReplicaDirective]) {
+        flushes.unwritten.append(
+            FlushState.Unwritten(
+                flush: machine.lastFlush,
                 position: SnapshotPosition(index: entry.index, term: entry.term),
                 configuration: raft.configuration(at: entry.index), time: logTime,
                 rules: loggedRules))
-        if seals.unwritten.count == 1, let sealing = machine.sealing {
-            directives.append(.seal(sealing))
+        if flushes.unwritten.count == 1, let pendingFlush = machine.pendingFlush {
+            directives.append(.flushHistory(pendingFlush))
         }
     }
 
     /// The run is durable. The state at the seal has no entries, so it makes the smallest snapshot.
-    mutating func sealWritten(
-        _ seal: Seal, rows: any Sendable, into directives: inout [ReplicaDirective]
+    mutating func historyFlushWritten(
+        _ flush: HistoryFlush, rows: any Sendable, into directives: inout [ReplicaDirective]
     ) {
         // A received snapshot may have replaced the state since.
-        guard seals.unwritten.first?.seal == seal else { return directives.append(.release(rows)) }
-        let written = seals.unwritten.removeFirst()
+        guard flushes.unwritten.first?.flush == flush else {
+            return directives.append(.release(rows))
+        }
+        let written = flushes.unwritten.removeFirst()
         let adopted = machine.adopt(rows: rows)
         directives.append(.release(adopted.released))
-        if let sealing = machine.sealing { directives.append(.seal(sealing)) }
+        if let pendingFlush = machine.pendingFlush {
+            directives.append(.flushHistory(pendingFlush))
+        }
         let isDue = snapshots.bytesSince > adopted.rowBytes
         if adopted.wantsSnapshot || isDue && isReplaying { snapshots.isWanted = true }
         if snapshots.isWanted || isDue, canKeepSnapshot(at: written.position.index) {
             let encoding = SnapshotEncoding(
                 configuration: written.configuration, time: written.time, rules: written.rules,
                 state: adopted.snapshot, bytesEstimate: 2 * snapshots.lastBytes)
-            keep(encoding, at: written.position, seal: seal, into: &directives)
+            keep(encoding, at: written.position, flush: flush, into: &directives)
         }
         reportEndIfDue(into: &directives)
         keepSnapshotIfDue(into: &directives)
@@ -104,12 +108,12 @@ extension ReplicaInstance {
     /// Seals make snapshots frequent. A follower that is a moment behind, or that installs an
     /// earlier snapshot, must not need a new one each time.
     mutating func compaction(after index: LogIndex, usually usual: LogIndex) -> LogIndex {
-        guard machine.lastSeal.number > 0 else { return usual }
+        guard machine.lastFlush.number > 0 else { return usual }
         defer {
-            seals.recentSnapshots = (seals.recentSnapshots + [index]).suffix(
+            flushes.recentSnapshots = (flushes.recentSnapshots + [index]).suffix(
                 Self.snapshotsBehindMaximum)
         }
-        guard isLeader, let floor = seals.recentSnapshots.first else { return usual }
+        guard isLeader, let floor = flushes.recentSnapshots.first else { return usual }
         let needed = raft.followers.map(\.match) + [snapshots.offer?.position.index ?? usual]
         return needed.filter { $0 >= floor }.reduce(usual, min)
     }

@@ -3,7 +3,7 @@ internal import ChatTypes
 internal import MessageWire
 
 /// What `apply` needs of a chat's sealed index to add amendments to it.
-struct SealedAmendments: Hashable, Sendable {
+struct FlushedAmendments: Hashable, Sendable {
     /// The nodes on the paths to the targets that the open log has not loaded. Only used for
     /// look-ups.
     private(set) var nodes: [NodePlace: AmendmentTree] = [:]
@@ -33,7 +33,7 @@ struct SealedAmendments: Hashable, Sendable {
     }
 }
 
-extension SealedAmendments: ByteCodable {
+extension FlushedAmendments: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.writeList(places) { writer, place in
             writer.writeVarint(place.number)
@@ -62,7 +62,7 @@ extension SealedAmendments: ByteCodable {
     }
 }
 
-/// Finds the `SealedAmendments` for the targets of a command.
+/// Finds the `FlushedAmendments` for the targets of a command.
 struct AmendmentLookup: Sendable {
     /// Further targets of an import are left out. It ends there, and its repeat goes on.
     private static let bytesMaximum = 1 << 20
@@ -70,7 +70,7 @@ struct AmendmentLookup: Sendable {
     private let history: ChatHistory
     /// As the open log has it.
     private let root: AmendmentTree?
-    private let sealed: ChatPosition
+    private let flushed: ChatPosition
     private let targets: [SequenceNumber]
     /// Whether the command needs the mentions of its targets.
     var needsMentions = false
@@ -85,28 +85,28 @@ struct AmendmentLookup: Sendable {
     init(of targets: [SequenceNumber], in history: ChatHistory, isOpen: Bool) {
         self.history = history
         self.targets = targets
-        sealed = isOpen ? history.newest.base : history.end
-        root = isOpen ? history.newest.root : EntryLog(after: sealed).root
+        flushed = isOpen ? history.newest.base : history.end
+        root = isOpen ? history.newest.root : EntryLog(after: flushed).root
     }
 
     var isNeeded: Bool {
         let needsEntries = needsMentions || mayBeginThread || !pins.isEmpty
         return !targets.isEmpty
-            && (sealed.amendments.count > 0 || needsEntries && sealed.head > .zero)
+            && (flushed.amendments.count > 0 || needsEntries && flushed.head > .zero)
     }
 
     /// Nil if the open log has everything.
-    func run(_ load: ChunkLoader) throws(SealedPlace) -> SealedAmendments? {
-        var (found, bytes) = (SealedAmendments(), 0)
+    func run(_ load: ChunkLoader) throws(FlushedPlace) -> FlushedAmendments? {
+        var (found, bytes) = (FlushedAmendments(), 0)
         var cursor = AmendmentCursor(history)
-        var records = RecordCursor(history, asOf: sealed.amendments)
+        var records = RecordCursor(history, asOf: flushed.amendments)
         var entries = EntryCursor(history)
         for seq in pins where try entries.entry(at: seq, load).isExpired {
             found.expiredPins.append(seq)
         }
         for target in targets where target > .zero && bytes < Self.bytesMaximum {
             let isInTree = try addPath(to: target, to: &found, counting: &bytes, &cursor, load)
-            guard target <= sealed.head else { continue }
+            guard target <= flushed.head else { continue }
             // The open log has the path to the thread of each open reply.
             if needsThreads, let first = try entries.entry(at: target, load).thread {
                 _ = try addPath(to: first, to: &found, counting: &bytes, &cursor, load)
@@ -115,26 +115,26 @@ struct AmendmentLookup: Sendable {
             if needsMentions || beginsThread {
                 try addMentions(of: target, to: &found, &cursor, load)
             }
-            guard !isInTree, sealed.amendments.lastRecorded > target,
+            guard !isInTree, flushed.amendments.lastRecorded > target,
                 !found.recorded.contains(where: { $0.target == target })
             else { continue }
             let summary = try records.summary(of: target, load)
-            found.recorded.append(SealedAmendments.Recorded(target: target, summary: summary))
+            found.recorded.append(FlushedAmendments.Recorded(target: target, summary: summary))
             bytes += summary.reactions.bytesEstimate
         }
-        return found == SealedAmendments() ? nil : found
+        return found == FlushedAmendments() ? nil : found
     }
 
     /// Returns whether the tree has the target.
     private func addPath(
-        to target: SequenceNumber, to found: inout SealedAmendments, counting bytes: inout Int,
+        to target: SequenceNumber, to found: inout FlushedAmendments, counting bytes: inout Int,
         _ cursor: inout AmendmentCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) -> Bool {
+    ) throws(FlushedPlace) -> Bool {
         var next = root
         for level in (0...AmendmentTree.rootLevel).reversed() {
             guard var node = next else { return false }
             let place = NodePlace(number: node.number, level: level)
-            if node.number <= sealed.amendments.count {
+            if node.number <= flushed.amendments.count {
                 node = try cursor.node(at: place, toward: target, load)
                 if found.add(node, at: place) { bytes += node.bytesEstimate }
             }
@@ -144,9 +144,9 @@ struct AmendmentLookup: Sendable {
     }
 
     private func addMentions(
-        of target: SequenceNumber, to found: inout SealedAmendments,
+        of target: SequenceNumber, to found: inout FlushedAmendments,
         _ cursor: inout AmendmentCursor, _ load: ChunkLoader
-    ) throws(SealedPlace) {
+    ) throws(FlushedPlace) {
         let state = try cursor.state(of: target, load)
         var entries = EntryCursor(history)
         let (users, all) = (state.mentionsEdit ?? target, state.mentionsAllEdit ?? target)

@@ -17,7 +17,7 @@ struct ChatTable: Sendable {
     /// What is left of the last table that nothing needs; see `freeForgottenChat`.
     private var forgotten: [MessagePartition] = []
     private(set) var sheets = Array(repeating: Sheet(), count: Int(Limits.partitionsCount))
-    private(set) var lastSeal = Seal.none
+    private(set) var lastFlush = HistoryFlush.none
     var erasures = Erasures()
     var lists = KeptLists()
     /// What queries judge expiry by. Neither is replicated state.
@@ -35,10 +35,10 @@ struct ChatTable: Sendable {
 
     init() {}
 
-    init(open: [MessagePartition], sheets: [Sheet], lastSeal: Seal) {
+    init(open: [MessagePartition], sheets: [Sheet], lastFlush: HistoryFlush) {
         self.open = open
         self.sheets = sheets
-        self.lastSeal = lastSeal
+        self.lastFlush = lastFlush
         rowBytes = sheets.reduce(0) { $0 + $1.bytesCount }
         openChatsBytes = open.reduce(0) { $1.chats.reduce($0) { $0 + $1.bytesEstimate } }
     }
@@ -69,7 +69,7 @@ struct ChatTable: Sendable {
     }
 
     private func reopened(_ chat: ChatID, in partition: Int) -> ChatState? {
-        guard var state = sealedChat(chat, in: partition) else { return nil }
+        guard var state = flushedChat(chat, in: partition) else { return nil }
         state.reopen()
         state.forgetMessages(of: erasures.users)
         return state
@@ -102,7 +102,7 @@ struct ChatTable: Sendable {
     /// Withholds the user's texts, and ends their pins and mentions. Rows never change, so chats
     /// that are not open lose these when they are lent or opened.
     mutating func erase(_ user: UserID, at time: WallTime) {
-        erasures.erase(user, seal: lastSeal.number + 1, at: time)
+        erasures.erase(user, flush: lastFlush.number + 1, at: time)
         lists = KeptLists()
         for partition in open.indices {
             for slot in open[partition].chats.indices
@@ -113,21 +113,22 @@ struct ChatTable: Sendable {
     }
 
     /// Moves references only.
-    mutating func seal(
-        _ seal: Seal, at applied: AppliedPosition, hooks: HookPositions, _ appendix: Appendix,
-        _ changes: SealChanges
+    mutating func flush(
+        _ flush: HistoryFlush, at applied: AppliedPosition, hooks: HookPositions,
+        _ appendix: Appendix,
+        _ changes: FlushChanges
     ) {
-        lastSeal = seal
+        lastFlush = flush
         held.append(
             HeldTable(
-                seal: seal, applied: applied, hooks: hooks, appendix: appendix, changes: changes,
+                flush: flush, applied: applied, hooks: hooks, appendix: appendix, changes: changes,
                 partitions: open))
         open = Self.emptyPartitions
         openChatsBytes = 0
     }
 
     /// Returns the table that `rows` are of, and what is no longer needed.
-    mutating func adopt(_ rows: MessageSealing.Rows) -> (HeldTable, released: any Sendable) {
+    mutating func adopt(_ rows: PendingMessageFlush.Rows) -> (HeldTable, released: any Sendable) {
         let rest = forgotten
         if isFirstAdopted {
             let table = held.removeFirst()
@@ -136,7 +137,7 @@ struct ChatTable: Sendable {
         defer { (sheets, rowBytes, isFirstAdopted) = (rows.sheets, rows.bytesCount, true) }
         let table = held[0]
         // They have the bytes of the parts, which are files now.
-        (held[0].appendix, held[0].changes) = (Appendix(), SealChanges())
+        (held[0].appendix, held[0].changes) = (Appendix(), FlushChanges())
         return (table, released: (rest, sheets))
     }
 
@@ -163,10 +164,10 @@ struct ChatTable: Sendable {
         }.flatMap(ids(in:))
     }
 
-    private func sealedChat(_ chat: ChatID, in partition: Int) -> ChatState? {
+    private func flushedChat(_ chat: ChatID, in partition: Int) -> ChatState? {
         for table in held.reversed() {
             guard let slot = table.partitions[partition].slot(of: chat) else { continue }
-            return table.partitions[partition].chats[slot].sealed(by: table.seal.number)
+            return table.partitions[partition].chats[slot].flushed(by: table.flush.number)
         }
         return sheets[partition].chat(chat)
     }
@@ -179,11 +180,11 @@ struct ChatTable: Sendable {
     ) -> Result? {
         let partition = Self.partition(of: chat)
         if let result = withUnpacked(chat, in: partition, body) { return result }
-        return sheets[partition].chat(chat).flatMap { lend(sealed: $0, to: body) }
+        return sheets[partition].chat(chat).flatMap { lend(flushed: $0, to: body) }
     }
 
     private func lend<Result>(
-        sealed state: borrowing ChatState, to body: (borrowing ChatState, _ isOpen: Bool) -> Result
+        flushed state: borrowing ChatState, to body: (borrowing ChatState, _ isOpen: Bool) -> Result
     ) -> Result {
         guard state.authors.hasMessages(of: erasures.users) else { return body(state, false) }
         return body(state.withoutMessages(of: erasures.users), false)
@@ -198,7 +199,7 @@ struct ChatTable: Sendable {
         for table in held.indices.reversed() {
             guard let slot = held[table].partitions[partition].slot(of: chat) else { continue }
             return held[table].partitions[partition].chats.read(at: slot) {
-                lend(sealed: $0, to: body)
+                lend(flushed: $0, to: body)
             }
         }
         return nil
@@ -227,25 +228,25 @@ struct ChatTable: Sendable {
         guard let span = sheets[partition].readableSpan(of: chat, for: user) else {
             return nil
         }
-        let sealed = ChatHistory(
+        let flushed = ChatHistory(
             chat: chat, newest: EntryLog(after: span.end), older: [], erased: erasures.users,
             expiry: expiry)
-        return ReadableChat(history: sealed, first: span.first, kind: span.kind)
+        return ReadableChat(history: flushed, first: span.first, kind: span.kind)
     }
 
     func isOpen(_ chat: ChatID) -> Bool { open[Self.partition(of: chat)].slot(of: chat) != nil }
 
     /// The table as of the last seal. A worker may hold it: no command changes what it refers to.
-    var sealedPart: ChatTable {
+    var flushedPart: ChatTable {
         var table = self
         (table.open, table.forgotten, table.lists) = (Self.emptyPartitions, [], KeptLists())
         return table
     }
 
-    /// The chat's head at the last held table among `seals` that has the chat.
-    func heldHead(of chat: ChatID, in seals: ClosedRange<UInt64>) -> SequenceNumber? {
+    /// The chat's head at the last held table among `flushes` that has the chat.
+    func heldHead(of chat: ChatID, in flushes: ClosedRange<UInt64>) -> SequenceNumber? {
         let partition = Self.partition(of: chat)
-        for table in held.indices.reversed() where seals.contains(held[table].seal.number) {
+        for table in held.indices.reversed() where flushes.contains(held[table].flush.number) {
             guard let slot = held[table].partitions[partition].slot(of: chat) else { continue }
             return held[table].partitions[partition].chats[slot].head
         }

@@ -2,27 +2,27 @@ import Base
 import FaultTesting
 
 /// A group's history as the chunks of each seal, with made-up bytes.
-struct SealedModel: Sendable {
-    struct Sealing: MachineSealing {
-        let seal: Seal
+struct FlushedModel: Sendable {
+    struct Flush: PendingFlush {
+        let flush: HistoryFlush
         var chunks: ArraySlice<EntryChunk>
 
         mutating func nextChunk() -> EntryChunk? { chunks.popFirst() }
-        func packRows() -> any Sendable { seal }
+        func packRows() -> any Sendable { flush }
     }
 
     /// Reads a whole chat, the newest entries first.
     struct Reading: HistoryReading {
         /// Of its last entry.
-        let last: SealedPlace
+        let last: FlushedPlace
 
         var refusal: Bytes { "refused" }
 
-        func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes {
+        func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {
             var writer = ByteWriter()
             var seq = last.seq
             while seq > .zero {
-                let chunks = try load(SealedPlace(chat: last.chat, seq: seq, seal: last.seal))
+                let chunks = try load(FlushedPlace(chat: last.chat, seq: seq, flush: last.flush))
                 for chunk in chunks.reversed() where chunk.first <= seq {
                     writer.writeRaw(chunk.bytes)
                 }
@@ -34,22 +34,24 @@ struct SealedModel: Sendable {
 
     static let chats = (1...5).map { ChatID($0 * 1_000) }
 
-    private(set) var sealings: [Sealing] = []
+    private(set) var flushes: [Flush] = []
 
-    var count: UInt64 { UInt64(sealings.count) }
+    var count: UInt64 { UInt64(flushes.count) }
 
-    func seal(_ number: UInt64) -> Seal { number == 0 ? .none : sealings[Int(number) - 1].seal }
+    func flush(_ number: UInt64) -> HistoryFlush {
+        number == 0 ? .none : flushes[Int(number) - 1].flush
+    }
 
     /// The same history up to a seal.
-    func prefix(_ count: Int) -> SealedModel {
-        SealedModel(sealings: Array(sealings.prefix(count)))
+    func prefix(_ count: Int) -> FlushedModel {
+        FlushedModel(flushes: Array(flushes.prefix(count)))
     }
 
     /// Some seals have no entries, and some chats few.
     mutating func grow(
         to total: Int, chunkBytes: ClosedRange<Int> = 8...90, random: inout SeededRandom
     ) {
-        while sealings.count < total {
+        while flushes.count < total {
             var chunks: [EntryChunk] = []
             for (rank, chat) in Self.chats.enumerated() where random.below(rank + 2) < 2 {
                 let last = last(of: chat, at: count)
@@ -60,27 +62,28 @@ struct SealedModel: Sendable {
                     chunks.append(
                         EntryChunk(
                             chat: chat, first: first, count: random.within(1...3),
-                            previousSeal: last?.seal ?? 0, bytes: Bytes(bytes)))
+                            previousFlush: last?.flush ?? 0, bytes: Bytes(bytes)))
                     first = chunks[chunks.count - 1].end
                 }
             }
-            sealings.append(
-                Sealing(seal: seal(count).next(stamp: random.next()), chunks: chunks[...]))
+            flushes.append(
+                Flush(flush: flush(count).next(stamp: random.next()), chunks: chunks[...]))
         }
     }
 
     /// What a row says of the chat after so many seals.
-    func last(of chat: ChatID, at sealsCount: UInt64) -> SealedPlace? {
-        for sealing in sealings.prefix(Int(sealsCount)).reversed() {
-            guard let chunk = sealing.chunks.last(where: { $0.chat == chat }) else { continue }
-            return SealedPlace(
-                chat: chat, seq: SequenceNumber(chunk.end.rawValue - 1), seal: sealing.seal.number)
+    func last(of chat: ChatID, at flushesCount: UInt64) -> FlushedPlace? {
+        for pendingFlush in flushes.prefix(Int(flushesCount)).reversed() {
+            guard let chunk = pendingFlush.chunks.last(where: { $0.chat == chat }) else { continue }
+            return FlushedPlace(
+                chat: chat, seq: SequenceNumber(chunk.end.rawValue - 1),
+                flush: pendingFlush.flush.number)
         }
         return nil
     }
 
     func answer(to reading: Reading) -> Bytes {
-        let chunks = sealings.prefix(Int(reading.last.seal)).flatMap(\.chunks)
+        let chunks = flushes.prefix(Int(reading.last.flush)).flatMap(\.chunks)
         return Bytes(
             chunks.reversed().filter { $0.chat == reading.last.chat }.flatMap(\.bytes.array))
     }

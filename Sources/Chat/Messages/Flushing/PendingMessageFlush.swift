@@ -2,22 +2,22 @@ internal import Base
 
 /// The chats that changed between two seals, as they were at the second.
 struct HeldTable: Sendable {
-    let seal: Seal
+    let flush: HistoryFlush
     let applied: AppliedPosition
     let hooks: HookPositions
     var appendix: Appendix
-    var changes: SealChanges
+    var changes: FlushChanges
     let partitions: [MessagePartition]
 }
 
 extension [Sheet] {
     func updated(with table: HeldTable) -> [Sheet] {
-        zip(self, table.partitions).map { $0.updated(with: $1, by: table.seal.number) }
+        zip(self, table.partitions).map { $0.updated(with: $1, by: table.flush.number) }
     }
 }
 
 /// A held table on its way into a run and into the sheets.
-struct MessageSealing: MachineSealing {
+struct PendingMessageFlush: PendingFlush {
     struct Rows: Sendable {
         let sheets: [Sheet]
         let bytesCount: Int
@@ -40,8 +40,8 @@ struct MessageSealing: MachineSealing {
         self.sheets = sheets
     }
 
-    var seal: Seal { table.seal }
-    var changes: SealChanges { table.changes }
+    var flush: HistoryFlush { table.flush }
+    var changes: FlushChanges { table.changes }
 
     mutating func nextChunk() -> EntryChunk? {
         if places == nil { places = sortedPlaces()[...] }

@@ -76,8 +76,8 @@ struct Sheet: Sendable {
         }
     }
 
-    /// This sheet with the rows of the chats that `seal` has taken.
-    func updated(with changed: MessagePartition, by seal: UInt64) -> Sheet {
+    /// This sheet with the rows of the chats that `flush` has taken.
+    func updated(with changed: MessagePartition, by flush: UInt64) -> Sheet {
         guard !changed.chats.isEmpty else { return self }
         var sheet = Sheet()
         sheet.unpacked = unpacked
@@ -91,7 +91,7 @@ struct Sheet: Sendable {
             next = end
         }
         for slot in changed.sortedSlots {
-            let state = changed.chats[slot].sealed(by: seal)
+            let state = changed.chats[slot].flushed(by: flush)
             copyRows(upTo: lowerBound(of: state.chat, from: next))
             if next < starts.count, chat(at: next) == state.chat { next += 1 }
             sheet.starts.append(UInt32(writer.count))

@@ -1,7 +1,7 @@
 // What a state machine and the storage of its history know of each other.
 
 /// A command at which a group's entries leave its state for a run.
-public struct Seal: Hashable, Sendable {
+public struct HistoryFlush: Hashable, Sendable {
     /// The stamp of the group's first seal. Runs of other lineages belong to other histories.
     public let lineage: UInt64
     /// 1, 2, 3, ...
@@ -11,7 +11,7 @@ public struct Seal: Hashable, Sendable {
     public let stamp: UInt64
 
     /// Before the first.
-    public static let none = Seal(lineage: 0, number: 0, stamp: 0)
+    public static let none = HistoryFlush(lineage: 0, number: 0, stamp: 0)
 
     public init(lineage: UInt64, number: UInt64, stamp: UInt64) {
         self.lineage = lineage
@@ -19,12 +19,12 @@ public struct Seal: Hashable, Sendable {
         self.stamp = stamp
     }
 
-    public func next(stamp: UInt64) -> Seal {
-        Seal(lineage: number == 0 ? stamp : lineage, number: number + 1, stamp: stamp)
+    public func next(stamp: UInt64) -> HistoryFlush {
+        HistoryFlush(lineage: number == 0 ? stamp : lineage, number: number + 1, stamp: stamp)
     }
 }
 
-extension Seal: ByteCodable {
+extension HistoryFlush: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         for word in [lineage, number, stamp] { writer.write(word) }
     }
@@ -39,7 +39,7 @@ extension Seal: ByteCodable {
 ///
 /// A merged run names only its last seal, and a lost run names none. So without this list nothing
 /// could tell whether a run from a backup has the group's own seals. `KnownHistory` compares them.
-public struct SealStamps: Hashable, Sendable {
+public struct FlushStamps: Hashable, Sendable {
     /// The oldest first.
     public private(set) var values: [UInt64] = []
     private var last: UInt64 = 0
@@ -61,10 +61,10 @@ public struct SealStamps: Hashable, Sendable {
     }
 
     /// - Precondition: the list is empty, or ends with the seal before this one.
-    public mutating func append(_ seal: Seal) {
-        invariant(isEmpty || seal.number == last + 1, "seal \(seal.number) after \(last)")
-        values.append(seal.stamp)
-        last = seal.number
+    public mutating func append(_ flush: HistoryFlush) {
+        invariant(isEmpty || flush.number == last + 1, "seal \(flush.number) after \(last)")
+        values.append(flush.stamp)
+        last = flush.number
     }
 }
 
@@ -76,16 +76,16 @@ public struct EntryChunk: Hashable, Sendable {
     public let count: Int
     /// The last earlier seal with entries of the chat, or 0. Runs keep it only for the first chunk
     /// of each chat.
-    public let previousSeal: UInt64
+    public let previousFlush: UInt64
     public let bytes: Bytes
 
     public init(
-        chat: ChatID, first: SequenceNumber, count: Int, previousSeal: UInt64, bytes: Bytes
+        chat: ChatID, first: SequenceNumber, count: Int, previousFlush: UInt64, bytes: Bytes
     ) {
         self.chat = chat
         self.first = first
         self.count = count
-        self.previousSeal = previousSeal
+        self.previousFlush = previousFlush
         self.bytes = bytes
     }
 
@@ -96,37 +96,37 @@ public struct EntryChunk: Hashable, Sendable {
 }
 
 /// Where to look for a sealed entry. As an error: it cannot be read.
-public struct SealedPlace: Hashable, Error {
+public struct FlushedPlace: Hashable, Error {
     public let chat: ChatID
     public let seq: SequenceNumber
     /// A seal with entries of the chat, from `seq` on.
-    public let seal: UInt64
+    public let flush: UInt64
     /// A part is read like a chat with one entry, whose chunk has the part's bytes.
     public let part: AttachmentPart?
 
-    public init(chat: ChatID, seq: SequenceNumber, seal: UInt64) {
+    public init(chat: ChatID, seq: SequenceNumber, flush: UInt64) {
         self.chat = chat
         self.seq = seq
-        self.seal = seal
+        self.flush = flush
         part = nil
     }
 
     public init(_ part: AttachmentPart) {
         chat = part.attachment.route
         seq = SequenceNumber(1)
-        seal = part.seal
+        flush = part.flush
         self.part = part
     }
 }
 
 /// Returns consecutive chunks, one of which contains the entry.
-public typealias ChunkLoader = (SealedPlace) throws(SealedPlace) -> [EntryChunk]
+public typealias ChunkLoader = (FlushedPlace) throws(FlushedPlace) -> [EntryChunk]
 
 /// An immutable view of entries, from which a worker makes an answer while the state machine goes
 /// on.
 public protocol HistoryReading: Sendable {
     /// The bytes of the answer.
-    func run(loading load: ChunkLoader) throws(SealedPlace) -> Bytes
+    func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes
 
     /// The answer if no replica can read the entries.
     var refusal: Bytes { get }
@@ -136,13 +136,13 @@ public protocol HistoryReading: Sendable {
 
     /// Lets a reading with an indexer ask the indexes before it runs, so that it loads less.
     ///
-    /// - Parameter seal: the last one that has an index.
-    mutating func narrow(through seal: UInt64, by ask: (IndexQuestion) -> IndexAnswer)
+    /// - Parameter flush: the last one that has an index.
+    mutating func narrow(through flush: UInt64, by ask: (IndexQuestion) -> IndexAnswer)
 }
 
 extension HistoryReading {
     public var indexer: (any ChunkIndexer)? { nil }
-    public mutating func narrow(through seal: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {}
+    public mutating func narrow(through flush: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {}
 }
 
 /// Bytes that a state machine has at once, or that a worker must read.
@@ -152,8 +152,8 @@ public enum MachineResponse: Sendable {
 }
 
 /// The entries of one seal, for a worker. Equal seals give equal chunks.
-public protocol MachineSealing: Sendable {
-    var seal: Seal { get }
+public protocol PendingFlush: Sendable {
+    var flush: HistoryFlush { get }
 
     /// Ascending by chat and position; nil after the last.
     mutating func nextChunk() -> EntryChunk?
@@ -162,11 +162,11 @@ public protocol MachineSealing: Sendable {
     func packRows() -> any Sendable
 
     /// What the seal changes besides its run.
-    var changes: SealChanges { get }
+    var changes: FlushChanges { get }
 }
 
-extension MachineSealing {
-    public var changes: SealChanges { SealChanges() }
+extension PendingFlush {
+    public var changes: FlushChanges { FlushChanges() }
 }
 
 /// Takes deleted texts out of chunks. Equal generations give equal chunks.
@@ -174,22 +174,22 @@ public protocol HistoryPurge: Sendable {
     /// The seal at which it was ordered. It covers what was deleted before.
     var generation: UInt64 { get }
 
-    /// The lowest seal that this purge, or an earlier one after `seal`, must rewrite.
+    /// The lowest seal that this purge, or an earlier one after `flush`, must rewrite.
     ///
-    /// - Precondition: `seal < generation`.
-    func lowestSeal(ofPurgesAfter seal: UInt64) -> UInt64
+    /// - Precondition: `flush < generation`.
+    func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64
 
-    /// - Parameter seal: what was deleted up to here is in none of the chunks. Always the same.
+    /// - Parameter flush: what was deleted up to here is in none of the chunks. Always the same.
     mutating func purged(
-        _ chunk: EntryChunk, cleanThrough seal: UInt64
+        _ chunk: EntryChunk, cleanThrough flush: UInt64
     ) throws(DecodeFailure) -> EntryChunk
 }
 
 extension HistoryPurge {
-    public func lowestSeal(ofPurgesAfter seal: UInt64) -> UInt64 { 0 }
+    public func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 { 0 }
 }
 
-public struct SealChanges: Sendable {
+public struct FlushChanges: Sendable {
     public var addedParts: [(part: AttachmentPart, bytes: Bytes)] = []
     /// Of earlier seals.
     public var removedParts: [AttachmentPart] = []
@@ -202,13 +202,13 @@ public struct SealChanges: Sendable {
     /// The newest one, also if it was ordered earlier.
     public var purge: (any HistoryPurge)?
     /// The stamps of this seal and of the earlier ones.
-    public var stamps = SealStamps()
+    public var stamps = FlushStamps()
 
     public init() {}
 }
 
 /// What a state needs on the disk besides its runs, and what these must no longer have.
-public struct SealedContents: Sendable {
+public struct FlushedContents: Sendable {
     /// The groups whose runs have its earlier seals; nil if it has made all of them itself.
     public var descent: Descent?
     /// Ascending.
@@ -218,13 +218,13 @@ public struct SealedContents: Sendable {
     /// The address of the group's bucket.
     public var bucket: String?
     public var purge: (any HistoryPurge)?
-    public var stamps = SealStamps()
+    public var stamps = FlushStamps()
 
     public init() {}
 }
 
 /// The state at a seal whose run is written.
-public struct AdoptedSeal: Sendable {
+public struct AdoptedFlush: Sendable {
     public let snapshot: any MachineSnapshot
     /// About the size of the snapshot.
     public let rowBytes: Int
